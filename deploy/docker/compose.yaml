@@ -1,4 +1,5 @@
-# Three members that manage themselves. Only the first start needs the variable:
+# Three members that manage themselves. Make their secret once. Only the first start needs the date:
+#   (umask 077; echo "BALSA_CLUSTER_SECRET=$(openssl rand -base64 32)" > deploy/docker/.env)
 #   BALSA_FOUND=$(date -u +%F) docker compose -f deploy/docker/compose.yaml up
 name: balsa
 
@@ -8,6 +9,7 @@ x-member: &member
   environment:
     BALSA_MEMBERSHIP: managed
     BALSA_SEEDS: n1,n2,n3
+    BALSA_CLUSTER_SECRET: ${BALSA_CLUSTER_SECRET:-}
     BALSA_FOUND: ${BALSA_FOUND:-}
     BALSA_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
     BALSA_INITIAL_CLUSTER_TOKEN: compose

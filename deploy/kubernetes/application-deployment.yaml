@@ -1,6 +1,7 @@
 # A Spring Boot application whose instances each embed a member, without persistent volumes.
 # ALL DATA IS LOST if all pods go at once, and the cluster stops if a majority of the voters does.
 # Replace "app" by its name, and set its image. It is not part of the kustomization:
+#   kubectl create secret generic app-cluster --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl create configmap app-founding --from-literal=found=$(date -u +%F)
 #   kubectl apply -f application-deployment.yaml
 apiVersion: v1
@@ -79,6 +80,12 @@ spec:
               value: managed
             - name: BALSA_MEMBER_SEEDS
               value: app-peers
+            # Mutual TLS among the members.
+            - name: BALSA_MEMBER_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: app-cluster
+                  key: secret
             # Only the first deployment needs it, and it is harmless once the day has passed.
             - name: BALSA_MEMBER_FOUND
               valueFrom:
@@ -163,7 +170,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: app
 ---
-# The peer port has no TLS here, so only the instances may reach it.
+# Only the instances may reach the peer port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

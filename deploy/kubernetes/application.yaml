@@ -1,5 +1,6 @@
 # A Spring Boot application whose instances each embed a member, on persistent volumes.
 # Replace "app" by its name, and set its image. It is not part of the kustomization:
+#   kubectl create secret generic app-cluster --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl create configmap app-founding --from-literal=found=$(date -u +%F)
 #   kubectl apply -f application.yaml
 apiVersion: v1
@@ -72,6 +73,12 @@ spec:
               value: managed
             - name: BALSA_MEMBER_SEEDS
               value: app-peers
+            # Mutual TLS among the members.
+            - name: BALSA_MEMBER_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: app-cluster
+                  key: secret
             # Only the first deployment needs it, and it is harmless once the day has passed.
             - name: BALSA_MEMBER_FOUND
               valueFrom:
@@ -160,7 +167,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: app
 ---
-# The peer port has no TLS here, so only the instances may reach it.
+# Only the instances may reach the peer port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -70,6 +70,12 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # Mutual TLS among the members.
+            - name: BALSA_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: balsa-cluster
+                  key: secret
             # Only the first deployment needs it, and it is harmless once the day has passed.
             - name: BALSA_FOUND
               valueFrom:

@@ -107,7 +107,8 @@ final class UsageText {
     }
     String[] parts = word.split("=", 2);
     String flag = parts[0];
-    String shown = parts.length > 1 ? flag + " " + BadSettingException.quoted(parts[1]) : flag;
+    boolean showsValue = parts.length > 1 && !flag.matches("(?i).*(secr|passw).*");
+    String shown = showsValue ? flag + " " + BadSettingException.quoted(parts[1]) : flag;
     CommandLine server = command.subcommands().get("server");
     if (server != null && server.getCommandSpec().findOption(flag) != null) {
       return shown + ": is a flag of the server: " + command.name() + " server " + flag;

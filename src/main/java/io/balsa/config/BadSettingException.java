@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Text;
+import java.util.regex.Pattern;
 
 /**
  * A setting that cannot be used. The message is one line for the operator: the flag, variable or
@@ -11,6 +12,10 @@ public final class BadSettingException extends Exception {
 
   /** The longest part of a value that a message quotes, in characters. */
   private static final int SHOWN_CHARACTERS_MAX = 120;
+
+  // The output of SecretSetting.COMMAND, which a mistake may have put into any setting.
+  private static final Pattern SECRET =
+      Pattern.compile("(?<![\\w+/])[A-Za-z0-9+/]{43}=(?![\\w+/])");
 
   /**
    * @param line the whole message
@@ -24,8 +29,9 @@ public final class BadSettingException extends Exception {
     return new BadSettingException(origin + " " + quoted(value) + ": " + rule);
   }
 
-  /** {@code value} in quotes on one line: control characters escaped, cut off when too long. */
-  public static String quoted(String value) {
+  /** {@code text} in quotes on one line: control characters escaped, cut off when too long. */
+  public static String quoted(String text) {
+    String value = SECRET.matcher(text).replaceAll("(a secret)");
     StringBuilder shown = new StringBuilder("\"");
     int end = Math.min(value.length(), SHOWN_CHARACTERS_MAX);
     for (int i = 0; i < end; i++) {

@@ -106,8 +106,11 @@ public record ManagedConfig(
     }
     Endpoint own = Endpoint.toListenOn(peerUrls.get(0)).orElseThrow();
     List<Endpoint> seeds = SeedsSetting.read(settings, own);
+    // While a cluster changes to https, a new instance must find members of both schemes.
+    boolean mayMix =
+        settings.given(Flag.PEER_CERT_FILE).isPresent() && settings.get(Flag.INSECURE_PEERS).bool();
     for (Endpoint seed : seeds) {
-      if (given.isPresent() && seed.tls() != own.tls()) {
+      if (given.isPresent() && seed.tls() != own.tls() && !mayMix) {
         throw given
             .get()
             .refused("must have the scheme of this member's peer URL " + own + ": " + seed);

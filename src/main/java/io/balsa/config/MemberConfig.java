@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  * @param leaderPriority see {@link LeaderPriority}
  * @param budget no larger than the heap, and large enough for the largest request
  * @param clientTls present if a client URL is https
- * @param peerTls present if the peer URL is https
+ * @param peerTls present if the peer URL is https, or the member can dial those that are
  * @param peerSecurity what else protects the peer port
  * @param backups present if backups are scheduled
  * @param web limits on requests from browsers
@@ -200,11 +200,15 @@ public record MemberConfig(
    * TLS between members.
    *
    * @param files with authorities, both ends of a connection must show a certificate
+   * @param clientFiles present if the member dials with another certificate than it serves with
    * @param allowedCommonNames if not empty, a certificate must have one of these common names
    * @param allowedHostnames if not empty, a certificate must be valid for one of these host names
    */
   public record PeerTls(
-      PemFiles files, List<String> allowedCommonNames, List<String> allowedHostnames) {
+      PemFiles files,
+      Optional<PemFiles> clientFiles,
+      List<String> allowedCommonNames,
+      List<String> allowedHostnames) {
     public PeerTls {
       allowedCommonNames = List.copyOf(allowedCommonNames);
       allowedHostnames = List.copyOf(allowedHostnames);
@@ -273,6 +277,7 @@ public record MemberConfig(
                 ManagedConfig.of(
                     settings, advertisePeerUrls, timing(settings).electionMillis(), now))
             : Optional.empty();
+    Optional<PeerTls> peerTls = PeerSecurity.certificates(settings);
     return new MemberConfig(
         name.value(),
         settings.get(Flag.DATA_DIR).directory(),
@@ -298,8 +303,8 @@ public record MemberConfig(
         settings.get(Flag.PRE_VOTE).bool(),
         settings.get(Flag.EVENT_BUS).oneOf(EventBus.class),
         TlsSettings.ofClients(settings),
-        PeerSecurity.certificates(settings),
-        PeerSecurity.of(settings, isManaged),
+        peerTls,
+        PeerSecurity.of(settings, listenPeerUrl, peerTls, isManaged),
         BackupConfig.of(settings),
         web(settings),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.config.MemberConfig.PeerTls;
+import io.balsa.data.Endpoint;
 import io.balsa.net.PemFiles;
 import java.util.List;
 import java.util.Optional;
@@ -8,15 +9,71 @@ import java.util.Optional;
 /**
  * What protects the peer port, beside certificates.
  *
+ * @param secrets the first is presented, and all are accepted; empty without a cluster secret
  * @param allowsPlainText whether the team has accepted unauthenticated peers
+ * @param exposure why the settings leave the port open, and the cure; empty if they do not, or if
+ *     that is accepted
  */
-public record PeerSecurity(boolean allowsPlainText) {
-  static PeerSecurity of(Settings settings, boolean isManaged) throws BadSettingException {
-    return new PeerSecurity(settings.get(Flag.INSECURE_PEERS).bool());
+public record PeerSecurity(
+    List<String> secrets, boolean allowsPlainText, Optional<String> exposure) {
+  public PeerSecurity {
+    secrets = List.copyOf(secrets);
+  }
+
+  static PeerSecurity of(
+      Settings settings, Endpoint url, Optional<PeerTls> certificates, boolean isManaged)
+      throws BadSettingException {
+    List<String> secrets = SecretSetting.read(settings);
+    boolean allowsPlainText = settings.get(Flag.INSECURE_PEERS).bool();
+    boolean hasAuthority = certificates.map(tls -> tls.files().authorities()).isPresent();
+    boolean isOpen =
+        secrets.isEmpty() && !(url.tls() && hasAuthority) && !ThisHost.isLoopback(url.host());
+    String exposure = null;
+    if (isOpen && !allowsPlainText) {
+      exposure =
+          "anyone who reaches the peer port can read and change all data: "
+              + (certificates.isEmpty()
+                  ? "set cluster-secret-file or cluster-secret to the output of \""
+                      + SecretSetting.COMMAND
+                      + "\""
+                  : "use an https peer URL with peer-trusted-ca-file")
+              + ", or accept that with insecure-peers=true";
+      if (isManaged) {
+        throw new BadSettingException(
+            settings.get(Flag.MEMBERSHIP).mention() + " listens on " + url + ", and " + exposure);
+      }
+    }
+    if (certificates.isPresent() && !url.tls()) {
+      exposure =
+          "the peer port speaks plain text despite its certificate: change the peer URL to https"
+              + " once all members have certificates";
+    }
+    return new PeerSecurity(secrets, allowsPlainText, Optional.ofNullable(exposure));
   }
 
   static Optional<PeerTls> certificates(Settings settings) throws BadSettingException {
+    Optional<Setting> secret = SecretSetting.source(settings);
+    Optional<Setting> certificate = settings.find(Flag.PEER_CERT_FILE);
+    if (secret.isPresent() && certificate.isPresent()) {
+      throw certificate
+          .get()
+          .refused(
+              "cannot be combined with "
+                  + secret.get().origin()
+                  + ": members prove one or the other");
+    }
+    if (secret.isPresent()
+        && ListenUrls.of(settings, Flag.LISTEN_PEER_URLS).stream().anyMatch(Endpoint::tls)) {
+      throw settings
+          .get(Flag.LISTEN_PEER_URLS)
+          .refused("must be http with " + secret.get().origin() + ", which adds TLS by itself");
+    }
     Optional<PemFiles> files = TlsSettings.ofPeers(settings);
+    Optional<Setting> clientCertificate = settings.find(Flag.PEER_CLIENT_CERT_FILE);
+    if (clientCertificate.isPresent() && files.isEmpty()) {
+      throw clientCertificate.get().refused("needs " + Flag.PEER_CERT_FILE.option());
+    }
+    Optional<PemFiles> clientFiles = TlsSettings.ofPeerClients(settings);
     Optional<Setting> commonNames = settings.find(Flag.PEER_CERT_ALLOWED_CN);
     Optional<Setting> hostnames = settings.find(Flag.PEER_CERT_ALLOWED_HOSTNAME);
     Optional<Setting> names = commonNames.or(() -> hostnames);
@@ -31,7 +88,13 @@ public record PeerSecurity(boolean allowsPlainText) {
         : Optional.of(
             new PeerTls(
                 files.get(),
+                clientFiles,
                 commonNames.isPresent() ? commonNames.get().texts() : List.of(),
                 hostnames.isPresent() ? hostnames.get().texts() : List.of()));
+  }
+
+  @Override
+  public String toString() {
+    return "PeerSecurity[secrets=" + secrets.size() + ", allowsPlainText=" + allowsPlainText + "]";
   }
 }

@@ -37,6 +37,8 @@ import java.util.stream.Collectors;
  */
 public record Setting(String origin, String value, boolean given) {
   private static final int PEM_BYTES_MAX = 1 << 20;
+  // The end of an origin, in the spellings of flags, variables and options.
+  private static final Pattern CONFIDENTIAL = Pattern.compile("(?i)(secret|password)$");
   private static final String HOME = "~";
   private static final int PORT_MAX = 65_535;
   private static final int URLS_MAX = 16; // Members send their URLs in every handshake.
@@ -57,12 +59,19 @@ public record Setting(String origin, String value, boolean given) {
 
   /** The error that this value breaks {@code rule}. */
   BadSettingException refused(String rule) {
-    return BadSettingException.of(origin, value, rule);
+    return new BadSettingException(mention() + ": " + rule);
   }
 
-  /** This setting as the rule of another setting mentions it. */
+  /** This setting as a message mentions it: with its value, unless that is confidential. */
   String mention() {
-    return origin + " " + BadSettingException.quoted(value);
+    return CONFIDENTIAL.matcher(origin).find()
+        ? origin
+        : origin + " " + BadSettingException.quoted(value);
+  }
+
+  @Override
+  public String toString() {
+    return mention();
   }
 
   /** A whole number within bounds. */

@@ -3,12 +3,6 @@ package io.balsa.config;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -17,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -39,7 +32,6 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class YamlFile {
   private static final int FILE_BYTES_MAX = 1 << 20;
   private static final int COMPLAINTS_MAX = 10;
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /** The keys of etcd's sections, and the flags that they stand for. */
   private static final Map<String, Map<String, String>> SECTIONS =
@@ -56,6 +48,8 @@ final class YamlFile {
           Map.of(
               "cert-file", "peer-cert-file",
               "key-file", "peer-key-file",
+              "client-cert-file", "peer-client-cert-file",
+              "client-key-file", "peer-client-key-file",
               "client-cert-auth", "peer-client-cert-auth",
               "trusted-ca-file", "peer-trusted-ca-file",
               "auto-tls", "peer-auto-tls",
@@ -75,7 +69,7 @@ final class YamlFile {
   /** Reads the file that {@code file} names. */
   static YamlFile read(Setting file) throws BadSettingException {
     YamlFile yaml = new YamlFile(file);
-    yaml.take(yaml.compose(yaml.text()));
+    yaml.take(yaml.compose(TextFile.read(file, FILE_BYTES_MAX)));
     return yaml;
   }
 
@@ -92,41 +86,6 @@ final class YamlFile {
   /** Keys that only etcd has, see {@link EtcdSettings}. */
   List<String> ignoredKeys() {
     return ignoredKeys;
-  }
-
-  private String text() throws BadSettingException {
-    try {
-      Path path = file.file();
-      if (Files.size(path) > FILE_BYTES_MAX) {
-        throw file.refused("must be no larger than " + FILE_BYTES_MAX + " bytes");
-      }
-      return decode(Files.readAllBytes(path));
-    } catch (IOException e) {
-      throw file.refused("must be a readable file");
-    }
-  }
-
-  private String decode(byte[] content) throws BadSettingException {
-    ByteBuffer in = ByteBuffer.wrap(content);
-    CharBuffer out = CharBuffer.allocate(content.length);
-    if (charset(content).newDecoder().decode(in, out, true).isError()) {
-      long line = 1 + IntStream.range(0, in.position()).filter(i -> content[i] == '\n').count();
-      throw file.refused("must be in UTF-8 or UTF-16, but line " + line + " is not");
-    }
-    String text = out.flip().toString();
-    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-  }
-
-  /** By the first character, which is a byte-order mark or ASCII (YAML 1.2, section 5.2). */
-  private static Charset charset(byte[] content) {
-    int first = content.length < 2 ? -1 : content[0] & 0xff;
-    int second = content.length < 2 ? -1 : content[1] & 0xff;
-    if (first == 0xfe && second == 0xff || first == 0 && second > 0) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return first == 0xff && second == 0xfe || first > 0 && second == 0
-        ? StandardCharsets.UTF_16LE
-        : StandardCharsets.UTF_8;
   }
 
   /**
@@ -191,7 +150,7 @@ final class YamlFile {
     } else if (value.isEmpty()) {
       emptyKeys.add(flag.get());
     } else if (settings.put(flag.get(), new Setting(origin, value, true)) != null) {
-      throw BadSettingException.of(origin, value, "must be given once");
+      throw settings.get(flag.get()).refused("must be given once");
     }
   }
 
@@ -243,6 +202,9 @@ final class YamlFile {
   }
 
   private static String oneLine(String text) {
-    return String.valueOf(text).replaceAll("\\s+", " ");
+    // An unquoted secret that begins with * or ! is taken for an alias or a tag, and quoted back.
+    return String.valueOf(text)
+        .replaceAll("\\s+", " ")
+        .replaceFirst("(undefined alias|undefined tag handle|Global tag is not allowed).*", "$1");
   }
 }

@@ -70,7 +70,10 @@ record MemberContext(
   <T> Future<T> openDirectory(Function<DataDir, Future<T>> use) {
     return vertx
         .executeBlocking(() -> DataDir.open(new LocalFileSystem(), config.dataDir()))
-        .compose(directory -> closingOnFailure(directory, () -> use.apply(directory)));
+        .compose(
+            directory ->
+                closingOnFailure(
+                    directory, () -> tls.enter(directory).compose(done -> use.apply(directory))));
   }
 
   /** Runs a step, and closes {@code opened} if it throws or fails. */

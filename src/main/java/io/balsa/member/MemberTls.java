@@ -1,36 +1,59 @@
 package io.balsa.member;
 
 import io.balsa.config.MemberConfig;
+import io.balsa.engine.disk.TlsNote;
+import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.engine.request.Reply;
 import io.balsa.net.Certificates;
 import io.balsa.net.Expiries;
 import io.balsa.net.PemFiles;
 import io.balsa.net.TlsMaterial;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.AllowedNames;
 import io.balsa.verticle.peer.PeerOptions;
+import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The certificates of one member, for clients and for other members. They are renewed when their
- * files change. Any thread.
+ * The certificates of one member, for clients and for other members, or its cluster secret.
+ * Certificates are renewed when their files change. Any thread.
  */
 final class MemberTls {
-  private final Certificates clients; // Null without TLS, as peers.
-  private final Certificates peers;
-  private final AllowedNames names; // Of the peers.
+  private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
-  private MemberTls(Certificates clients, Certificates peers, AllowedNames names) {
+  private final Vertx vertx;
+  private final MemberConfig config;
+  private final Certificates clients; // Null without such files, as the next two.
+  private final Certificates peers;
+  private final Certificates peerClients;
+  private final SecretGuard secret; // Null without one.
+  private volatile boolean isClosed;
+
+  private MemberTls(
+      Vertx vertx,
+      MemberConfig config,
+      Certificates clients,
+      Certificates peers,
+      Certificates peerClients,
+      SecretGuard secret) {
+    this.vertx = vertx;
+    this.config = config;
     this.clients = clients;
     this.peers = peers;
-    this.names = names;
+    this.peerClients = peerClients;
+    this.secret = secret;
   }
 
   /**
@@ -39,18 +62,36 @@ final class MemberTls {
    * @return fails with a message that names the file which cannot be used
    */
   static Future<MemberTls> open(Vertx vertx, MemberConfig config) {
-    Optional<PemFiles> peerFiles = config.peerTls().map(MemberConfig.PeerTls::files);
-    AllowedNames names =
-        config
-            .peerTls()
-            .map(tls -> new AllowedNames(tls.allowedCommonNames(), tls.allowedHostnames()))
-            .orElse(AllowedNames.ANY);
-    return certificates(vertx, "client port of " + config.name(), config.clientTls())
-        .compose(
-            clients ->
-                certificates(vertx, "peer port of " + config.name(), peerFiles)
-                    .map(peers -> new MemberTls(clients, peers, names))
-                    .onFailure(failure -> close(clients)));
+    config.peerSecurity().exposure().ifPresent(exposure -> LOG.warn("{}", exposure));
+    Optional<MemberConfig.PeerTls> files = config.peerTls();
+    Future<Certificates> clients =
+        certificates(vertx, "client port of " + config.name(), config.clientTls());
+    Future<Certificates> peers =
+        certificates(
+            vertx, "peer port of " + config.name(), files.map(MemberConfig.PeerTls::files));
+    Future<Certificates> peerClients =
+        certificates(
+            vertx,
+            "peer connections of " + config.name(),
+            files.flatMap(MemberConfig.PeerTls::clientFiles));
+    List<String> secrets = config.peerSecurity().secrets();
+    Future<SecretGuard> secret =
+        secrets.isEmpty()
+            ? Future.succeededFuture()
+            : vertx.executeBlocking(() -> new SecretGuard(secrets));
+    return Future.join(clients, peers, peerClients, secret)
+        .map(
+            all ->
+                new MemberTls(
+                    vertx,
+                    config,
+                    clients.result(),
+                    peers.result(),
+                    peerClients.result(),
+                    secret.result()))
+        .onFailure(
+            failure ->
+                Stream.of(clients, peers, peerClients).forEach(each -> close(each.result())));
   }
 
   /** Null without files. */
@@ -64,9 +105,60 @@ final class MemberTls {
     return clients == null ? null : client(clients.current());
   }
 
+  /**
+   * Reads from a data directory whether it allows plain text among members. Must precede all
+   * connections to them.
+   *
+   * @return fails if the directory needs a secret that the settings lack
+   */
+  Future<Void> enter(DataDir directory) {
+    TlsNote note = new TlsNote(directory);
+    return vertx.executeBlocking(
+        () -> {
+          if (secret != null) {
+            begin(note);
+          } else if (peer().filter(own -> own.isHttps() && own.clientAuth()).isEmpty()) {
+            note.startWithoutSecret();
+          }
+          return null;
+        });
+  }
+
+  private void begin(TlsNote note) throws StorageException {
+    Stage before = secret.stage(); // A healing may find the directory emptied.
+    if (before == Stage.SEALED) {
+      note.keep(before);
+    }
+    Stage stage = note.start(before == Stage.MIXED || config.peerSecurity().allowsPlainText());
+    secret.begin(stage, () -> keepSeal(note));
+    if (stage == Stage.MIXED) {
+      LOG.warn("accepting plain text on the peer port until all members have the cluster secret");
+    }
+  }
+
+  /** A member that has not stored its seal gets it from its peers again. */
+  private Future<?> keepSeal(TlsNote note) {
+    if (isClosed) {
+      return Future.succeededFuture();
+    }
+    return vertx
+        .executeBlocking(
+            () -> {
+              note.keep(Stage.SEALED);
+              return null;
+            },
+            false)
+        .onFailure(
+            failure ->
+                LOG.warn(
+                    "the next start will accept plain text until it meets a member reason={}",
+                    failure.getMessage()))
+        .otherwiseEmpty();
+  }
+
   /** For all connections between members; empty without TLS. */
   Optional<PeerOptions.Tls> peer() {
-    return Optional.ofNullable(peers).map(own -> peer(own.current()));
+    return secret != null ? Optional.of(secret.tls()) : config.peerTls().map(this::peer);
   }
 
   /** Calls {@code renewed} with the options of the client port, now and after each change. */
@@ -82,22 +174,41 @@ final class MemberTls {
    * @return ends the calls
    */
   Runnable useForPeers(Function<PeerOptions.Tls, Future<?>> renewed) {
-    if (peers == null) {
-      return () -> {};
-    }
-    Function<TlsMaterial, Future<?>> use = pem -> renewed.apply(peer(pem));
-    peers.use(use);
-    return () -> peers.leave(use);
+    Function<TlsMaterial, Future<?>> use = changed -> renew(renewed);
+    List<Certificates> used = Stream.of(peers, peerClients).filter(Objects::nonNull).toList();
+    used.forEach(each -> each.use(use));
+    return () -> used.forEach(each -> each.leave(use));
+  }
+
+  /** One at a time, so that the newest pair of certificates is handed over last. */
+  private synchronized Future<?> renew(Function<PeerOptions.Tls, Future<?>> renewed) {
+    return renewed.apply(peer().orElseThrow());
   }
 
   /** What leaves the peer port unprotected. */
   List<Reply.Warning> warnings() {
-    return List.of();
+    return config.peerSecurity().exposure().or(this::transition).stream()
+        .map(detail -> new Reply.Warning(Reply.Warning.PEERS_INSECURE, detail))
+        .toList();
+  }
+
+  private Optional<String> transition() {
+    if (secret == null || secret.stage() != Stage.MIXED) {
+      return Optional.empty();
+    }
+    List<String> missing = secret.missing();
+    return Optional.of(
+        "the peer port accepts plain text until all members have the cluster secret"
+            + (missing.isEmpty()
+                ? ""
+                : ": restart "
+                    + String.join(", ", missing)
+                    + " with it, or remove a member that is gone"));
   }
 
   /** For each port with TLS, the certificate that expires first. */
   List<Reply.Certificate> ends() {
-    return Stream.of(ends("client", clients), ends("peer", peers))
+    return Stream.of(ends("client", clients), ends("peer", peers, peerClients))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -121,8 +232,10 @@ final class MemberTls {
   }
 
   void close() {
+    isClosed = true;
     close(clients);
     close(peers);
+    close(peerClients);
   }
 
   private static void close(Certificates certificates) {
@@ -139,7 +252,15 @@ final class MemberTls {
         .setClientAuth(pem.authorities() == null ? ClientAuth.NONE : ClientAuth.REQUIRED);
   }
 
-  private PeerOptions.Tls peer(TlsMaterial pem) {
-    return new PeerOptions.Tls(pem.keyCert(), pem.trust(), pem.authorities() != null, names);
+  private PeerOptions.Tls peer(MemberConfig.PeerTls settings) {
+    TlsMaterial pem = peers.current();
+    return new PeerOptions.Tls(
+        pem.keyCert(),
+        (peerClients == null ? pem : peerClients.current()).keyCert(),
+        pem.trust(),
+        pem.authorities() != null,
+        new AllowedNames(settings.allowedCommonNames(), settings.allowedHostnames()),
+        config.listenPeerUrl().tls(),
+        Optional.empty());
   }
 }

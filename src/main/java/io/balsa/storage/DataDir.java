@@ -138,6 +138,15 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
+  /** Whether it has or had the data of a member. */
+  public boolean hasHistory() throws StorageException {
+    try {
+      return isUsed(files, root) || hasDamaged();
+    } catch (IOException e) {
+      throw new StorageException("storage: cannot read " + root, e);
+    }
+  }
+
   /** Deletes a link, and not what it points to. */
   private void deleteTree(Path path) throws IOException {
     try {

@@ -25,6 +25,9 @@ class BalsaCommandTest {
             + " --election-timeout?",
         "server --electon-timeout=9|--electon-timeout \"9\": unknown flag, did you mean"
             + " --election-timeout?",
+        "server --cluster-secrt=hush|--cluster-secrt: unknown flag, did you mean --cluster-secret?",
+        "server hush567890123456789012345678901234567890123=|\"(a secret)\": unexpected word, see"
+            + " balsa server --help",
         "server --config x|--config: unknown flag, did you mean --config-file?",
         "server -name n1|-name: unknown flag, did you mean --name?",
         "server --xyzzy|--xyzzy: unknown flag, see balsa server --help",

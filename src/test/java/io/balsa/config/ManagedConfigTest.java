@@ -70,7 +70,8 @@ class ManagedConfigTest {
   }
 
   private MemberConfig managed(String line) throws BadSettingException {
-    return read("membership=managed " + line);
+    String peers = line.contains("peer-cert-file") ? "" : "insecure-peers=true ";
+    return read("membership=managed " + peers + line);
   }
 
   private static ManagedSettings settings(MemberConfig config) {
@@ -109,11 +110,15 @@ class ManagedConfigTest {
   }
 
   @Test
-  void theThreeLinesOfTheManualPermitAFounding() throws Exception {
+  void theLinesOfTheManualPermitAFounding(@TempDir Path directory) throws Exception {
+    Path secret = Files.writeString(directory.resolve("secret"), "s".repeat(32));
     dns.put("app-peers", "10.1.0.9");
     Path file = Path.of("src/test/resources/io/balsa/examples/instance.properties");
 
-    MemberConfig config = read(String.join(" ", Files.readAllLines(file)));
+    MemberConfig config =
+        read(
+            String.join(" ", Files.readAllLines(file))
+                .replace("/run/secrets/balsa", secret.toString()));
 
     assertThat(config.advertisePeerUrls()).containsExactly("http://10.1.0.7:2380");
     assertThat(config.managed().orElseThrow().settings().foundsUntilMillis())
@@ -292,7 +297,8 @@ class ManagedConfigTest {
   @Test
   void readsAFileAndVariables(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("balsa.yaml");
-    Files.writeString(file, "membership: managed\nseeds: [a, 'b:9']\nfound: 2027-01-05\n");
+    Files.writeString(
+        file, "membership: managed\nseeds: [a, 'b:9']\nfound: 2027-01-05\ninsecure-peers: true\n");
     Map<String, String> variables = Map.of("BALSA_CONFIG_FILE", file.toString(), "BALSA_ZONE", "z");
 
     MemberConfig config = MemberConfig.of(Settings.of(Map.of(), variables), host, NOW);

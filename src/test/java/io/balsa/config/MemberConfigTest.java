@@ -272,7 +272,10 @@ class MemberConfigTest {
     assertThat(config.peerTls())
         .contains(
             new PeerTls(
-                new PemFiles(Path.of(cert), Path.of(key), Path.of(ca)), List.of(), List.of()));
+                new PemFiles(Path.of(cert), Path.of(key), Path.of(ca)),
+                Optional.empty(),
+                List.of(),
+                List.of()));
   }
 
   @Test
@@ -404,9 +407,13 @@ class MemberConfigTest {
         bad("trusted-ca-file", "needs an https URL in --listen-client-urls", "x.pem"),
         bad("client-cert-auth", "must be true or false", "", "maybe"),
         bad("client-cert-auth", "needs --trusted-ca-file", "true"),
-        bad("peer-cert-file", "needs an https URL in --listen-peer-urls", "x.pem"),
-        bad("peer-key-file", "needs an https URL in --listen-peer-urls", "x.pem"),
-        bad("peer-trusted-ca-file", "needs an https URL in --listen-peer-urls", "x.pem"),
+        bad("cluster-secret-file", "there is no such file", "x"),
+        bad("insecure-peers", "must be true or false", "maybe"),
+        bad("peer-client-cert-file", "needs --peer-cert-file", "x.pem"),
+        bad("peer-client-key-file", "needs --peer-client-cert-file", "x.pem"),
+        bad("peer-cert-file", "needs --peer-key-file", "x.pem"),
+        bad("peer-key-file", "needs --peer-cert-file", "x.pem"),
+        bad("peer-trusted-ca-file", "needs --peer-cert-file", "x.pem"),
         bad("peer-client-cert-auth", "must be true or false", "", "2"),
         bad("peer-client-cert-auth", "needs --peer-trusted-ca-file", "true"),
         bad("peer-cert-allowed-cn", "needs --peer-trusted-ca-file", "n1"),
@@ -455,7 +462,10 @@ class MemberConfigTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Flag.class)
+  @EnumSource(
+      value = Flag.class,
+      mode = EnumSource.Mode.MATCH_NONE,
+      names = ".*_(SECRET|PASSWORD)") // No message quotes these.
   void noFlagIsWithoutABadValue(Flag flag) {
     assertThat(badValues()).anyMatch(arguments -> arguments.get()[0].equals(flag.key()));
   }

@@ -108,6 +108,7 @@ class ComposeTest {
   private MemberConfig config(Service service) {
     Map<String, String> environment = new HashMap<>(image.environment());
     environment.putAll(service.environment());
+    environment.replace("BALSA_CLUSTER_SECRET", "${BALSA_CLUSTER_SECRET:-}", ServerFlags.SECRET);
     environment.replaceAll((name, value) -> value.replaceAll("\\$\\{\\w+:-}", "")); // Unset.
     return ServerFlags.config(service.command(), environment);
   }

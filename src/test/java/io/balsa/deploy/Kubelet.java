@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.SecretKeySelector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ record Kubelet(Container container, String pod, Map<String, String> configMaps) 
         String path = variable.getValueFrom().getFieldRef().getFieldPath();
         assertThat(fields).containsKey(path);
         environment.put(variable.getName(), fields.get(path));
+      } else if (variable.getValueFrom().getSecretKeyRef() != null) {
+        SecretKeySelector key = variable.getValueFrom().getSecretKeyRef();
+        assertThat(DeployFiles.text("../docs/deploy.md"))
+            .contains("secret generic " + key.getName() + " --from-literal=" + key.getKey() + "=");
+        environment.put(variable.getName(), ServerFlags.SECRET);
       } else {
         ConfigMapKeySelector key = variable.getValueFrom().getConfigMapKeyRef();
         assertThat(key.getOptional()).as("a pod starts without " + key.getName()).isTrue();

@@ -11,6 +11,9 @@ import java.util.Map;
 
 /** What the server makes of a command line and variables in a file of {@code deploy/}. */
 final class ServerFlags {
+  /** In place of the cluster secret that an operator makes. */
+  static final String SECRET = "s".repeat(32);
+
   private ServerFlags() {}
 
   /**

@@ -54,6 +54,7 @@ class SystemdTest {
   private MemberConfig config() {
     Map<String, String> environment = new HashMap<>(variables);
     environment.remove("JAVA_OPTS");
+    environment.replace("BALSA_CLUSTER_SECRET", "", ServerFlags.SECRET);
     assertThat(environment.keySet()).allMatch(name -> name.startsWith("BALSA_"));
     return ServerFlags.config(List.of("server"), environment);
   }

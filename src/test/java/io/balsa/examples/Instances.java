@@ -9,16 +9,19 @@ import java.util.List;
 final class Instances {
   private Instances() {}
 
-  static BalsaMember managed(MemberSettings settings, String seeds, String date) {
-    return BalsaMember.start(settings.managed(seeds).set("found", date));
+  static BalsaMember managed(MemberSettings settings, String seeds, String secret, String date) {
+    return BalsaMember.start(
+        settings.managed(seeds).set("cluster-secret", secret).set("found", date));
   }
 
-  static MemberSettings own(String name, Path dataDir, String peerUrl, String clientUrl) {
+  static MemberSettings own(
+      String name, Path dataDir, String peerUrl, String clientUrl, String secret) {
     return new MemberSettings()
         .name(name)
         .dataDir(dataDir)
         .listenPeerUrl(peerUrl)
-        .listenClientUrls(clientUrl);
+        .listenClientUrls(clientUrl)
+        .set("cluster-secret", secret);
   }
 
   static BalsaMember byList(MemberSettings own, String founders) {

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("extended")
 class InstancesTest {
+  private static final String SECRET = "the secret of the instances under test";
+
   @TempDir Path directory;
 
   private final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(3).toList();
@@ -84,7 +86,7 @@ class InstancesTest {
   void threeManagedInstancesFoundOneClusterAndOutliveOne() {
     String seeds = String.join(",", peerUrls);
     String date = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
-    startAll(i -> Instances.managed(own(i), seeds, date));
+    startAll(i -> Instances.managed(own(i), seeds, SECRET, date));
     members.get(0).put("k", "v");
     members.forEach(member -> assertThat(member.get("k")).isPresent());
 
@@ -95,7 +97,7 @@ class InstancesTest {
 
   private MemberSettings own(int i) {
     String name = "n" + (i + 1);
-    return Instances.own(name, directory.resolve(name), peerUrls.get(i), Ports.freeUrl())
+    return Instances.own(name, directory.resolve(name), peerUrls.get(i), Ports.freeUrl(), SECRET)
         .set("request-timeout", "30s")
         .set("quota-backend-bytes", "64MiB");
   }

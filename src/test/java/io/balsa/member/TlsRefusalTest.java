@@ -125,7 +125,7 @@ class TlsRefusalTest {
         "good      | expired   | its certificate has expired: NotAfter: | " + CLOSED,
         "good      | early     | its certificate is not valid yet: NotBefore: | " + CLOSED,
         "good      | cleartext | the other end speaks plain text, not TLS"
-            + " | does the other end expect https?",
+            + " | does the other end expect https, or a cluster secret?",
         "cleartext | good      | the other end speaks TLS or another protocol | the other end"
             + " speaks plain text, not TLS",
         "stranger  | good      | " + REFUSED + " | " + NOT_SIGNED,

@@ -214,7 +214,14 @@ class BalsaPropertiesTest {
   @Test
   void theManagedExampleNeedsNothingOfItsInstance(@TempDir Path directory) throws Exception {
     PropertySource<?> host =
-        variables(Map.of("FOUND", "2020-01-05", "BALSA_MEMBER_DATA_DIR", directory.toString()));
+        variables(
+            Map.of(
+                "FOUND",
+                "2020-01-05",
+                "CLUSTER_SECRET",
+                "s".repeat(32),
+                "BALSA_MEMBER_DATA_DIR",
+                directory.toString()));
 
     MemberConfig config =
         MadeUpHost.config(BalsaOptionsAccess.settings(options(host, example("managed"))));

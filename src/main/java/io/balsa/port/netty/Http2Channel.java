@@ -1,9 +1,14 @@
 package io.balsa.port.netty;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.impl.UnpooledHttpClientConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 
@@ -24,6 +29,12 @@ public final class Http2Channel {
         : Optional.empty();
   }
 
+  /** For a connection from {@code HttpClientAgent.connect}, with HTTP/2. */
+  public static Http2Channel ofDialled(HttpClientConnection connection) {
+    return new Http2Channel(
+        ((UnpooledHttpClientConnection) connection).unwrap().channelHandlerContext());
+  }
+
   /** Whether a connection of either HTTP version is open. Any thread. */
   public static boolean isOpen(HttpConnection connection) {
     return connection instanceof ConnectionBase base
@@ -42,6 +53,17 @@ public final class Http2Channel {
                 context.fireChannelRead(bytes);
               }
             });
+  }
+
+  /** Completes when it is closed, and leaves the connection's close handler to its owner. */
+  public Future<Void> closed() {
+    return closed(http2.channel());
+  }
+
+  static Future<Void> closed(Channel channel) {
+    Promise<Void> closed = Promise.promise();
+    channel.closeFuture().addListener(done -> closed.complete());
+    return closed.future();
   }
 
   /** Closes it at once. Vert.x would first wait for the streams, which a silent peer never ends. */

@@ -10,8 +10,8 @@
  *   <li>Fixes for clients that Vert.x would fail: {@code AuthorityRepair}, {@code UpgradeOffers},
  *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}.
  *   <li>Speed: {@code ShortAnswers}.
- *   <li>Not for the client port: {@code PeerRequest}, {@code ConnectedGrpcClient}, {@code
- *       DefaultDiscovery}.
+ *   <li>Not for the client port: {@code PeerRequest}, {@code OptionalTlsServer}, {@code
+ *       ConnectedGrpcClient}, {@code DefaultDiscovery}.
  * </ul>
  *
  * <p>Start with {@link io.balsa.port.netty.ClientServer}, which installs the handlers.

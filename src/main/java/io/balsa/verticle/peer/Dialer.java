@@ -1,11 +1,14 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
+import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.net.HostLookup;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
+import io.balsa.port.netty.Http2Channel;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientConnection;
@@ -14,33 +17,53 @@ import io.vertx.core.http.HttpConnectOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.tracing.TracingPolicy;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Opens HTTP/2 connections to peer URLs. Resolves the host name for each connection, unless the
  * peer has just shown its address.
+ *
+ * <p>With a cluster secret it dials TLS whatever the URL says. While plain text is allowed, it
+ * dials again without TLS if the other end has answered in plain text.
  */
 final class Dialer {
   // Behind NAT the expected address is wrong, and must not hold up the name for long.
   private static final long EXPECTED_MILLIS = 1_000;
   private static final int EXPECTED_MAX = 256;
+  // Beyond the deadline of every call, which takes a silent process for slow and not for foreign.
+  private static final long HANDSHAKE_SECONDS_MAX = 30;
 
   private final Map<String, String> expected = new HashMap<>(); // IP addresses, by URL.
   private final HttpClientAgent client;
-  private final AllowedNames names;
+  private final Optional<PeerOptions.Tls> tls;
+  private final SecretGuard guard; // Null without a secret.
+  private final boolean areUrlsOfMembers;
   private final HostLookup hosts;
   private final long connectTimeoutMillis;
   private final AtomicInteger turn = new AtomicInteger(); // Selects one of the addresses of a host.
 
   /**
    * @param tls certificates of this member; empty if all URLs are cleartext
+   * @param areUrlsOfMembers whether the cluster vouches for the URLs. An http URL is then dialled
+   *     despite {@link AllowedNames}, because its member has not changed to https yet
    */
-  Dialer(Vertx vertx, Optional<PeerOptions.Tls> tls, long connectTimeoutMillis) {
+  Dialer(
+      Vertx vertx,
+      Optional<PeerOptions.Tls> tls,
+      long connectTimeoutMillis,
+      boolean areUrlsOfMembers) {
+    this.tls = tls;
+    this.guard = tls.flatMap(PeerOptions.Tls::secret).orElse(null);
+    this.areUrlsOfMembers = areUrlsOfMembers;
     HttpClientOptions http =
         new HttpClientOptions()
             .setProtocolVersion(HttpVersion.HTTP_2)
@@ -49,9 +72,12 @@ final class Dialer {
             .setTcpNoDelay(true)
             .setTracingPolicy(TracingPolicy.IGNORE) // Streams belong to many requests.
             .setConnectTimeout(Math.toIntExact(connectTimeoutMillis));
-    tls.ifPresent(own -> http.setKeyCertOptions(own.key()).setTrustOptions(own.trust()));
+    tls.ifPresent(own -> http.setKeyCertOptions(own.clientKey()).setTrustOptions(own.trust()));
+    if (guard != null) {
+      http.setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL))
+          .setSslHandshakeTimeout(HANDSHAKE_SECONDS_MAX);
+    }
     this.client = vertx.createHttpClient(http);
-    this.names = tls.map(PeerOptions.Tls::names).orElse(AllowedNames.ANY);
     this.hosts = new HostLookup(vertx);
     this.connectTimeoutMillis = connectTimeoutMillis;
   }
@@ -67,9 +93,7 @@ final class Dialer {
                           "peer url must be " + Endpoint.RULE + ": " + url));
       HttpConnectOptions target =
           new HttpConnectOptions().setHost(peer.urlHost()).setPort(peer.port()).setSsl(peer.tls());
-      return connect(peer, target, expected.get(url))
-          .recover(failure -> Future.failedFuture(TlsFailure.ofConnecting(target.isSsl(), failure)))
-          .compose(this::checked);
+      return connect(peer, target, expected.get(url)).compose(this::checked);
     } catch (IllegalArgumentException | IllegalStateException e) {
       return Future.failedFuture(e);
     }
@@ -92,9 +116,42 @@ final class Dialer {
   }
 
   private Future<HttpClientConnection> connect(HttpConnectOptions target, String address) {
-    return client.connect(
-        new HttpConnectOptions(target)
-            .setServer(SocketAddress.inetSocketAddress(target.getPort(), address)));
+    if (guard == null) {
+      return connect(target, address, target.isSsl());
+    }
+    return connect(target, address, true)
+        .recover(
+            failure ->
+                SecretGuard.isPlainText(failure) && !target.isSsl() && guard.stage() == Stage.MIXED
+                    ? connect(target, address, false)
+                    : Future.failedFuture(ofSecret(failure)));
+  }
+
+  private Future<HttpClientConnection> connect(
+      HttpConnectOptions target, String address, boolean isTls) {
+    return client
+        .connect(
+            new HttpConnectOptions(target)
+                .setSsl(isTls)
+                .setServer(SocketAddress.inetSocketAddress(target.getPort(), address)))
+        .recover(failure -> Future.failedFuture(explained(isTls, failure)));
+  }
+
+  /** Vert.x reports a connection that is lost during the handshake as a failure of TLS. */
+  private static Throwable ofSecret(Throwable failure) {
+    Throwable cause =
+        failure instanceof SSLHandshakeException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return SecretGuard.explain(cause).<Throwable>map(SSLHandshakeException::new).orElse(cause);
+  }
+
+  private static Throwable explained(boolean isTls, Throwable failure) {
+    Throwable meaning = TlsFailure.ofConnecting(isTls, failure);
+    return isTls || meaning.equals(failure)
+        ? meaning
+        : new IOException(
+            "closed without a response: does the other end expect https, or a cluster secret?");
   }
 
   /**
@@ -123,7 +180,14 @@ final class Dialer {
   }
 
   private Future<HttpClientConnection> checked(HttpClientConnection connection) {
-    Optional<String> stranger = names.refusal(connection.sslSession());
+    SSLSession session = connection.sslSession();
+    if (session == null && guard != null) {
+      Http2Channel channel = Http2Channel.ofDialled(connection);
+      guard.holdPlainText(channel::abort, channel.closed());
+    }
+    boolean isVouchedFor = session == null && guard == null && areUrlsOfMembers;
+    Optional<String> stranger =
+        isVouchedFor ? Optional.empty() : tls.flatMap(own -> own.refusal(session));
     if (stranger.isEmpty()) {
       return Future.succeededFuture(connection);
     }
@@ -131,9 +195,23 @@ final class Dialer {
     return Future.failedFuture(new SSLPeerUnverifiedException(stranger.get()));
   }
 
+  /** Adds to the headers of a call what the callee should know of this member. */
+  void introduce(MultiMap headers) {
+    if (guard != null) {
+      guard.tell(headers);
+    }
+  }
+
+  /** Takes the same from the headers of an answer. */
+  void answered(HttpClientConnection connection, MultiMap headers) {
+    if (guard != null) {
+      guard.hear(connection.sslSession(), headers);
+    }
+  }
+
   /** Replaces the certificates for new connections. */
-  Future<?> renew(PeerOptions.Tls tls) {
-    return client.updateSSLOptions(TlsMaterial.client(tls.key(), tls.trust()));
+  Future<?> renew(PeerOptions.Tls renewed) {
+    return client.updateSSLOptions(TlsMaterial.client(renewed.clientKey(), renewed.trust()));
   }
 
   Future<Void> close() {

@@ -86,6 +86,10 @@ final class InboundStream {
     return request.connection().remoteAddress().hostAddress();
   }
 
+  boolean hasTls() {
+    return request.connection().sslSession() != null;
+  }
+
   /** Whether the peer's process answers a ping in time. */
   Future<Boolean> answers(long millis) {
     return Future.succeededFuture()

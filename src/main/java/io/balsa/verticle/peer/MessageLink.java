@@ -1,5 +1,6 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.Provenance;
 import io.balsa.net.ForeignText;
 import io.balsa.raft.message.Message;
@@ -192,8 +193,18 @@ final class MessageLink implements OutboundStream.Listener {
     all.addAll(namedUrls);
     all.addAll(logUrls);
     all.addAll(listedUrls);
+    if (options.isHttps()
+        && !logUrls.isEmpty()
+        && logUrls.stream().allMatch(MessageLink::isHttps)) {
+      // Old settings and discovery must not lead back to plain text. The member itself may.
+      all.removeIf(url -> !isHttps(url) && !saidUrls.contains(url));
+    }
     all.removeAll(options.peerUrls()); // This member may have taken over the address.
     urls = List.copyOf(all);
+  }
+
+  private static boolean isHttps(String url) {
+    return Endpoint.parse(url).filter(Endpoint::tls).isPresent();
   }
 
   private void redial() {

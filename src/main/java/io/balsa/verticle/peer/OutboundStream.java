@@ -74,6 +74,7 @@ final class OutboundStream {
   static final Buffer PING = Buffer.buffer(new byte[8]);
 
   private final Vertx vertx;
+  private final Dialer dialer;
   private final Frame.Hello hello;
   private final Listener listener;
   private final long timer;
@@ -93,6 +94,7 @@ final class OutboundStream {
       long stallMillis,
       Listener listener) {
     this.vertx = vertx;
+    this.dialer = dialer;
     this.hello = hello;
     this.listener = listener;
     this.answered = true;
@@ -166,6 +168,7 @@ final class OutboundStream {
       return;
     }
     request = stream;
+    dialer.introduce(stream.headers());
     stream.exceptionHandler(failure -> end(Cause.FAILURE, "stream failed: " + text(failure)));
     stream.drainHandler(
         none -> {

@@ -86,7 +86,7 @@ final class PeerCall<Q, R, T> {
     PeerCall<Q, R, T> call = new PeerCall<>(vertx, peerUrl, method, question, reader);
     // Shorter than the call, to tell a machine that is off from a process that does not answer.
     long connectMillis = Math.max(Math.min(timeoutMillis, CONNECT_MILLIS_MIN), timeoutMillis / 3);
-    Dialer dialer = new Dialer(vertx, tls, connectMillis);
+    Dialer dialer = new Dialer(vertx, tls, connectMillis, false);
     vertx.runOnContext(none -> call.ask(dialer, timeoutMillis, answerBytesMax));
     return call.answer.future().eventually(dialer::close);
   }
@@ -99,10 +99,10 @@ final class PeerCall<Q, R, T> {
     dialer
         .dial(peerUrl)
         .onFailure(this::failed)
-        .onSuccess(connection -> request(connection, answerBytesMax));
+        .onSuccess(connection -> request(dialer, connection, answerBytesMax));
   }
 
-  private void request(HttpClientConnection connection, long answerBytesMax) {
+  private void request(Dialer dialer, HttpClientConnection connection, long answerBytesMax) {
     connection.closeHandler(none -> fail(Cause.ABSENT, "connection closed"));
     connection.exceptionHandler(this::failed);
     ConnectedGrpcClient.of(vertx, connection, answerBytesMax)
@@ -110,10 +110,15 @@ final class PeerCall<Q, R, T> {
         .compose(
             request -> {
               request.exceptionHandler(this::failed);
+              dialer.introduce(request.headers());
               return request.send(question);
             })
         .onFailure(this::failed)
-        .onSuccess(this::read);
+        .onSuccess(
+            response -> {
+              dialer.answered(connection, response.headers());
+              read(response);
+            });
   }
 
   private void read(GrpcClientResponse<Q, R> response) {

@@ -7,6 +7,7 @@ import io.vertx.core.net.TrustOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLSession;
 
 /**
  * The options of the peer transport of one member.
@@ -125,6 +126,15 @@ public record PeerOptions(
     return with(peerUrls, tls, bytes + 2L * messageBytesMax);
   }
 
+  /** Whether this member's own URL is https. */
+  boolean isHttps() {
+    return tls.filter(Tls::isHttps).isPresent();
+  }
+
+  Optional<SecretGuard> secret() {
+    return tls.flatMap(Tls::secret);
+  }
+
   private PeerOptions with(List<String> ownUrls, Optional<Tls> ownTls, long queueBytes) {
     return new PeerOptions(
         memberId,
@@ -148,16 +158,43 @@ public record PeerOptions(
   /**
    * Certificates of this member, and requirements for those of the others.
    *
-   * @param key the key and certificate of this member, as server and as client
+   * @param key the key and certificate of this member as a server
+   * @param clientKey the same as a client
    * @param trust the authorities that sign certificates of members
    * @param clientAuth whether a member that connects must show a certificate
    * @param names names that the certificate of a peer must have
+   * @param isHttps whether this member's own URL is https
+   * @param secret present if the certificates come from a cluster secret, which adds TLS to http
+   *     URLs
    */
   public record Tls(
-      KeyCertOptions key, TrustOptions trust, boolean clientAuth, AllowedNames names) {
+      KeyCertOptions key,
+      KeyCertOptions clientKey,
+      TrustOptions trust,
+      boolean clientAuth,
+      AllowedNames names,
+      boolean isHttps,
+      Optional<SecretGuard> secret) {
+    /** For an https URL, with one certificate. */
+    public Tls(KeyCertOptions key, TrustOptions trust, boolean clientAuth, AllowedNames names) {
+      this(key, key, trust, clientAuth, names, true, Optional.empty());
+    }
+
     /** Accepts certificates with any name. */
     public Tls(KeyCertOptions key, TrustOptions trust, boolean clientAuth) {
       this(key, trust, clientAuth, AllowedNames.ANY);
+    }
+
+    /**
+     * The reason to refuse the other end of a connection; empty if it is accepted.
+     *
+     * @param session null for plain text
+     */
+    Optional<String> refusal(SSLSession session) {
+      if (secret.isPresent()) {
+        return secret.get().refusal(session);
+      }
+      return session == null && !isHttps ? Optional.empty() : names.refusal(session);
     }
   }
 }

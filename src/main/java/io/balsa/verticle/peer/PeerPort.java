@@ -9,6 +9,7 @@ import io.balsa.engine.membership.JoinRequest;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;
+import io.balsa.port.netty.OptionalTlsServer;
 import io.balsa.port.netty.PeerRequest;
 import io.balsa.wire.proto.EnterRequest;
 import io.balsa.wire.proto.EnterResponse;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,13 +58,11 @@ public final class PeerPort {
   private final PeerOptions options;
   private final GrpcServer grpc;
   private final HttpServer server;
-  private final AllowedNames names;
   private final Warnings warnings = new Warnings(LOG);
 
   PeerPort(Vertx vertx, PeerOptions options) {
     this.vertx = vertx;
     this.options = options;
-    this.names = options.tls().map(PeerOptions.Tls::names).orElse(AllowedNames.ANY);
     this.grpc =
         GrpcServer.server(
             vertx,
@@ -72,12 +72,16 @@ public final class PeerPort {
                 .removeEnabledProtocol(GrpcProtocol.TRANSCODING)
                 .setMaxMessageSize(frameBytesMax(options)));
     this.server =
-        vertx
-            .createHttpServer(httpOptions(options))
+        options
+            .secret()
+            .map(guard -> OptionalTlsServer.create(vertx, httpOptions(options), guard))
+            .orElseGet(() -> vertx.createHttpServer(httpOptions(options)))
             .connectionHandler(
                 connection ->
                     connection.exceptionHandler(
-                        options.tls().isPresent() ? PeerPort::logFailure : REFUSED))
+                        options.isHttps() || options.secret().isPresent()
+                            ? PeerPort::logFailure
+                            : REFUSED))
             .exceptionHandler(REFUSED)
             .requestHandler(this::serve);
   }
@@ -129,13 +133,21 @@ public final class PeerPort {
 
   private void serve(HttpServerRequest request) {
     String host = String.valueOf(request.connection().remoteAddress().host());
-    Optional<String> stranger = names.refusal(request.connection().sslSession());
+    SSLSession session = request.connection().sslSession();
+    Optional<String> stranger = options.tls().flatMap(tls -> tls.refusal(session));
     if (stranger.isPresent()) {
       warnings.warn(host, "refused peer " + host + ": " + stranger.get());
       refuse(request, GrpcStatus.PERMISSION_DENIED, stranger.get());
       return;
     }
     warnings.forget(host);
+    options
+        .secret()
+        .ifPresent(
+            guard -> {
+              guard.hear(session, request.headers());
+              guard.tell(request.response().headers());
+            });
     String encoding = request.getHeader(GrpcHeaderNames.GRPC_ENCODING);
     if (encoding == null || encoding.equals("identity")) {
       grpc.handle(new PeerRequest(request));
@@ -205,7 +217,7 @@ public final class PeerPort {
 
   /** Replaces the certificates for new connections. */
   public Future<?> renew(PeerOptions.Tls tls) {
-    return server.updateSSLOptions(sslOptions(tls));
+    return tls.isHttps() ? server.updateSSLOptions(sslOptions(tls)) : Future.succeededFuture();
   }
 
   /** The listening port. */
@@ -213,9 +225,12 @@ public final class PeerPort {
     return server.actualPort();
   }
 
-  /** Closes the port and its calls. */
+  /** Closes the port and its calls. The data directory may be given back afterwards. */
   public Future<Void> close() {
-    return server.close();
+    return server
+        .close()
+        .eventually(
+            () -> options.secret().map(SecretGuard::kept).orElseGet(Future::succeededFuture));
   }
 
   /** A frame holds one large message or a batch, and its overhead. */
@@ -290,6 +305,7 @@ public final class PeerPort {
                     .setMaxConcurrentStreams(STREAMS_PER_CONNECTION_MAX));
     options
         .tls()
+        .filter(PeerOptions.Tls::isHttps)
         .ifPresent(
             tls ->
                 http.setSsl(true)

@@ -11,8 +11,10 @@ import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.engine.membership.Reception;
+import io.balsa.engine.membership.TlsTransition;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.net.ForeignText;
 import io.balsa.protocol.StatusJson;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.Frame;
@@ -132,6 +134,17 @@ final class PeerServer {
   /** Whether a member has a message stream open to this one. */
   boolean hears(long member) {
     return messageStreams.containsKey(member);
+  }
+
+  /** The members that have a message stream open to this one, which has a secret. */
+  Map<Long, TlsTransition.Caller> callers() {
+    Map<Long, TlsTransition.Caller> callers = new HashMap<>();
+    messageStreams.forEach(
+        (member, stream) ->
+            callers.put(
+                member,
+                new TlsTransition.Caller(ForeignText.of(stream.peer().name()), stream.hasTls())));
+    return callers;
   }
 
   private void describe(GrpcServerResponse<DescribeRequest, DescribeResponse> response) {

@@ -54,6 +54,7 @@ public final class PeerTransport {
   private final Dialer dialer;
   private final SnapshotDisk disk;
   private final PeerServer server;
+  private final Optional<TransitionWatch> transition;
   private final Map<Long, MessageLink> links = new TreeMap<>();
   private final Map<Long, SnapshotSender> senders = new ConcurrentHashMap<>(); // For stats.
   private final Map<Long, Counters> counters = new ConcurrentHashMap<>();
@@ -95,7 +96,7 @@ public final class PeerTransport {
     this.gate = gate;
     this.handshakes =
         new Handshakes(options, gate, () -> links.values().forEach(MessageLink::announce));
-    this.dialer = new Dialer(vertx, options.tls(), options.stallMillis());
+    this.dialer = new Dialer(vertx, options.tls(), options.stallMillis(), true);
     this.disk = new SnapshotDisk(vertx, addresses);
     this.server =
         new PeerServer(
@@ -109,6 +110,24 @@ public final class PeerTransport {
             this::received,
             member -> counters.getOrDefault(member, strangers),
             this::heardOf);
+    this.transition =
+        options
+            .secret()
+            .map(
+                guard ->
+                    new TransitionWatch(
+                        vertx, options.memberId(), guard, server::callers, this::tellSeal));
+  }
+
+  /** Any call carries the seal. A member that this one misses gets it with the next stream. */
+  private void tellSeal() {
+    PeerDirectory directory = new PeerDirectory(vertx, tls, options.stallMillis());
+    links.forEach(
+        (member, link) -> {
+          if (server.hears(member)) {
+            askInTurn(link.urls(), directory::describe);
+          }
+        });
   }
 
   private void received(Frame.Batch batch) {
@@ -149,6 +168,7 @@ public final class PeerTransport {
 
   /** Ends all streams. */
   public Future<?> close() {
+    transition.ifPresent(TransitionWatch::close);
     links.values().forEach(MessageLink::close);
     senders.values().forEach(SnapshotSender::cancel);
     return Future.join(server.close(), dialer.close());
@@ -161,6 +181,7 @@ public final class PeerTransport {
     } else if (input instanceof PeerInput.Members members) {
       handshakes.members(members);
       server.members(members);
+      transition.ifPresent(watch -> watch.members(members));
       guests.removeAll(members.removed());
       absent = members.absent();
       members(members.members());

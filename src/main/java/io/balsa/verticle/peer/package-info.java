@@ -24,6 +24,11 @@
  * of the {@link io.balsa.verticle.peer.AllowedNames}. The server checks it for every call, the
  * client for every connection.
  *
+ * <p>A cluster secret takes the place of the authority: see {@link
+ * io.balsa.verticle.peer.SecretCertificates}. A member's one {@link
+ * io.balsa.verticle.peer.SecretGuard} outlives its ports and transports, and knows whether plain
+ * text is still allowed. {@link io.balsa.engine.membership.TlsTransition} decides when that ends.
+ *
  * <p>A lost stream is opened again immediately. If the connection is refused, the process at the
  * other end has ended, and raft is told: if it was the leader, an election starts without a
  * timeout.

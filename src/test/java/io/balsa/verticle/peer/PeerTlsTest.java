@@ -5,6 +5,7 @@ import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestKeys;
 import io.vertx.core.Vertx;
@@ -59,6 +60,23 @@ class PeerTlsTest {
     assertThat(two.received()).isEmpty();
     assertThat(stranger.isConnected(two)).isFalse();
     assertThat(plain.isConnected(two)).isFalse();
+  }
+
+  @Test
+  void dialsNoPlainUrlFromDiscoveryOnceTheLogHasHttps() {
+    TestPeer one = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(1)));
+    TestPeer posing = TestPeer.start(vertx, 2);
+    one.knows(Map.of(2L, List.of("https://127.0.0.1:" + Ports.free())));
+
+    one.sees(Map.of("n2", List.of(posing.url())));
+
+    until(
+        "many attempts have failed",
+        () -> {
+          one.send(heartbeat(1, 2, 1));
+          return one.count(new RaftInput.Unreachable(2)) > 20 || posing.receivedCount() > 0;
+        });
+    assertThat(posing.received()).isEmpty();
   }
 
   private static PeerOptions.Tls tls(String name) {

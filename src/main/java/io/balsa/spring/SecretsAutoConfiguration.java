@@ -1,0 +1,46 @@
+package io.balsa.spring;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+
+/** Hides the cluster secret and Balsa's passwords from Actuator, even where it shows values. */
+@AutoConfiguration
+@ConditionalOnProperty(BalsaProperties.SWITCH)
+@ConditionalOnClass(SanitizingFunction.class)
+final class SecretsAutoConfiguration {
+  // The letters of a name, so that all spellings and the items of a list match.
+  private static final Pattern CONFIDENTIAL = Pattern.compile("balsa.*(clustersecret|password)");
+
+  /**
+   * Also hides other properties that contain a secret: the variable behind a placeholder, the
+   * command line, or {@code SPRING_APPLICATION_JSON}.
+   */
+  @Bean
+  SanitizingFunction balsaSanitizingFunction(Environment environment) {
+    List<String> secrets =
+        new PropertyGroup(environment, "balsa.member", BalsaProperties.MEMBER_NAMES)
+            .get("cluster-secret", Function.identity()).stream()
+                .flatMap(list -> Stream.of(list.split("[,\\r\\n]")))
+                .map(secret -> secret.replaceAll("^[\\s\"']+|[\\s\"']+$", ""))
+                .filter(secret -> !secret.isEmpty())
+                .toList();
+    return data ->
+        isConfidential(data.getKey())
+                || secrets.stream().anyMatch(String.valueOf(data.getValue())::contains)
+            ? data.withSanitizedValue()
+            : data;
+  }
+
+  private static boolean isConfidential(String name) {
+    return CONFIDENTIAL.matcher(name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "")).matches();
+  }
+}

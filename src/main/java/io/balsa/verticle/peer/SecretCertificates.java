@@ -1,0 +1,236 @@
+package io.balsa.verticle.peer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.TrustOptions;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.util.HexFormat;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
+
+/**
+ * Mutual TLS 1.3 from a shared secret. A member draws a P-256 key, and signs its own certificate.
+ * The subject is the HMAC-SHA256 of a label and the public key, under the secret. The other end
+ * recomputes it, and TLS proves possession of the private key. No other field counts. Any thread.
+ */
+final class SecretCertificates {
+  static final String PROTOCOL = "TLSv1.3";
+  static final String OTHER_SECRET = "it presents another cluster secret";
+
+  // All releases must compute the same subject.
+  private static final byte[] LABEL = "balsa peer key v1\0".getBytes(US_ASCII);
+  private static final String HMAC = "HmacSHA256";
+  private static final byte[] ECDSA_WITH_SHA256 =
+      HexFormat.of().parseHex("300a06082a8648ce3d040302");
+  private static final int INTEGER = 0x02; // The tags of DER.
+  private static final int BIT_STRING = 0x03;
+  private static final int UTC_TIME = 0x17;
+  private static final int GENERALIZED_TIME = 0x18;
+  private static final int SEQUENCE = 0x30;
+
+  private final List<String> secrets;
+  private final KeyCertOptions key;
+  private final TrustOptions trust;
+  private final SSLContext server;
+
+  /**
+   * Draws the key, which takes too long for an event loop.
+   *
+   * @param secrets the first is presented, and all are accepted
+   */
+  SecretCertificates(List<String> secrets) throws GeneralSecurityException, IOException {
+    this.secrets = List.copyOf(secrets);
+    KeyPair pair = newKey();
+    KeyManagerFactory keys =
+        keys(pair, certificate(pair, subject(secrets.get(0), pair.getPublic())));
+    TrustManager verifier = new Verifier();
+    this.key = KeyCertOptions.wrap(keys);
+    this.trust = TrustOptions.wrap(verifier);
+    this.server = SSLContext.getInstance(PROTOCOL);
+    server.init(keys.getKeyManagers(), new TrustManager[] {verifier}, null);
+  }
+
+  KeyCertOptions key() {
+    return key;
+  }
+
+  TrustOptions trust() {
+    return trust;
+  }
+
+  SSLEngine serverEngine() {
+    SSLEngine engine = server.createSSLEngine();
+    engine.setUseClientMode(false);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    parameters.setApplicationProtocols(new String[] {"h2"});
+    parameters.setNeedClientAuth(true);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  /** Checks an established session again: a resumed one has not passed the trust manager. */
+  boolean accepts(SSLSession session) {
+    try {
+      return accepts((X509Certificate) session.getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException e) {
+      return false;
+    }
+  }
+
+  private boolean accepts(X509Certificate certificate) {
+    byte[] shown = certificate.getSubjectX500Principal().getName().getBytes(UTF_8);
+    return secrets.stream()
+        .map(secret -> subject(secret, certificate.getPublicKey()).getBytes(UTF_8))
+        .anyMatch(expected -> MessageDigest.isEqual(expected, shown));
+  }
+
+  static KeyPair newKey() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
+  }
+
+  static String subject(String secret, PublicKey key) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(secret.getBytes(UTF_8), HMAC));
+      mac.update(LABEL);
+      return "CN=" + HexFormat.of().formatHex(mac.doFinal(key.getEncoded()));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has " + HMAC, e);
+    }
+  }
+
+  /** A self-signed certificate of version 1 that never expires (RFC 5280 §4.1). */
+  static Certificate certificate(KeyPair pair, String subject) throws GeneralSecurityException {
+    byte[] name = new X500Principal(subject).getEncoded();
+    byte[] signed =
+        der(
+            SEQUENCE,
+            der(INTEGER, new byte[] {1}),
+            ECDSA_WITH_SHA256,
+            name,
+            der(
+                SEQUENCE,
+                der(UTC_TIME, "700101000000Z".getBytes(US_ASCII)),
+                der(GENERALIZED_TIME, "99991231235959Z".getBytes(US_ASCII))),
+            name,
+            pair.getPublic().getEncoded());
+    Signature signature = Signature.getInstance("SHA256withECDSA");
+    signature.initSign(pair.getPrivate());
+    signature.update(signed);
+    byte[] whole =
+        der(SEQUENCE, signed, ECDSA_WITH_SHA256, der(BIT_STRING, new byte[1], signature.sign()));
+    return CertificateFactory.getInstance("X.509")
+        .generateCertificate(new ByteArrayInputStream(whole));
+  }
+
+  /** A value of less than 64 KiB. */
+  private static byte[] der(int tag, byte[]... parts) {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    for (byte[] part : parts) {
+      content.writeBytes(part);
+    }
+    int length = content.size();
+    ByteArrayOutputStream value = new ByteArrayOutputStream();
+    value.write(tag);
+    if (length > 0xff) {
+      value.write(0x82);
+      value.write(length >> 8);
+    } else if (length > 0x7f) {
+      value.write(0x81);
+    }
+    value.write(length);
+    value.writeBytes(content.toByteArray());
+    return value.toByteArray();
+  }
+
+  static KeyManagerFactory keys(KeyPair pair, Certificate certificate)
+      throws GeneralSecurityException, IOException {
+    char[] password = "in memory".toCharArray();
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("member", pair.getPrivate(), password, new Certificate[] {certificate});
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, password);
+    return keys;
+  }
+
+  /** The JDK adds no check of host names to an extended trust manager. */
+  private final class Verifier extends X509ExtendedTrustManager {
+    private void check(X509Certificate[] chain) throws CertificateException {
+      if (chain == null || chain.length == 0 || !accepts(chain[0])) {
+        throw new CertificateException(OTHER_SECRET);
+      }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      check(chain);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
+    }
+  }
+}

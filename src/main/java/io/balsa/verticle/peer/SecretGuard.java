@@ -1,0 +1,199 @@
+package io.balsa.verticle.peer;
+
+import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.net.TlsFailure;
+import io.balsa.port.netty.OptionalTlsServer;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces the cluster secret on all connections of one member, accepted or dialled, from its start
+ * to its stop. It knows the connections in plain text, and closes them when the member is sealed.
+ * Any thread.
+ */
+public final class SecretGuard implements OptionalTlsServer.Policy {
+  private static final Logger LOG = LoggerFactory.getLogger(SecretGuard.class);
+
+  /** On the calls and answers of a sealed member. It counts only over TLS. */
+  private static final String SEALED_HEADER = "balsa-sealed";
+
+  private static final String NO_SECRET = "it speaks plain text, without the cluster secret";
+
+  private final SecretCertificates certificates;
+  private final Warnings warnings = new Warnings(LOG); // Guarded by this, as the next three.
+  private final Set<Runnable> plainConnections = new HashSet<>();
+  private Supplier<Future<?>> keepSeal = Future::succeededFuture;
+  private Future<?> kept = Future.succeededFuture();
+  private volatile Stage stage = Stage.STRICT;
+  private volatile List<String> missing = List.of();
+
+  /**
+   * Refuses plain text unless {@link #begin} allows it. Too slow for an event loop.
+   *
+   * @param secrets the first is presented, and all are accepted
+   */
+  public SecretGuard(List<String> secrets) throws GeneralSecurityException, IOException {
+    this.certificates = new SecretCertificates(secrets);
+  }
+
+  /** The options for all connections of the member. */
+  public PeerOptions.Tls tls() {
+    return new PeerOptions.Tls(
+        certificates.key(),
+        certificates.key(),
+        certificates.trust(),
+        true,
+        AllowedNames.ANY,
+        false,
+        Optional.of(this));
+  }
+
+  /**
+   * Sets the stage of the data directory, before the port opens.
+   *
+   * @param keep stores the seal in that directory
+   */
+  public synchronized void begin(Stage start, Supplier<Future<?>> keep) {
+    stage = stage == Stage.SEALED ? stage : start;
+    keepSeal = keep;
+  }
+
+  public Stage stage() {
+    return stage;
+  }
+
+  /** The names of the members that hold the transition back. */
+  public List<String> missing() {
+    return missing;
+  }
+
+  void missing(List<String> names) {
+    missing = names;
+  }
+
+  /** Ends plain text for good. */
+  void seal() {
+    List<Runnable> open;
+    synchronized (this) {
+      if (stage == Stage.SEALED) {
+        return;
+      }
+      if (stage == Stage.MIXED) {
+        LOG.info("all members have the cluster secret, refusing plain text from now on");
+      }
+      stage = Stage.SEALED;
+      open = new ArrayList<>(plainConnections);
+      kept = keepSeal.get();
+    }
+    open.forEach(Runnable::run);
+  }
+
+  /** Completes when no write to the data directory is under way. */
+  synchronized Future<?> kept() {
+    return kept;
+  }
+
+  /** Adds this member's seal to the headers of a call or an answer. */
+  void tell(MultiMap headers) {
+    if (stage == Stage.SEALED) {
+      headers.set(SEALED_HEADER, "true");
+    }
+  }
+
+  /**
+   * Follows the seal of a peer.
+   *
+   * @param session has passed {@link #refusal}; null for plain text
+   */
+  void hear(SSLSession session, MultiMap headers) {
+    if (session != null && headers.contains(SEALED_HEADER)) {
+      seal();
+    }
+  }
+
+  /**
+   * The reason to refuse a peer; empty if it is accepted.
+   *
+   * @param session null for plain text
+   */
+  Optional<String> refusal(SSLSession session) {
+    if (session == null) {
+      return stage == Stage.MIXED ? Optional.empty() : Optional.of(NO_SECRET);
+    }
+    return certificates.accepts(session)
+        ? Optional.empty()
+        : Optional.of(SecretCertificates.OTHER_SECRET);
+  }
+
+  /** Whether plain text is allowed. If so, the seal will {@code close} the connection. */
+  synchronized boolean holdPlainText(Runnable close, Future<Void> closed) {
+    if (stage != Stage.MIXED) {
+      return false;
+    }
+    plainConnections.add(close);
+    closed.onComplete(done -> release(close));
+    return true;
+  }
+
+  private synchronized void release(Runnable close) {
+    plainConnections.remove(close);
+  }
+
+  @Override
+  public SSLEngine engine() {
+    return certificates.serverEngine();
+  }
+
+  @Override
+  public boolean admitsPlainText(String host, Runnable close, Future<Void> closed) {
+    boolean isAdmitted = holdPlainText(close, closed);
+    if (!isAdmitted) {
+      warn(host, NO_SECRET);
+    }
+    return isAdmitted;
+  }
+
+  @Override
+  public void handshakeFailed(String host, Throwable failure) {
+    explain(failure).ifPresent(reason -> warn(host, reason));
+  }
+
+  private synchronized void warn(String host, String reason) {
+    warnings.warn(host, "refused peer " + host + ": " + reason);
+  }
+
+  /** Whether a handshake has failed because the other end has no TLS. */
+  static boolean isPlainText(Throwable failure) {
+    return failure instanceof NotSslRecordException
+        || (failure.getCause() != null && isPlainText(failure.getCause()));
+  }
+
+  /** Why a handshake has failed, in terms of the secret; empty if TLS is not the cause. */
+  static Optional<String> explain(Throwable failure) {
+    if (isPlainText(failure)) {
+      return Optional.of(
+          NO_SECRET + "; to join a cluster that does not have it yet, set insecure-peers=true");
+    }
+    return TlsFailure.reason(failure)
+        .map(
+            reason ->
+                reason.contains(SecretCertificates.OTHER_SECRET)
+                    ? SecretCertificates.OTHER_SECRET
+                    : reason.contains("the other end")
+                        ? "it does not accept this member's cluster secret"
+                        : "it does not prove the cluster secret: " + reason);
+  }
+}
