@@ -141,7 +141,7 @@ public final class DataDir implements AutoCloseable {
   /** Whether it has or had the data of a member. */
   public boolean hasHistory() throws StorageException {
     try {
-      return isUsed(files, root) || hasDamaged();
+      return isUsed(files, root) || hasFormerData();
     } catch (IOException e) {
       throw new StorageException("storage: cannot read " + root, e);
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,7 +132,7 @@ class BalsaCommandTest {
   @EnumSource(Flag.class)
   void everyFlagIsInTheHelpAndMustHaveAValueUnlessItIsASwitch(Flag flag) {
     assertThat(Console.run("server", "--help").out())
-        .containsPattern(" " + flag.option() + "(=|\\[=)" + flag.placeholder());
+        .containsPattern(" " + flag.option() + "(=|\\[=)" + Pattern.quote(flag.placeholder()));
 
     // The flag behind it is wrong, so that no server starts.
     Console console = Console.run("server", flag.option(), "--max-txn-ops", "-1");

@@ -215,6 +215,9 @@ final class Connections {
   }
 
   private synchronized Future<?> renew(TlsMaterial pem) {
+    if (isClosed) {
+      return Future.succeededFuture();
+    }
     ClientSSLOptions tls = TlsMaterial.client(pem.keyCert(), pem.trust());
     proveKey(pem.keyManagers());
     renewedTls = tls;
