@@ -109,7 +109,7 @@ public interface Admin {
    * <p>The stream starts when its handler is set, and is cancelled by setting the handler to null.
    * It supports backpressure: while paused, it buffers a bounded number of bytes, and may fail
    * after 30 s. It does not resume after a failure. The end handler is called only if the file is
-   * complete.
+   * complete and its checksum is right.
    */
   ReadStream<Buffer> backup();
 }

@@ -2,18 +2,29 @@ package io.balsa.client.recipe;
 
 import io.balsa.client.core.Backup;
 import io.balsa.client.link.Channel;
+import io.balsa.client.link.Fault;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.watch.PlainStream;
+import io.balsa.data.Sha256;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.security.MessageDigest;
+import java.util.Arrays;
 
-/** The bytes of a backup. Reads a part when the reader has taken the previous one. */
+/**
+ * The bytes of a backup. Reads a part when the reader has taken the previous one.
+ *
+ * <p>A backup ends with the SHA-256 of all before it. The stream keeps the last bytes back until
+ * they have proved to be that, so a failed backup never has a checksum.
+ */
 public final class BackupStream extends PlainStream<Buffer> {
   private final Channel channel;
 
   // Used on the scheduler only.
   private Backup backup; // Null until it is open.
   private Future<?> reading = Future.succeededFuture();
+  private final MessageDigest digest = Sha256.digest(); // Of what was passed on.
+  private byte[] keptBack = {};
 
   public BackupStream(Channel channel) {
     super(channel.context());
@@ -45,11 +56,30 @@ public final class BackupStream extends PlainStream<Buffer> {
 
   private void take(Backup.Part part) {
     if (part == null) {
-      end(null);
-    } else if (part.bytes().length() == 0) {
+      finish();
+      return;
+    }
+    byte[] bytes = Arrays.copyOf(keptBack, keptBack.length + part.bytes().length());
+    part.bytes().getBytes(bytes, keptBack.length);
+    int passed = Math.max(0, bytes.length - Sha256.BYTES);
+    keptBack = Arrays.copyOfRange(bytes, passed, bytes.length);
+    if (passed == 0) {
       read();
     } else {
-      add(part.bytes());
+      digest.update(bytes, 0, passed);
+      add(Buffer.buffer(passed).appendBytes(bytes, 0, passed));
+    }
+  }
+
+  private void finish() {
+    isOver = true;
+    if (Arrays.equals(keptBack, digest.digest())) {
+      add(Buffer.buffer(keptBack));
+      end(null);
+    } else {
+      end(
+          Fault.badAnswer("the backup is truncated or corrupt: its checksum does not match")
+              .asRefused());
     }
   }
 
