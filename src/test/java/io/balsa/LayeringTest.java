@@ -85,6 +85,7 @@ class LayeringTest {
                   "client.recipe.KeyLatch",
                   "client.recipe.TypedMachine",
                   "client.spi",
+                  "doctor",
                   "Balsa",
                   "BalsaOptions",
                   "config.BadSettingException",
@@ -224,7 +225,12 @@ class LayeringTest {
           entry("client.recipe", client("core", "link", "lease", "watch")),
           entry("client.scope", client("core", "link", "lock")),
           entry(
-              "client.spi", client("core", "link..", "lease", "watch", "lock", "scope", "recipe")),
+              "client.spi",
+              Stream.concat(
+                      client("core", "link..", "lease", "watch", "lock", "scope", "recipe")
+                          .stream(),
+                      Stream.of("doctor.ClusterFacts"))
+                  .toList()),
           entry(
               "verticle..",
               List.of(

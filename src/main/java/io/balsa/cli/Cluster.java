@@ -36,10 +36,6 @@ final class Cluster implements AutoCloseable {
   static final String LOGIN_HINT = ": log in with --user";
 
   private static final long REQUEST_MILLIS = 10_000;
-  // A suspended process accepts connections but never answers.
-  private static final long MEMBER_MILLIS = 3_000;
-  // The first handshake of a JVM loads its TLS code, which takes seconds on a busy machine.
-  private static final long TLS_MEMBER_MILLIS = REQUEST_MILLIS;
   // Learners take requests too, though they fail the whole of /readyz.
   private static final String READY = "/readyz/linearizable_read";
   private static final int UNAUTHORIZED = 401;
@@ -136,18 +132,7 @@ final class Cluster implements AutoCloseable {
 
   /** Sends a GET request to one member, as the user. On the event loop. */
   Future<CommandClient.Answer> get(Endpoint member, String path) {
-    return commands
-        .token(member)
-        .compose(token -> commands.get(member, path, token, patience(member)));
-  }
-
-  /** Asks one member whether it is ready, without a user. On the event loop. */
-  Future<CommandClient.Answer> readiness(Endpoint member) {
-    return commands.get(member, "/readyz", null, patience(member));
-  }
-
-  private static long patience(Endpoint member) {
-    return member.tls() ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
+    return commands.token(member).compose(token -> commands.get(member, path, token));
   }
 
   /** The body of an answer; empty if it is no JSON object. */
@@ -218,7 +203,7 @@ final class Cluster implements AutoCloseable {
         endpoints(),
         member ->
             commands
-                .get(member, READY, null, patience(member))
+                .get(member, READY, null)
                 .compose(
                     answer ->
                         mustBeReady && !answer.isOk()

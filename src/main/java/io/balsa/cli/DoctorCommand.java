@@ -37,9 +37,10 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {
       "",
-      "Exit code: 0 healthy; 1 the cluster cannot be examined; 2 bad option; otherwise the worst",
-      "finding: 3 notice, nothing has failed yet; 4 warning, something has failed but the cluster",
-      "is available; 5 critical, the cluster is unavailable or may lose data."
+      "Exit code: 0 healthy, also with findings of severity info; 1 the cluster cannot be examined;",
+      "2 bad option; otherwise the worst finding: 3 notice, nothing has failed yet; 4 warning,",
+      "something has failed but the cluster is available; 5 critical, the cluster is unavailable",
+      "or may lose data."
     })
 final class DoctorCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -105,7 +106,7 @@ final class DoctorCommand implements Callable<Integer> {
   private ClusterFacts cluster(Connection connection)
       throws CommandException, InterruptedException {
     try (Cluster cluster = new Cluster(connection)) {
-      return new ClusterReader(cluster).read();
+      return cluster.await(() -> cluster.client().examine(/* followsClientUrls= */ true));
     } catch (CommandException e) {
       if (directory == null) {
         throw e;
@@ -116,6 +117,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static int exitCode(Severity worst) {
     return switch (worst) {
+      case INFO -> BalsaCommand.OK;
       case NOTICE -> 3;
       case WARNING -> 4;
       case CRITICAL -> 5;
@@ -128,7 +130,8 @@ final class DoctorCommand implements Callable<Integer> {
       JsonObject document = toJson(findings);
       failuresTolerated.ifPresent(failures -> document.put("failuresTolerated", failures));
       out.println(document.encodePrettily());
-    } else if (findings.isEmpty()) {
+    } else if (findings.stream().allMatch(finding -> finding.severity() == Severity.INFO)) {
+      findings.forEach(finding -> print(out, finding));
       out.println(healthy);
     } else {
       findings.forEach(finding -> print(out, finding));

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberInfo;
 import io.balsa.client.MemberStatus;
+import io.balsa.client.spi.StatusFacts;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
@@ -102,7 +103,7 @@ final class StatusCommand implements Callable<Integer> {
                   ? member.put("status", status)
                   : member.put(
                       "error",
-                      ClusterReader.waitingFor(status)
+                      StatusFacts.waitingFor(status)
                           .map(reason -> "the process at its URL is waiting: " + reason)
                           .orElse("member " + found + " answers at its URL"));
             })

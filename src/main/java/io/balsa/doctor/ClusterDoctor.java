@@ -9,7 +9,7 @@ import java.util.function.BiFunction;
 /** Judges a running cluster. */
 public final class ClusterDoctor {
   /** Causes stand before what they cause. */
-  private static final List<BiFunction<ClusterFacts, Commands, List<Finding>>> CAUSES =
+  private static final List<BiFunction<ClusterFacts, Tools, List<Finding>>> CAUSES =
       List.of(
           MachineChecks::stuck,
           SilenceChecks::nobodyAnswers,
@@ -29,34 +29,31 @@ public final class ClusterDoctor {
           ConditionChecks::behind,
           ConditionChecks::versions);
 
-  private static final List<BiFunction<ClusterFacts, Commands, List<Finding>>> EFFECTS =
+  private static final List<BiFunction<ClusterFacts, Tools, List<Finding>>> EFFECTS =
       List.of(ConditionChecks::notReady);
 
   private ClusterDoctor() {}
 
   /** The problems, the worst first; none if the cluster is healthy. */
-  public static List<Finding> judge(ClusterFacts facts, Commands given) {
-    Commands commands = given.suiting(facts);
+  public static List<Finding> judge(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     // The other checks compare members with each other, and would give wrong advice.
-    ForeignChecks.twoClusters(facts, commands).ifPresent(findings::add);
+    ForeignChecks.twoClusters(facts, tools).ifPresent(findings::add);
     findings.addAll(
-        findings.isEmpty()
-            ? run(CAUSES, facts, commands)
-            : ConditionChecks.warnings(facts, commands));
-    if (findings.stream().allMatch(finding -> finding.severity() == Severity.NOTICE)) {
-      findings.addAll(run(EFFECTS, facts, commands));
+        findings.isEmpty() ? run(CAUSES, facts, tools) : ConditionChecks.warnings(facts, tools));
+    if (findings.stream().allMatch(finding -> finding.severity().compareTo(Severity.NOTICE) >= 0)) {
+      findings.addAll(run(EFFECTS, facts, tools));
     }
     findings.sort(Comparator.comparing(Finding::severity));
     return List.copyOf(findings);
   }
 
   private static List<Finding> run(
-      List<BiFunction<ClusterFacts, Commands, List<Finding>>> checks,
+      List<BiFunction<ClusterFacts, Tools, List<Finding>>> checks,
       ClusterFacts facts,
-      Commands commands) {
+      Tools tools) {
     List<Finding> findings = new ArrayList<>();
-    checks.forEach(check -> findings.addAll(check.apply(facts, commands)));
+    checks.forEach(check -> findings.addAll(check.apply(facts, tools)));
     return findings;
   }
 }

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What was seen of a cluster at one moment.
@@ -27,7 +29,11 @@ public record ClusterFacts(
     this(members, reports, silences, List.of());
   }
 
-  /** A managed process that waits to found or join a cluster, and why. */
+  /**
+   * A managed process that waits to found or join a cluster, and why.
+   *
+   * @param url empty if it is the reader's own process
+   */
   public record Waiting(String url, String name, String reason) {
     /** Of the warning that it gives, and of the finding. */
     public static final String NAME = "waiting";
@@ -77,7 +83,8 @@ public record ClusterFacts(
   /**
    * What a process says of itself. Members of earlier releases leave out the later fields.
    *
-   * @param url a client URL at which it answers; empty if only another member could ask it
+   * @param url a client URL at which it answers; empty if it was asked in its own process, or
+   *     through a peer
    * @param startedMillis when the process started; 0 if unknown
    * @param clockAheadMillis how far its clock is ahead of ours; empty if unknown
    * @param leader the id of the leader that it follows; empty for none
@@ -156,6 +163,9 @@ public record ClusterFacts(
   public record Silence(String url, String reason) {
     /** The reason if a member gives no report, but its readiness probe says this. */
     public static final String STUCK = "a machine's command does not return";
+
+    /** The same for a member that cannot log the user in. */
+    public static final String LEADERLESS = "no leader is known";
   }
 
   /**
@@ -201,6 +211,33 @@ public record ClusterFacts(
         .map(Silence::reason)
         .findFirst()
         .orElse("");
+  }
+
+  /** Whether only its peers could tell of this member, because no client URL of it was asked. */
+  boolean isUnasked(Member member) {
+    return report(member).isEmpty() && silence(member).isEmpty();
+  }
+
+  /** The links of the reporting members to this one. */
+  List<Link> linksTo(String id) {
+    return reports.stream()
+        .flatMap(report -> report.links().stream())
+        .filter(link -> link.id().equals(id))
+        .toList();
+  }
+
+  /** The name of a process, with its id if another member has that name too. */
+  String label(Report report) {
+    boolean isAmbiguous =
+        Stream.concat(
+                members.stream().filter(each -> each.name().equals(report.name())).map(Member::id),
+                reports.stream().filter(each -> each.name().equals(report.name())).map(Report::id))
+            .anyMatch(id -> !id.equals(report.id()));
+    return isAmbiguous ? report.name() + " (" + report.id() + ")" : report.name();
+  }
+
+  String labels(List<Report> processes) {
+    return processes.stream().map(this::label).collect(Collectors.joining(" and "));
   }
 
   /** The member that leads by its own word. */

@@ -1,12 +1,10 @@
 package io.balsa.doctor;
 
-import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
-import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,9 +14,8 @@ import java.util.stream.Stream;
  * @param balsa how this program is started there
  * @param url the client URL of a member that answers
  * @param access options for users and certificates; empty for none
- * @param isManaged whether the cluster manages its own members, and refuses to add or promote one
  */
-public record Commands(String balsa, String url, List<String> access, boolean isManaged) {
+public record Commands(String balsa, String url, List<String> access) implements Tools {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+,=-]+");
   // Data that were kept before stay too.
   private static final String KEEP = "mv -T --backup=numbered ";
@@ -27,80 +24,61 @@ public record Commands(String balsa, String url, List<String> access, boolean is
     access = List.copyOf(access);
   }
 
-  /** For a cluster in manual mode. */
-  public Commands(String balsa, String url, List<String> access) {
-    this(balsa, url, access, false);
-  }
-
-  /** The same commands for the mode of this cluster. */
-  Commands suiting(ClusterFacts facts) {
-    return new Commands(balsa, url, access, facts.isManaged());
-  }
-
-  /** The same commands for a member that answers and is not this one, best the leader. */
-  Commands besides(ClusterFacts facts, String member) {
-    Comparator<Report> isLeader =
-        Comparator.comparing(report -> report.leader().equals(report.id()));
-    return facts.reports().stream()
-        .filter(report -> !report.id().equals(member) && !report.url().isEmpty())
-        .max(isLeader)
-        .map(report -> at(report.url()))
-        .orElse(this);
-  }
-
-  /** The same commands for the member at this URL. */
-  Commands at(String otherUrl) {
-    return new Commands(balsa, otherUrl, access, isManaged);
-  }
-
   /** The text as one word of a shell command. */
   public static String word(String text) {
     return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
-  Step remove(Member member) {
+  @Override
+  public Tools at(String otherUrl) {
+    return new Commands(balsa, otherUrl, access);
+  }
+
+  @Override
+  public Step remove(Member member) {
     return member("remove", member.reference());
   }
 
-  /**
-   * How a member gets its data from the others after it lost its own: under a new id, because it
-   * would vote without what it has forgotten.
-   *
-   * @param dataDirs where it had them, with the member stopped; they are kept under another name
-   */
-  List<Step> replace(Member member, List<String> dataDirs) {
-    List<Step> steps = new ArrayList<>();
-    steps.add(remove(member));
-    steps.addAll(join(member, dataDirs));
-    return steps;
+  @Override
+  public Step addLearner(Member member) {
+    return member("add", member.name(), String.join(",", member.peerUrls()));
   }
 
-  /** How a member that is not in the cluster any more joins it anew. */
-  List<Step> join(Member member, List<String> dataDirs) {
+  @Override
+  public Step promote(Member member) {
+    return member("promote --wait", member.name());
+  }
+
+  @Override
+  public Step moveAside(String dataDir) {
+    return Step.run(KEEP + word(dataDir + "/member") + " " + word(dataDir + "/member.old"));
+  }
+
+  @Override
+  public Optional<Step> recover(String dataDir) {
+    return Optional.of(
+        Step.run(balsa + " recover " + (dataDir.isEmpty() ? "DATA-DIR" : word(dataDir))));
+  }
+
+  @Override
+  public Step explainFailedStart() {
+    return Step.todo("If it exits again, check its data directory: " + balsa + " doctor DATA-DIR");
+  }
+
+  @Override
+  public List<Step> unpark(List<String> machines) {
     List<Step> steps = new ArrayList<>();
-    for (String dataDir : dataDirs) {
-      steps.add(Step.run(KEEP + word(dataDir + "/member") + " " + word(dataDir + "/member.old")));
-    }
-    if (isManaged) {
-      steps.add(
-          Step.todo(Text.format("Start %s: it joins as a new member by itself", member.name())));
-      return steps;
-    }
-    steps.add(member("add", member.name(), String.join(",", member.peerUrls())));
+    machines.forEach(machine -> steps.add(client("machine parked", machine)));
     steps.add(
-        Step.todo(Text.format("Start %s with --initial-cluster-state existing", member.label())));
-    steps.add(member("promote --wait", member.name()));
+        Step.todo(
+            "Fix the cause, then retry the timers. Discard those that must not run with balsa machine drop"));
+    machines.forEach(machine -> steps.add(client("machine retry --all", machine)));
     return steps;
   }
 
-  /** How the data of a stopped survivor become a cluster of their own. */
-  Step recover(String dataDir) {
-    return Step.run(balsa + " recover " + (dataDir.isEmpty() ? "DATA-DIR" : word(dataDir)));
-  }
-
-  /** A subcommand of {@code balsa machine}, with its options. */
-  Step machine(String command, String name) {
-    return client("machine " + command, name);
+  @Override
+  public String machineRemoval() {
+    return "balsa machine remove";
   }
 
   private Step member(String command, String name, String... more) {

@@ -4,6 +4,7 @@ import static io.balsa.doctor.Finding.Certainty.CERTAIN;
 import static io.balsa.doctor.Finding.Certainty.LIKELY;
 import static io.balsa.doctor.Finding.Certainty.POSSIBLE;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
+import static io.balsa.doctor.Finding.Severity.INFO;
 import static io.balsa.doctor.Finding.Severity.NOTICE;
 import static io.balsa.doctor.Finding.Severity.WARNING;
 
@@ -31,12 +32,12 @@ final class ConditionChecks {
   static final String NO_DISCOVERY = "no-discovery";
 
   private static final String MORE_HEAP =
-      "Delete keys and compact, or do a rolling restart with a larger heap (-Xmx) and, if set, a larger --memory-budget-bytes";
+      "Delete keys and compact, or do a rolling restart with a larger heap (-Xmx) and, if set, a larger memory-budget-bytes";
 
   private ConditionChecks() {}
 
   /** What the members warn of themselves; one finding for those that warn of the same. */
-  static List<Finding> warnings(ClusterFacts facts, Commands commands) {
+  static List<Finding> warnings(ClusterFacts facts, Tools tools) {
     Map<Warning, List<Report>> warned = new LinkedHashMap<>();
     for (Report report : facts.reports()) {
       for (Warning warning : report.warnings()) {
@@ -44,13 +45,13 @@ final class ConditionChecks {
       }
     }
     return warned.entrySet().stream()
-        .flatMap(each -> warning(facts, commands, each.getKey(), each.getValue()).stream())
+        .flatMap(each -> warning(facts, tools, each.getKey(), each.getValue()).stream())
         .toList();
   }
 
   private static Optional<Finding> warning(
-      ClusterFacts facts, Commands commands, Warning warning, List<Report> members) {
-    String names = members.stream().map(Report::name).collect(Collectors.joining(" and "));
+      ClusterFacts facts, Tools tools, Warning warning, List<Report> members) {
+    String names = facts.labels(members);
     Severity failed = 2 * members.size() > facts.expected().size() ? CRITICAL : WARNING;
     return switch (warning.name()) {
       case "disk-full" ->
@@ -66,36 +67,32 @@ final class ConditionChecks {
               failed,
               warning,
               names,
-              "Delete keys, or do a rolling restart with --quota-backend-bytes "
+              "Delete keys, or do a rolling restart with quota-backend-bytes="
                   + 2 * members.get(0).quotaBytes());
       case "near-quota" ->
           finding(
               NOTICE,
               warning,
               names,
-              "Delete keys, or do a rolling restart with --quota-backend-bytes "
+              "Delete keys, or do a rolling restart with quota-backend-bytes="
                   + 2 * members.get(0).quotaBytes());
       case "heap-full" -> finding(failed, warning, names, MORE_HEAP);
       case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
       case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
-      case "no-quorum" ->
-          MajorityCheck.lostMajority(facts, commands).isEmpty()
-              ? finding(
-                  SilenceChecks.severity(facts),
-                  warning,
-                  names,
-                  "Check the network between " + names + " and the voters, in both directions")
+      case MajorityCheck.NO_QUORUM ->
+          MajorityCheck.lostMajority(facts, tools).isEmpty()
+              ? Optional.of(cutOff(facts, members))
               : Optional.empty();
       case "not-managed" ->
           finding(
               NOTICE,
               warning,
               names,
-              "Finish the rolling restart with --membership managed. Until then, members are added and replaced by hand");
+              "Finish the rolling restart with membership=managed. Until then, members are added and replaced by hand");
       case ForeignChecks.NAME -> Optional.empty();
       case PeerChecks.VOTER_SILENT -> Optional.empty(); // Each voter has a finding with the cause.
       case MachineChecks.NAME -> Optional.empty();
-      case "machine-missing" -> Optional.of(MachineChecks.missing(warning, names));
+      case "machine-missing" -> Optional.of(MachineChecks.missing(warning, names, tools));
       case "machine-newer" ->
           finding(
               NOTICE,
@@ -116,7 +113,7 @@ final class ConditionChecks {
               warning,
               names,
               "A machine runs one command and one query at a time: shorten them, send fewer, or split the machine");
-      case "timers-parked" -> Optional.of(MachineChecks.parked(warning, commands));
+      case "timers-parked" -> Optional.of(MachineChecks.parked(warning, tools));
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));
@@ -134,10 +131,45 @@ final class ConditionChecks {
               warning,
               names,
               "Fix the cause: the member restarts Hazelcast automatically. During an upgrade from 0.1.0, upgrade the remaining members");
+      // Clusters of earlier releases have it too, and their checks must stay green.
+      case "peers-insecure" ->
+          finding(
+              INFO,
+              warning,
+              names,
+              "Give all members the same cluster-secret, or peer certificates. If you have begun that, finish the rolling restart that removes insecure-peers");
+      case "backup-overdue" ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "Check that backup-dir is mounted, writable and has room, and that the cluster has a leader. Backups then resume by themselves");
+      case "backup-local" ->
+          finding(
+              NOTICE,
+              warning,
+              names,
+              "Set backup-dir to storage that outlives the host, such as a shared volume, or copy each backup there");
       case "clocks-apart" -> Optional.empty(); // Looked at by ourselves, and a minute newer.
       default -> // Of a later release.
           finding(WARNING, warning, names, "Read the documentation of its release");
     };
+  }
+
+  /** Leaves out the members' own advice: a recovery would split a majority that lives. */
+  private static Finding cutOff(ClusterFacts facts, List<Report> members) {
+    String names = facts.labels(members);
+    return new Finding(
+        SilenceChecks.severity(facts),
+        CERTAIN,
+        MajorityCheck.NO_QUORUM,
+        names
+            + ": no leader is known, but a majority of the voters may be running, so do not recover",
+        List.of(
+            PeerChecks.reconnect(
+                members.stream().flatMap(report -> report.links().stream()).toList(),
+                names,
+                "the voters")));
   }
 
   private static Optional<Finding> finding(
@@ -152,7 +184,7 @@ final class ConditionChecks {
   }
 
   private static String dataDirs(List<Report> members) {
-    return members.stream().map(Report::dataDir).collect(Collectors.joining(" and "));
+    return members.stream().map(Report::dataDir).distinct().collect(Collectors.joining(" and "));
   }
 
   static Step renew(String subject) {
@@ -162,7 +194,7 @@ final class ConditionChecks {
   }
 
   /** Compares the clocks of the members, and ours with them where that tells which one is wrong. */
-  static List<Finding> clocks(ClusterFacts facts, Commands commands) {
+  static List<Finding> clocks(ClusterFacts facts, Tools tools) {
     List<Report> known =
         facts.reports().stream().filter(each -> each.clockAheadMillis().isPresent()).toList();
     if (known.size() < 2) {
@@ -183,24 +215,23 @@ final class ConditionChecks {
         ? List.of()
         : known.stream()
             .filter(each -> Math.abs(each.clockAheadMillis().get() - usual) > CLOCK_MILLIS_MAX)
-            .map(each -> clock(each, each.clockAheadMillis().get() - usual))
+            .map(each -> clock(facts.label(each), each.clockAheadMillis().get() - usual))
             .toList();
   }
 
-  private static Finding clock(Report member, long aheadMillis) {
+  private static Finding clock(String member, long aheadMillis) {
     return new Finding(
         NOTICE,
         LIKELY,
         "clocks-apart",
         Text.format(
             "%s: its clock is %d s %s the others",
-            member.name(), Math.abs(aheadMillis) / 1_000, aheadMillis > 0 ? "ahead of" : "behind"),
+            member, Math.abs(aheadMillis) / 1_000, aheadMillis > 0 ? "ahead of" : "behind"),
         List.of(
-            Step.todo(
-                Text.format("Synchronize the clock on the host of %s with NTP", member.name()))));
+            Step.todo(Text.format("Synchronize the clock on the host of %s with NTP", member))));
   }
 
-  static List<Finding> behind(ClusterFacts facts, Commands commands) {
+  static List<Finding> behind(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     facts
         .leader()
@@ -235,10 +266,10 @@ final class ConditionChecks {
         .orElse(id);
   }
 
-  static List<Finding> versions(ClusterFacts facts, Commands commands) {
+  static List<Finding> versions(ClusterFacts facts, Tools tools) {
     Map<String, List<String>> members = new TreeMap<>();
     for (Report report : facts.reports()) {
-      members.computeIfAbsent(report.version(), none -> new ArrayList<>()).add(report.name());
+      members.computeIfAbsent(report.version(), none -> new ArrayList<>()).add(facts.label(report));
     }
     return members.size() < 2
         ? List.of()
@@ -255,7 +286,7 @@ final class ConditionChecks {
   }
 
   /** Only where nothing else explains it. */
-  static List<Finding> notReady(ClusterFacts facts, Commands commands) {
+  static List<Finding> notReady(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     for (Report report : facts.reports()) {
       List<String> reasons =
@@ -266,11 +297,11 @@ final class ConditionChecks {
                 SilenceChecks.severity(facts),
                 POSSIBLE,
                 "not-ready",
-                Text.format("%s is not ready: %s", report.name(), String.join("; ", reasons)),
+                Text.format("%s is not ready: %s", facts.label(report), String.join("; ", reasons)),
                 List.of(
                     Step.todo(
                         "Check again in a minute. If the problem persists, read the log of "
-                            + report.name()))));
+                            + facts.label(report)))));
       }
     }
     return findings;

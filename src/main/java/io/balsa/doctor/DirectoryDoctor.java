@@ -43,7 +43,7 @@ public final class DirectoryDoctor {
    * @param cluster without reports if nobody answers
    */
   public static List<Finding> judge(DirectoryFacts facts, ClusterFacts cluster, Commands commands) {
-    DirectoryDoctor doctor = new DirectoryDoctor(facts, cluster, commands.suiting(cluster));
+    DirectoryDoctor doctor = new DirectoryDoctor(facts, cluster, commands);
     List<Finding> findings = new ArrayList<>();
     doctor.damaged().ifPresent(findings::add);
     doctor.inUse().ifPresent(findings::add);
@@ -118,9 +118,8 @@ public final class DirectoryDoctor {
       steps.add(Step.todo("Stop " + member.label()));
     }
     steps.addAll(
-        commands
-            .besides(cluster, member.id())
-            .replace(member, facts.hasData() ? List.of(facts.path()) : List.of()));
+        Rejoining.replace(
+            cluster, commands, member, facts.hasData() ? List.of(facts.path()) : List.of()));
     return steps;
   }
 
@@ -229,7 +228,8 @@ public final class DirectoryDoctor {
     List<Step> steps = new ArrayList<>();
     steps.add(Step.todo("If the cluster no longer needs it, no action is required"));
     steps.add(Step.todo("To add it again, with its peer URL in place of PEER-URL:"));
-    steps.addAll(commands.besides(cluster, own.id()).join(again, List.of(facts.path())));
+    steps.addAll(
+        Rejoining.join(cluster, commands.besides(cluster, own.id()), again, List.of(facts.path())));
     return warning(
         CERTAIN,
         "removed",

@@ -22,7 +22,7 @@ final class DivergenceCheck {
 
   private DivergenceCheck() {}
 
-  static List<Finding> diverged(ClusterFacts facts, Commands commands) {
+  static List<Finding> diverged(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
       facts.reports().stream()
@@ -33,14 +33,15 @@ final class DivergenceCheck {
               index ->
                   findings.add(
                       withCause(
-                          ofMember(facts, commands, member, index),
+                          facts,
+                          ofMember(facts, tools, member, index),
                           facts.report(member).stream())));
     }
     if (!findings.isEmpty() && !hasSoundMajority(facts)) {
-      return List.of(withCause(withoutSoundMajority(commands), facts.reports().stream()));
+      return List.of(withCause(facts, withoutSoundMajority(tools), facts.reports().stream()));
     }
     if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
-      findings.add(withCause(withoutMajority(commands), facts.reports().stream()));
+      findings.add(withCause(facts, withoutMajority(facts), facts.reports().stream()));
     }
     return findings;
   }
@@ -59,7 +60,7 @@ final class DivergenceCheck {
   }
 
   /** Their logs are the only record of the right state, so none of them may be emptied. */
-  private static Finding withoutSoundMajority(Commands commands) {
+  private static Finding withoutSoundMajority(Tools tools) {
     return new Finding(
         CRITICAL,
         CERTAIN,
@@ -70,16 +71,21 @@ final class DivergenceCheck {
             Step.todo("Do not remove or empty any member. Stop them, and copy each data directory"),
             Step.todo("Start them with the release and the code that they ran before"),
             Step.todo(
-                "If that fails, restore a backup, or accept the state of one member with "
-                    + commands.recover("").text())));
+                "If that fails, restore a backup"
+                    + tools
+                        .recover("")
+                        .map(step -> ", or accept the state of one member with " + step.text())
+                        .orElse(
+                            ": start all instances empty, with membership=managed and restore-from"))));
   }
 
   /**
    * Adds the state machines that one of these members suspects: they would diverge again. Only
-   * release 0.3.0 names suspects, so the cluster version is 3, at which every member runs commands.
+   * release 0.3.0 names suspects, so the cluster version is 3, at which every member runs tools.
    */
-  private static Finding withCause(Finding finding, Stream<Report> reports) {
-    Optional<String> cause = reports.flatMap(report -> suspects(report).stream()).findFirst();
+  private static Finding withCause(ClusterFacts facts, Finding finding, Stream<Report> reports) {
+    Optional<String> cause =
+        reports.flatMap(report -> suspects(facts, report).stream()).findFirst();
     if (cause.isEmpty()) {
       return finding;
     }
@@ -94,20 +100,19 @@ final class DivergenceCheck {
         Stream.concat(Stream.of(fix), finding.steps().stream()).toList());
   }
 
-  private static Optional<String> suspects(Report report) {
+  private static Optional<String> suspects(ClusterFacts facts, Report report) {
     return report.warnings().stream()
         .filter(warning -> warning.name().equals(NAME))
         .flatMap(warning -> SUSPECTS.matcher(warning.detail()).results())
-        .map(found -> "On " + report.name() + ", " + found.group())
+        .map(found -> "On " + facts.label(report) + ", " + found.group())
         .findFirst();
   }
 
-  private static Finding ofMember(
-      ClusterFacts facts, Commands commands, Member member, long index) {
+  private static Finding ofMember(ClusterFacts facts, Tools tools, Member member, long index) {
     String dataDir = facts.report(member).map(Report::dataDir).orElse("DATA-DIR");
     List<Step> steps = new ArrayList<>();
     steps.add(Step.todo("Stop " + member.label()));
-    steps.addAll(commands.besides(facts, member.id()).replace(member, List.of(dataDir)));
+    steps.addAll(Rejoining.replace(facts, tools, member, List.of(dataDir)));
     return new Finding(
         CRITICAL,
         CERTAIN,
@@ -119,7 +124,7 @@ final class DivergenceCheck {
         steps);
   }
 
-  private static Finding withoutMajority(Commands commands) {
+  private static Finding withoutMajority(ClusterFacts facts) {
     return new Finding(
         CRITICAL,
         CERTAIN,
@@ -132,6 +137,6 @@ final class DivergenceCheck {
                     + " whose data is correct"),
             Step.todo(
                 "Replace the others, one at a time: remove the member, move its data directory aside and "
-                    + (commands.isManaged() ? "start it again" : "add it as a new member"))));
+                    + (facts.isManaged() ? "start it again" : "add it as a new member"))));
   }
 }

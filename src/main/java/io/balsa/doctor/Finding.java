@@ -23,7 +23,9 @@ public record Finding(
     /** Something has failed, and the cluster serves without it. */
     WARNING,
     /** Nothing has failed yet. */
-    NOTICE
+    NOTICE,
+    /** The cluster is healthy, but a setting should change. */
+    INFO
   }
 
   /** How sure it is. */

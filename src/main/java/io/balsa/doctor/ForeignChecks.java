@@ -25,7 +25,7 @@ final class ForeignChecks {
   private ForeignChecks() {}
 
   /** Members of both clusters have answered. Clusters that have no contact are no finding here. */
-  static Optional<Finding> twoClusters(ClusterFacts facts, Commands commands) {
+  static Optional<Finding> twoClusters(ClusterFacts facts, Tools tools) {
     List<List<Report>> all = clusters(facts.reports());
     List<List<Report>> clusters =
         all.stream()
@@ -47,11 +47,11 @@ final class ForeignChecks {
                 clusters.size(),
                 clusters.stream().map(ForeignChecks::describe).collect(Collectors.joining("; ")),
                 isFoundedTwice ? FOUNDED_TWICE : ""),
-            cure(commands, isFoundedTwice)));
+            cure(facts, isFoundedTwice)));
   }
 
   /** Only one of the clusters has answered. */
-  static List<Finding> foreignCluster(ClusterFacts facts, Commands commands) {
+  static List<Finding> foreignCluster(ClusterFacts facts, Tools tools) {
     List<Foreign> foreign =
         facts.reports().stream().flatMap(report -> report.foreign().stream()).distinct().toList();
     List<String> evidence = new ArrayList<>();
@@ -74,8 +74,8 @@ final class ForeignChecks {
     List<Step> steps = new ArrayList<>();
     steps.add(
         Step.todo(
-            "If you have just stopped it, check again in 30 s. Otherwise compare the clusters: run this command with members of both in --endpoints"));
-    steps.addAll(cure(commands, isFoundedTwice));
+            "If you have just stopped it, check again in 30 s. Otherwise compare the clusters: diagnose again, with members of both as endpoints"));
+    steps.addAll(cure(facts, isFoundedTwice));
     return List.of(
         new Finding(
             isFoundedTwice ? CRITICAL : SilenceChecks.severity(facts),
@@ -103,7 +103,7 @@ final class ForeignChecks {
   }
 
   /** No step is a command: only a person knows which writes may be lost. */
-  private static List<Step> cure(Commands commands, boolean isFoundedTwice) {
+  private static List<Step> cure(ClusterFacts facts, boolean isFoundedTwice) {
     List<Step> steps = new ArrayList<>();
     if (!isFoundedTwice) {
       steps.add(
@@ -114,24 +114,18 @@ final class ForeignChecks {
             "Choose the cluster to keep. Writes to any other are lost, so first copy the keys that you need",
             "Stop the members of the other clusters",
             "Move their data directories aside",
-            Text.format(
-                "If the cluster that you keep has no quorum without them, stop it, run %s recover DATA-DIR for its newest member, and start that one",
-                commands.balsa()))
+            "If the cluster that you keep has no quorum without them, diagnose it again: that gives the steps to recover it")
         .map(Step::todo)
         .forEach(steps::add);
-    if (commands.isManaged()) {
+    if (facts.isManaged()) {
       steps.add(
           Step.todo(
-              "Start the stopped instances with --membership managed: they join as new members by themselves"));
+              "Start the stopped instances with membership=managed: they join as new members by themselves"));
       return steps;
     }
     Stream.of(
-            Text.format(
-                "Add each stopped member as a new one: %1$s member remove NAME if it is listed, then %1$s member add NAME PEER-URL",
-                commands.balsa()),
-            Text.format(
-                "Start it with --initial-cluster-state existing, and run %s member promote --wait NAME",
-                commands.balsa()))
+            "Add each stopped member as a new one: remove it if it is listed, then add it as a learner",
+            "Start it with " + Rejoining.AS_EXISTING + ", and promote it")
         .map(Step::todo)
         .forEach(steps::add);
     return steps;
@@ -144,7 +138,11 @@ final class ForeignChecks {
         cluster.stream().mapToLong(Report::revision).max().orElseThrow(),
         cluster.stream().allMatch(report -> report.leader().isEmpty()) ? " without a leader" : "",
         cluster.stream()
-            .map(report -> Text.format("%s (%s)", report.name(), report.url()))
+            .map(
+                report ->
+                    Text.format(
+                        "%s (%s)",
+                        report.name(), report.url().isEmpty() ? report.id() : report.url()))
             .collect(Collectors.joining(" and ")));
   }
 

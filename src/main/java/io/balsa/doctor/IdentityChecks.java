@@ -18,7 +18,7 @@ final class IdentityChecks {
   private IdentityChecks() {}
 
   /** Two votes under one id can elect two leaders, so that writes get lost. */
-  static List<Finding> twoProcesses(ClusterFacts facts, Commands commands) {
+  static List<Finding> twoProcesses(ClusterFacts facts, Tools tools) {
     Map<String, List<Report>> processes = new LinkedHashMap<>();
     for (Report report : facts.reports()) {
       processes.computeIfAbsent(report.id(), id -> new ArrayList<>()).add(report);
@@ -26,13 +26,13 @@ final class IdentityChecks {
     List<Finding> findings = new ArrayList<>();
     for (List<Report> same : processes.values()) {
       if (same.size() > 1) {
-        findings.add(twoProcesses(facts, same, commands));
+        findings.add(twoProcesses(facts, same, tools));
       }
     }
     return findings;
   }
 
-  private static Finding twoProcesses(ClusterFacts facts, List<Report> same, Commands commands) {
+  private static Finding twoProcesses(ClusterFacts facts, List<Report> same, Tools tools) {
     String name = same.get(0).name();
     List<Step> steps = new ArrayList<>();
     steps.add(
@@ -45,9 +45,8 @@ final class IdentityChecks {
         .ifPresent(
             member ->
                 steps.addAll(
-                    commands
-                        .besides(facts, member.id())
-                        .replace(member, same.stream().map(Report::dataDir).toList())));
+                    Rejoining.replace(
+                        facts, tools, member, same.stream().map(Report::dataDir).toList())));
     return new Finding(
         CRITICAL,
         CERTAIN,
@@ -62,7 +61,7 @@ final class IdentityChecks {
         steps);
   }
 
-  static List<Finding> otherCluster(ClusterFacts facts, Commands commands) {
+  static List<Finding> otherCluster(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     String expected = facts.reports().isEmpty() ? "" : facts.reports().get(0).clusterId();
     for (Report report : facts.reports()) {
@@ -74,10 +73,11 @@ final class IdentityChecks {
                 "other-cluster",
                 Text.format(
                     "%s belongs to another cluster: %s, not %s",
-                    report.url(), report.clusterId(), expected),
+                    report.url().isEmpty() ? facts.label(report) : report.url(),
+                    report.clusterId(),
+                    expected),
                 List.of(
-                    Step.todo(
-                        "Check one cluster at a time: list only its members in --endpoints"))));
+                    Step.todo("Check one cluster at a time: list only its members as endpoints"))));
       }
     }
     return findings;

@@ -42,7 +42,7 @@ final class MachineChecks {
   /** Members that wait for the same command. */
   private record Stuck(String id, String text, List<Report> members) {}
 
-  static List<Finding> stuck(ClusterFacts facts, Commands commands) {
+  static List<Finding> stuck(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     Map<Long, Stuck> byIndex = new TreeMap<>();
     for (Report report : facts.reports()) {
@@ -60,8 +60,8 @@ final class MachineChecks {
           } else {
             findings.add(
                 text.startsWith(QUERY)
-                    ? ofQuery(report.name(), text)
-                    : pastDeadline(report.name(), text));
+                    ? ofQuery(facts.label(report), text)
+                    : pastDeadline(facts.label(report), text));
           }
         }
       }
@@ -90,7 +90,7 @@ final class MachineChecks {
                 Text.format(
                     "Find %s in the log of %s: it shows where the code is", LOG_LINE, member)),
             Step.todo(
-                "Fix the machine. If it is only slow, raise --machine-timeout, and keep it below --request-timeout"),
+                "Fix the machine. If it is only slow, raise machine-timeout, and keep it below request-timeout"),
             Step.todo("Restart " + member + " to end the thread, unless it returns")));
   }
 
@@ -98,7 +98,7 @@ final class MachineChecks {
    * Of the members with these names, which lack an active machine or have only older versions of
    * it.
    */
-  static Finding missing(Warning warning, String members) {
+  static Finding missing(Warning warning, String members, Tools tools) {
     return new Finding(
         WARNING,
         CERTAIN,
@@ -107,29 +107,25 @@ final class MachineChecks {
         List.of(
             Step.todo(
                 Text.format(
-                    "Restart %s with the machine's code in the active version or a higher one: addMachine, or --machines and --machine-class-path. Commands run only on a leader that has it",
+                    "Restart %s with the machine's code in the active version or a higher one: addMachine, or the settings machines and machine-class-path. Commands run only on a leader that has it",
                     members)),
             Step.todo(
-                "If the machine is no longer used, delete its keys and timers instead: see balsa machine remove")));
+                "If the machine is no longer used, delete its keys and timers instead: see "
+                    + tools.machineRemoval())));
   }
 
   /** Timers are replicated, so the finding names no member. */
-  static Finding parked(Warning warning, Commands commands) {
+  static Finding parked(Warning warning, Tools tools) {
     Matcher found = MACHINES.matcher(warning.detail());
     List<String> machines =
         List.of(found.lookingAt() ? found.group(1).split(", ") : new String[] {"NAME"});
-    List<Step> steps = new ArrayList<>();
-    machines.forEach(machine -> steps.add(commands.machine("parked", machine)));
-    steps.add(
-        Step.todo(
-            "Fix the cause, then retry the timers. Discard those that must not run with balsa machine drop"));
-    machines.forEach(machine -> steps.add(commands.machine("retry --all", machine)));
-    return new Finding(WARNING, CERTAIN, warning.name(), condition(warning), steps);
+    return new Finding(
+        WARNING, CERTAIN, warning.name(), condition(warning), tools.unpark(machines));
   }
 
   /** Without the member's own advice. Names have no spaces. */
   private static String condition(Warning warning) {
-    return warning.detail().replaceFirst(": (install|see) .*", "");
+    return warning.detail().replaceFirst(": (install|see|fix) .*", "");
   }
 
   private static Finding ofQuery(String member, String text) {
@@ -138,24 +134,24 @@ final class MachineChecks {
         CERTAIN,
         NAME,
         Text.format("%s: %s, so its other queries time out", member, text),
-        List.of(findCode(member), Step.todo("Restart " + member + ". No flag is needed")));
+        List.of(findCode(member), Step.todo("Restart " + member + ". No setting is needed")));
   }
 
   private static Finding ofCommand(ClusterFacts facts, Stuck stuck, long appliedIndex) {
-    String names = names(stuck.members());
+    String names = names(facts, stuck.members());
     List<Report> past =
         facts.reports().stream().filter(each -> each.appliedIndex() > appliedIndex).toList();
     if (!past.isEmpty()) {
-      return finishedElsewhere(names, stuck.text(), past);
+      return finishedElsewhere(facts, names, stuck.text(), past);
     }
     List<Step> steps = new ArrayList<>();
-    steps.add(findCode(stuck.members().get(0).name()));
+    steps.add(findCode(facts.label(stuck.members().get(0))));
     List<Member> silent = facts.silent().stream().filter(member -> member.hasStarted()).toList();
     if (!silent.isEmpty()) {
       steps.add(
           Step.todo(
               Text.format(
-                  "Start %s with unchanged flags, and run doctor again: %s",
+                  "Start %s with unchanged settings, and diagnose again: %s",
                   SilenceChecks.labels(silent), DANGER)));
     }
     steps.addAll(skip(stuck.id()));
@@ -167,18 +163,20 @@ final class MachineChecks {
         steps);
   }
 
-  private static Finding finishedElsewhere(String names, String text, List<Report> past) {
+  private static Finding finishedElsewhere(
+      ClusterFacts facts, String names, String text, List<Report> past) {
     return new Finding(
         WARNING,
         CERTAIN,
         NAME,
         Text.format(
-            "%s: %s, but %s %s past it", names, text, names(past), past.size() == 1 ? "is" : "are"),
+            "%s: %s, but %s %s past it",
+            names, text, names(facts, past), past.size() == 1 ? "is" : "are"),
         List.of(
             Step.todo(
                 Text.format(
-                    "Restart %s with the same machine code as %s, and with --skip-commands only if %2$s has skipped this command: %s",
-                    names, past.get(0).name(), DANGER)),
+                    "Restart %s with the same machine code as %s, and with skip-commands only if %2$s has skipped this command: %s",
+                    names, facts.label(past.get(0)), DANGER)),
             Step.todo(
                 "If a member gets stuck again, replace it: remove it, move its data directory aside and add it as a new member")));
   }
@@ -198,7 +196,7 @@ final class MachineChecks {
     List<Report> past =
         facts.reports().stream().filter(each -> !each.notReady().contains(Silence.STUCK)).toList();
     if (!past.isEmpty()) { // The login has waited for the entries before it.
-      return Optional.of(finishedElsewhere(names, Silence.STUCK, past));
+      return Optional.of(finishedElsewhere(facts, names, Silence.STUCK, past));
     }
     List<Step> steps = new ArrayList<>();
     steps.add(
@@ -240,12 +238,12 @@ final class MachineChecks {
     return List.of(
         Step.todo(
             Text.format(
-                "Stop all members, then start them with --skip-commands %s. Keep any IDs that the flag already has",
+                "Stop all members, then start them with skip-commands=%s. Keep any IDs that the setting already has",
                 id)),
-        Step.todo("Fix the machine, and remove the flag with the next rolling restart"));
+        Step.todo("Fix the machine, and remove the setting with the next rolling restart"));
   }
 
-  private static String names(List<Report> members) {
-    return members.stream().map(Report::name).sorted().collect(Collectors.joining(" and "));
+  private static String names(ClusterFacts facts, List<Report> members) {
+    return members.stream().map(facts::label).sorted().collect(Collectors.joining(" and "));
   }
 }

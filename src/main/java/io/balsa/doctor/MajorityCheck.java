@@ -1,26 +1,42 @@
 package io.balsa.doctor;
 
 import static io.balsa.doctor.Finding.Certainty.CERTAIN;
+import static io.balsa.doctor.Finding.Certainty.LIKELY;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
 
 import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
+import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Of a cluster without a leader, in which too few voters are left to elect one. */
 final class MajorityCheck {
+  static final String NO_QUORUM = "no-quorum";
+
   private MajorityCheck() {}
 
-  static List<Finding> lostMajority(ClusterFacts facts, Commands commands) {
+  static List<Finding> lostMajority(ClusterFacts facts, Tools tools) {
     List<Member> voters = facts.members().stream().filter(each -> !each.learner()).toList();
     List<Member> lost = voters.stream().filter(each -> isDown(facts, each)).toList();
     // Most instances of a managed cluster are learners, and they have the data too.
-    List<Member> holders = facts.isManaged() ? facts.members() : voters;
-    List<Report> survivors = holders.stream().flatMap(each -> facts.report(each).stream()).toList();
+    List<Report> survivors =
+        facts.members().stream()
+            .flatMap(
+                member ->
+                    facts
+                        .report(member)
+                        .filter(
+                            report ->
+                                !member.learner()
+                                    || facts.isManaged()
+                                    || warning(report).isPresent())
+                        .stream())
+            .toList();
     boolean isMajorityLeft = 2 * (voters.size() - lost.size()) > voters.size();
     if (facts.serves() || survivors.isEmpty() || isMajorityLeft) {
       return List.of();
@@ -28,12 +44,12 @@ final class MajorityCheck {
     return List.of(
         new Finding(
             CRITICAL,
-            CERTAIN,
+            lost.stream().anyMatch(facts::isUnasked) ? LIKELY : CERTAIN,
             "majority-lost",
             Text.format(
                 "Quorum is lost: %s of %d voters do not respond (%s), so writes are unavailable",
                 lost.size(), voters.size(), SilenceChecks.labels(lost)),
-            steps(facts, commands, voters, lost, survivors)));
+            steps(facts, tools, voters, lost, survivors)));
   }
 
   private static boolean isDown(ClusterFacts facts, Member member) {
@@ -41,41 +57,69 @@ final class MajorityCheck {
     return facts.report(member).isEmpty()
         && !(member.isManaged() && SilenceChecks.isConnected(facts, member))
         && Trouble.of(facts.silence(member)) != Trouble.CERTIFICATE
+        && Trouble.of(facts.silence(member)) != Trouble.LEADERLESS
+        && !SilenceChecks.failsHandshakes(facts, member)
         && !ForeignChecks.isDisplaced(facts, member);
   }
 
   private static List<Step> steps(
       ClusterFacts facts,
-      Commands commands,
+      Tools tools,
       List<Member> voters,
       List<Member> lost,
       List<Report> survivors) {
     Report furthest =
         survivors.stream().max(Comparator.comparingLong(Report::commitIndex)).orElseThrow();
     List<Step> steps = new ArrayList<>();
+    if (lost.stream().anyMatch(facts::isUnasked)) {
+      steps.add(
+          Step.todo(
+              "Check whether they are running. If so, they may have a quorum of their own: repair the network, and take no other step"));
+    }
     steps.add(
         Step.todo(
             Text.format(
                 "If they still have their data, start %s. Nothing is lost then, and no other step is needed",
                 SilenceChecks.labels(lost))));
-    steps.add(
-        Step.todo(
-            "If their data is permanently lost, make sure that they cannot restart, and stop "
-                + String.join(" and ", survivors.stream().map(Report::name).toList())));
-    steps.add(commands.recover(furthest.dataDir()));
-    steps.add(Step.todo(Text.format("Start %s, and wait until it is ready", furthest.name())));
-    if (facts.isManaged()) {
-      steps.add(
-          Step.todo(
-              "Move the data directories of all other instances aside, and start them: they join as new members by themselves"));
+    String ifLost = "If their data is permanently lost, make sure that they cannot restart";
+    Optional<Step> command = tools.recover(furthest.dataDir());
+    // Members in managed mode warn also while their cluster is not converted.
+    Optional<Report> warner =
+        survivors.stream()
+            .filter(each -> warning(each).isPresent())
+            .max(Comparator.comparingLong(Report::commitIndex));
+    if (warner.isPresent() || facts.isManaged() || command.isEmpty()) {
+      steps.add(Step.todo(ifLost));
+      steps.add(Step.todo(warner.map(each -> passOn(facts, each)).orElse(awaitWarning(facts))));
       return steps;
     }
+    steps.add(Step.todo(ifLost + ", and stop " + facts.labels(survivors)));
+    steps.add(command.get());
+    steps.add(Step.todo(Text.format("Start %s, and wait until it is ready", furthest.name())));
     for (Member member : voters) {
       if (!member.id().equals(furthest.id())) {
         steps.add(Step.todo(Text.format("Move the data directory of %s aside", member.label())));
-        steps.addAll(commands.at(furthest.url()).join(member, List.of()));
+        steps.addAll(Rejoining.join(facts, tools.at(furthest.url()), member, List.of()));
       }
     }
     return steps;
+  }
+
+  private static Optional<Warning> warning(Report report) {
+    return report.warnings().stream().filter(each -> each.name().equals(NO_QUORUM)).findFirst();
+  }
+
+  /** Only a member can write the value of the setting. */
+  private static String passOn(ClusterFacts facts, Report warner) {
+    return Text.format(
+        "Then follow the warning of %s: %s",
+        facts.label(warner), warning(warner).orElseThrow().detail());
+  }
+
+  private static String awaitWarning(ClusterFacts facts) {
+    return (facts.isManaged()
+            ? "Then diagnose again in a few seconds"
+            : "Then restart the survivors with membership=managed and seeds, and diagnose again")
+        + ": the warning no-quorum gives the value for the setting recover";
   }
 }

@@ -9,9 +9,9 @@ import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Of members that run, and that the others cannot reach. */
 final class PeerChecks {
@@ -19,7 +19,7 @@ final class PeerChecks {
 
   private PeerChecks() {}
 
-  static List<Finding> expiredCertificates(ClusterFacts facts, Commands commands) {
+  static List<Finding> expiredCertificates(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
       trouble(facts, member.id())
@@ -33,12 +33,14 @@ final class PeerChecks {
     return findings;
   }
 
-  static List<Finding> unreachable(ClusterFacts facts, Commands commands) {
+  static List<Finding> unreachable(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
       Optional<Report> report = facts.report(member);
       Optional<Link> link = trouble(facts, member.id());
-      if (report.isPresent()
+      if (link.isPresent() && refusesTls(facts, member)) {
+        findings.add(mismatch(facts, member, link.get()));
+      } else if (report.isPresent()
           && link.isPresent()
           && !ForeignChecks.isDisplaced(facts, member)
           && Trouble.of(link.get().trouble()) != Trouble.CERTIFICATE) {
@@ -46,6 +48,44 @@ final class PeerChecks {
       }
     }
     return findings;
+  }
+
+  /** Whether this member runs, and its peers cannot connect only because TLS fails. */
+  static boolean refusesTls(ClusterFacts facts, Member member) {
+    return !member.isGone()
+        && (facts.report(member).isPresent() || facts.isUnasked(member))
+        && !ForeignChecks.isDisplaced(facts, member)
+        && trouble(facts, member.id()).filter(PeerChecks::isOfTls).isPresent();
+  }
+
+  private static boolean isOfTls(Link link) {
+    return Trouble.of(link.trouble()) == Trouble.TLS;
+  }
+
+  private static Finding mismatch(ClusterFacts facts, Member member, Link link) {
+    return new Finding(
+        SilenceChecks.severity(facts),
+        LIKELY,
+        "peer-tls",
+        Text.format(
+            "%s is running, but TLS with it fails at %s: %s",
+            member.label(), link.url(), link.trouble()),
+        List.of(compareTls(member.label(), "the other members")));
+  }
+
+  private static Step compareTls(String one, String other) {
+    return Step.todo(
+        Text.format(
+            "Compare the settings of %s and %s: cluster-secret, insecure-peers, the peer certificates and their CA, and the scheme of the peer URLs. Restart the member that differs",
+            one, other));
+  }
+
+  /** What to check between members that have these links. */
+  static Step reconnect(List<Link> links, String one, String other) {
+    return links.stream().anyMatch(PeerChecks::isOfTls)
+        ? compareTls(one, other)
+        : Step.todo(
+            Text.format("Check the network between %s and %s, in both directions", one, other));
   }
 
   private static Finding unreachable(ClusterFacts facts, Member member, Report report, Link link) {
@@ -69,8 +109,8 @@ final class PeerChecks {
                         name,
                         link.url(),
                         member.isManaged()
-                            ? "in --initial-advertise-peer-urls"
-                            : "both in --initial-advertise-peer-urls and in --initial-cluster"))))
+                            ? "in initial-advertise-peer-urls"
+                            : "both in initial-advertise-peer-urls and in initial-cluster"))))
         : new Finding(
             SilenceChecks.severity(facts),
             LIKELY,
@@ -85,7 +125,7 @@ final class PeerChecks {
   }
 
   /** Voters that some member is connected to, and that another one warns of all the same. */
-  static List<Finding> unheardVoters(ClusterFacts facts, Commands commands) {
+  static List<Finding> unheardVoters(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
       // One that does not answer at its client URL has a finding of SilenceChecks.
@@ -108,7 +148,7 @@ final class PeerChecks {
   }
 
   private static Finding unheard(ClusterFacts facts, Member member, List<Report> warners) {
-    String names = warners.stream().map(Report::name).collect(Collectors.joining(" and "));
+    String names = facts.labels(warners);
     return new Finding(
         SilenceChecks.severity(facts),
         LIKELY,
@@ -117,23 +157,26 @@ final class PeerChecks {
             "%s is running, but %s cannot exchange messages with it%s",
             member.label(), names, SilenceChecks.since(warners, member)),
         List.of(
+            reconnect(facts.linksTo(member.id()), member.label(), names),
             Step.todo(
                 Text.format(
-                    "Check the network between %s and %s, in both directions",
-                    member.label(), names)),
-            Step.todo(
-                Text.format("If it works, read the log of %s, and restart it", member.label()))));
+                    "If that is not the cause, read the log of %s, and restart it",
+                    member.label()))));
   }
 
-  /** Why none of the others is connected to this member; empty if one is, or if none has tried. */
-  private static Optional<Link> trouble(ClusterFacts facts, String id) {
-    List<Link> links =
-        facts.reports().stream()
-            .flatMap(report -> report.links().stream())
-            .filter(link -> link.id().equals(id))
-            .toList();
+  /**
+   * Why none of the others is connected to this member; empty if one is, or if none has tried. A
+   * failed handshake says more than a failure to connect.
+   */
+  static Optional<Link> trouble(ClusterFacts facts, String id) {
+    List<Link> links = facts.linksTo(id);
     return links.stream().allMatch(link -> !link.trouble().isEmpty())
-        ? links.stream().findFirst()
+        ? links.stream().min(Comparator.comparing(link -> !isOfHandshake(link)))
         : Optional.empty();
+  }
+
+  /** Whether something answers at the other end, so that the member is not down. */
+  static boolean isOfHandshake(Link link) {
+    return isOfTls(link) || Trouble.of(link.trouble()) == Trouble.CERTIFICATE;
   }
 }

@@ -21,30 +21,43 @@ import java.util.stream.Collectors;
 final class SilenceChecks {
   private SilenceChecks() {}
 
-  static List<Finding> nobodyAnswers(ClusterFacts facts, Commands commands) {
+  static List<Finding> nobodyAnswers(ClusterFacts facts, Tools tools) {
     if (!facts.reports().isEmpty()) {
       return List.of();
     }
     List<Finding> findings = new ArrayList<>();
     for (Silence silence : facts.silences()) {
-      if (Trouble.of(silence.reason()) == Trouble.STUCK) {
-        continue;
+      switch (Trouble.of(silence.reason())) {
+        case STUCK -> {} // MachineChecks has the steps.
+        case CERTIFICATE ->
+            findings.add(expired("the member at " + silence.url(), silence.reason(), CRITICAL));
+        case LEADERLESS -> findings.add(withoutLogin(silence.url()));
+        case TLS, NOBODY, HANGS, FOREIGN, OTHER ->
+            findings.add(
+                new Finding(
+                    CRITICAL,
+                    CERTAIN,
+                    "no-answer",
+                    Text.format("%s %s", silence.url(), silence.reason()),
+                    List.of(Step.todo("Start the members, or correct the endpoints"))));
       }
-      String text = Text.format("%s %s", silence.url(), silence.reason());
-      findings.add(
-          Trouble.of(silence.reason()) == Trouble.CERTIFICATE
-              ? expired("the member at " + silence.url(), silence.reason(), CRITICAL)
-              : new Finding(
-                  CRITICAL,
-                  CERTAIN,
-                  "no-answer",
-                  text,
-                  List.of(Step.todo("Start the members, or pass others with --endpoints"))));
     }
     return findings;
   }
 
-  static List<Finding> waiting(ClusterFacts facts, Commands commands) {
+  private static Finding withoutLogin(String url) {
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        MajorityCheck.NO_QUORUM,
+        url + " is running, but knows no leader, so nobody can log in and examine it",
+        List.of(
+            Step.todo("Start the voters that are down, and check the network between them"),
+            Step.todo(
+                "If a majority of them is permanently lost, recover from a survivor. The log of a managed member says how")));
+  }
+
+  static List<Finding> waiting(ClusterFacts facts, Tools tools) {
     return facts.waiting().stream()
         .map(
             process ->
@@ -53,14 +66,17 @@ final class SilenceChecks {
                     CERTAIN,
                     ClusterFacts.Waiting.NAME,
                     Text.format(
-                        "%s at %s is waiting: %s", process.name(), process.url(), process.reason()),
+                        "%s%s is waiting: %s",
+                        process.name(),
+                        process.url().isEmpty() ? "" : " at " + process.url(),
+                        process.reason()),
                     List.of(
                         Step.todo(
                             "Resolve what it waits for. It then continues by itself, so do not add it as a member"))))
         .toList();
   }
 
-  static List<Finding> expiredCertificates(ClusterFacts facts, Commands commands) {
+  static List<Finding> expiredCertificates(ClusterFacts facts, Tools tools) {
     return facts.silent().stream()
         .filter(member -> trouble(facts, member) == Trouble.CERTIFICATE)
         .map(member -> expired(member.label(), facts.silence(member), severity(facts)))
@@ -76,22 +92,29 @@ final class SilenceChecks {
         List.of(ConditionChecks.renew(subject)));
   }
 
-  static List<Finding> silentMembers(ClusterFacts facts, Commands commands) {
-    if (!MajorityCheck.lostMajority(facts, commands).isEmpty()) {
+  static List<Finding> silentMembers(ClusterFacts facts, Tools tools) {
+    if (!MajorityCheck.lostMajority(facts, tools).isEmpty()) {
       return List.of();
     }
     return facts.silent().stream()
         .filter(member -> trouble(facts, member) != Trouble.CERTIFICATE)
         .filter(member -> trouble(facts, member) != Trouble.STUCK)
         .filter(member -> !ForeignChecks.isDisplaced(facts, member))
+        .filter(member -> !failsHandshakes(facts, member)) // PeerChecks has the cause.
         // The leader soon marks it absent, and nothing depends on it.
         .filter(member -> !facts.isManaged() || !member.learner() || isConnected(facts, member))
         // One that has just started for the first time has not told its client URLs yet.
         .filter(member -> member.hasStarted() || !isConnected(facts, member))
         // One that waits to join cannot find members whose discovery is down.
         .filter(member -> member.hasStarted() || member.isManaged() || !lacksDiscovery(facts))
-        .map(member -> silent(facts, member, commands))
+        .map(member -> silent(facts, member, tools))
         .toList();
+  }
+
+  /** Whether all that is known of a member is that it runs, and that TLS with it fails. */
+  static boolean failsHandshakes(ClusterFacts facts, Member member) {
+    return facts.isUnasked(member)
+        && PeerChecks.trouble(facts, member.id()).filter(PeerChecks::isOfHandshake).isPresent();
   }
 
   private static boolean lacksDiscovery(ClusterFacts facts) {
@@ -100,7 +123,7 @@ final class SilenceChecks {
         .anyMatch(warning -> warning.name().equals(ConditionChecks.NO_DISCOVERY));
   }
 
-  private static Finding silent(ClusterFacts facts, Member member, Commands commands) {
+  private static Finding silent(ClusterFacts facts, Member member, Tools tools) {
     String name = member.label();
     if (!member.hasStarted() && !member.isManaged()) {
       return new Finding(
@@ -111,13 +134,12 @@ final class SilenceChecks {
           List.of(
               Step.todo(
                   Text.format(
-                      "Start %s with --initial-cluster-state existing. Or, if it is not needed:",
-                      name)),
-              commands.remove(member)));
+                      "Start %s with %s. Or, if it is not needed:", name, Rejoining.AS_EXISTING)),
+              tools.remove(member)));
     }
     String reason = facts.silence(member);
     Trouble trouble = trouble(facts, member);
-    if (trouble == Trouble.HANGS) {
+    if (trouble == Trouble.HANGS || (facts.isUnasked(member) && isConnected(facts, member))) {
       return new Finding(
           severity(facts),
           LIKELY,
@@ -128,6 +150,14 @@ final class SilenceChecks {
           List.of(
               Step.todo("Kill " + name + " (kill -9 if it does not exit)"),
               Step.todo("Start " + name)));
+    }
+    if (trouble == Trouble.LEADERLESS) {
+      return new Finding(
+          severity(facts),
+          CERTAIN,
+          MajorityCheck.NO_QUORUM,
+          name + " is running, but knows no leader",
+          List.of(PeerChecks.reconnect(facts.linksTo(member.id()), name, "the voters")));
     }
     if (isConnected(facts, member)) {
       return new Finding(
@@ -140,26 +170,38 @@ final class SilenceChecks {
           List.of(
               Step.todo(
                   Text.format(
-                      "Start %s with the address that clients reach in --advertise-client-urls",
+                      "Start %s with the address that clients reach in advertise-client-urls",
                       name))));
+    }
+    return down(facts, member, tools);
+  }
+
+  private static Finding down(ClusterFacts facts, Member member, Tools tools) {
+    String name = member.label();
+    // Peers cannot tell a process that is gone from one that is cut off.
+    boolean isHearsay = facts.isUnasked(member);
+    String evidence =
+        isHearsay
+            ? PeerChecks.trouble(facts, member.id())
+                .map(link -> Text.format(": %s: %s", link.url(), link.trouble()))
+                .orElse("")
+            : ": " + String.join(", ", member.clientUrls()) + " " + facts.silence(member);
+    List<Step> steps = new ArrayList<>();
+    if (facts.isManaged()) {
+      steps.add(regainVote(facts, member));
+    } else {
+      steps.add(Step.todo("Start " + name));
+      steps.add(tools.explainFailedStart());
+    }
+    if (isHearsay) {
+      steps.add(Step.todo("If it is running, check the network between it and the other members"));
     }
     return new Finding(
         severity(facts),
-        CERTAIN,
+        isHearsay ? LIKELY : CERTAIN,
         "member-down",
-        Text.format(
-            "%s is down%s%s",
-            name,
-            member.hasStarted() ? ": " + String.join(", ", member.clientUrls()) + " " + reason : "",
-            since(facts.reports(), member)),
-        facts.isManaged()
-            ? List.of(regainVote(facts, member))
-            : List.of(
-                Step.todo("Start " + name),
-                Step.todo(
-                    "If it exits again, check its data directory: "
-                        + commands.balsa()
-                        + " doctor DATA-DIR")));
+        name + " is down" + evidence + since(facts.reports(), member),
+        steps);
   }
 
   private static Step regainVote(ClusterFacts facts, Member voter) {
@@ -168,7 +210,7 @@ final class SilenceChecks {
             .anyMatch(each -> each.learner() && each.isManaged() && isConnected(facts, each));
     return Step.todo(
         hasSpare && facts.serves()
-            ? "Wait: the leader gives its vote to a learner that has caught up, after --voter-timeout"
+            ? "Wait: the leader gives its vote to a learner that has caught up, after voter-timeout"
             : Text.format(
                 "Start %s, or a spare instance: the leader then gives the vote to that one",
                 voter.name()));
@@ -189,9 +231,7 @@ final class SilenceChecks {
 
   /** Whether another member is connected to this one. */
   static boolean isConnected(ClusterFacts facts, Member member) {
-    return facts.reports().stream()
-        .flatMap(report -> report.links().stream())
-        .anyMatch(link -> link.id().equals(member.id()) && link.trouble().isEmpty());
+    return facts.linksTo(member.id()).stream().anyMatch(link -> link.trouble().isEmpty());
   }
 
   static Trouble trouble(ClusterFacts facts, Member member) {

@@ -17,6 +17,7 @@ import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -509,6 +510,40 @@ public class BalsaStore implements AutoCloseable {
 
   private Call<Status> readStatus() {
     return loop.read(() -> client.admin().status().map(Status::new));
+  }
+
+  /**
+   * Examines all members, and returns the cluster's problems with the steps to solve them, the
+   * worst first. The list is empty if there are none. It changes nothing, and needs no quorum.
+   * Members that do not respond delay it by a few seconds, and are findings, not exceptions.
+   *
+   * <p>A {@link BalsaMember} asks its peers, so it needs no client URL and no user. A remote client
+   * asks its endpoints, and through them the other members. With authentication it needs a user.
+   */
+  public List<Finding> diagnose() {
+    return Finding.all(loop, client).get();
+  }
+
+  /** Asynchronous variant of {@link #diagnose()}. */
+  public CompletionStage<List<Finding>> diagnoseAsync() {
+    return Finding.all(loop, client).stage();
+  }
+
+  /**
+   * Opens a backup of the cluster, which the setting {@code restore-from} can restore. It has every
+   * write that was acknowledged before this call. It needs a quorum, and with authentication the
+   * role root. Protect it: it has all values and the password hashes.
+   *
+   * <p>The stream holds a few MiB at most, and its reader never delays a write. It ends only if the
+   * backup is complete and its checksum is right. Otherwise each further read throws an {@link
+   * java.io.IOException}, whose cause is a {@link io.balsa.client.RefusedException}. The bytes read
+   * until then lack the checksum, so no restore accepts them. A reader that pauses for 30 s may get
+   * such a failure.
+   *
+   * <p>Read it on one thread at a time, and close it: a member serves at most four backups at once.
+   */
+  public InputStream backup() {
+    return BackupInput.open(loop, client.admin());
   }
 
   /**

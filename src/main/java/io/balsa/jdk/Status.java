@@ -49,6 +49,11 @@ public final class Status {
     return status.revision();
   }
 
+  /** Returns the revision up to which the history is compacted. A watch can start after it. */
+  public long compactRevision() {
+    return status.toJson().getLong("compactRevision", 0L);
+  }
+
   /** Returns the number of keys in the member's store. */
   public long keys() {
     return store("keys");

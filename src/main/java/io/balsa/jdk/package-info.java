@@ -6,7 +6,7 @@
  *
  * <p>Unless stated otherwise, arguments must not be null, and results and record components are
  * never null. Text is stored as UTF-8. Arrays are copied. All objects are thread-safe, except for
- * {@link io.balsa.jdk.Txn} and the settings.
+ * {@link io.balsa.jdk.Txn}, the settings and the stream of a backup.
  *
  * <h2>Threads</h2>
  *

@@ -46,6 +46,19 @@ class DoctorCommandTest {
   }
 
   @Test
+  void anOpenPeerPortIsMentionedAndStillEndsWithZero() {
+    JsonObject warning = JsonObject.of("name", "peers-insecure", "detail", "the port is open");
+    answers.put("/v1/status", status().put("warnings", JsonArray.of(warning)).encode());
+
+    Console console = Console.run("doctor", "--endpoints", url);
+
+    assertThat(console.out())
+        .startsWith("info: n1: the port is open (certain)\n  1. Give all members the same")
+        .endsWith("\nhealthy: 1 member\n");
+    assertThat(console.exitCode()).isZero();
+  }
+
+  @Test
   void printsFindingsWithTheirStepsAndASeverityAsExitCode() {
     answers.put(
         "/v1/members", members(member("a1", "n1", url), member("b2", "n2", closed)).encode());
@@ -141,7 +154,7 @@ class DoctorCommandTest {
     assertThat(console.out())
         .startsWith("critical: " + stuck + ": a machine's command does not return, so writes and")
         .containsOnlyOnce("critical:")
-        .contains("in the log of every member", "diverge", "--skip-commands ID");
+        .contains("in the log of every member", "diverge", "skip-commands=ID");
   }
 
   @Test

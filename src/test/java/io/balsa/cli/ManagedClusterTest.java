@@ -180,7 +180,7 @@ class ManagedClusterTest {
         LIMIT,
         () -> get(0, "/metrics").body().contains("warning=\"no-quorum\"} 1.0"));
     assertThat(run("doctor").out())
-        .contains("Quorum is lost", " recover ")
+        .contains("Quorum is lost", "Then follow the warning of app (")
         .doesNotContain("member add", "member promote");
     closeAll();
 

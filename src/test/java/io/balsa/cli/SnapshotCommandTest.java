@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.MemberSettings;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -44,6 +51,33 @@ class SnapshotCommandTest {
     assertThat(saved.err()).startsWith("warning: " + url + " has no leader");
     assertThat(saved.out()).contains(", 1 keys, ");
     assertThat(saved.exitCode()).isZero();
+  }
+
+  @Test
+  void theJdkApiStreamsTheSameBytes() {
+    String url = url();
+    Path file = directory.resolve("same.db");
+    MemberSettings settings = new MemberSettings().listenClientUrls(url);
+    try (BalsaMember member = BalsaMember.startTemporary(settings);
+        BalsaStore remote = BalsaStore.connect(url)) {
+      member.put("k", "v".repeat(300_000));
+
+      // A new member still writes entries of its own, and a backup names the last one.
+      until(
+          "three equal backups",
+          () ->
+              Console.run("snapshot", "save", file.toString(), "--endpoints", url).exitCode() == 0
+                  && isBackupOf(member, file)
+                  && isBackupOf(remote, file));
+    }
+  }
+
+  private static boolean isBackupOf(BalsaStore store, Path file) {
+    try (InputStream backup = store.backup()) {
+      return Arrays.equals(backup.readAllBytes(), Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Future<Balsa> start(int number, String url, List<String> peers) {

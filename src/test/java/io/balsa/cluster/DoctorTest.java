@@ -205,7 +205,7 @@ class DoctorTest {
     patient.does(
         "Start n3 with the right address instead of "
             + wrong
-            + ", both in --initial-advertise-peer-urls and in --initial-cluster",
+            + ", both in initial-advertise-peer-urls and in initial-cluster",
         none -> {
           n3.kill();
           n3.start();

@@ -45,7 +45,7 @@ final class Patient {
     members.forEach(member -> knows(member.endpoint()));
     does("Start (\\S+)", start -> member(start.group(1)).start());
     does(
-        "Start (\\S+) with --initial-cluster-state existing",
+        "Start (\\S+) with initial-cluster-state=existing",
         start -> {
           ServerProcess member = member(start.group(1));
           member.setMembership(members, "existing");

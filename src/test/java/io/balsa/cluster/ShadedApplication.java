@@ -6,6 +6,7 @@ import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.FencedLock;
 import io.balsa.jdk.MemberSettings;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,6 +49,11 @@ final class ShadedApplication {
       lock.unlock();
       System.out.println("replicated " + n2.get("k").orElseThrow().text());
       awaitBackup(n1);
+      try (InputStream backup = n2.backup()) {
+        System.out.println("backup with a checksum of " + backup.readAllBytes().length % 512);
+      }
+      System.out.println(
+          "down " + n1.diagnose().stream().filter(f -> f.name().equals("member-down")).count());
       serve(url);
       Thread.getAllStackTraces().keySet().forEach(t -> System.out.println("thread " + t.getName()));
     }

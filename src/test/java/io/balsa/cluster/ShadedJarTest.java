@@ -202,7 +202,8 @@ class ShadedJarTest {
             .lines()
             .toList();
 
-    assertThat(lines).contains("replicated v", "authenticated v");
+    assertThat(lines)
+        .contains("replicated v", "authenticated v", "backup with a checksum of 32", "down 0");
     assertThat(lines)
         .filteredOn(line -> line.startsWith("property "))
         .contains("property io.balsa.shaded.io.netty.allocator.type")

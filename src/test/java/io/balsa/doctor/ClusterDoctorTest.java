@@ -115,7 +115,7 @@ class ClusterDoctorTest {
             Step.run("mv -T --backup=numbered /data/n3/member /data/n3/member.old"),
             Step.run("mv -T --backup=numbered /data/n4/member /data/n4/member.old"),
             Step.run(member + "add" + access + " n3 http://n3:2380"),
-            Step.todo("Start n3 with --initial-cluster-state existing"),
+            Step.todo("Start n3 with initial-cluster-state=existing"),
             Step.run(member + "promote --wait" + access + " n3"));
   }
 
@@ -161,7 +161,7 @@ class ClusterDoctorTest {
         .extracting(each -> each.severity() + " " + each.text())
         .containsExactly("CRITICAL n1 and n3: puts are refused", "WARNING n2: 12 MiB free");
     assertThat(cluster.findings().get(0).steps().get(0).text())
-        .endsWith("--quota-backend-bytes 2097152");
+        .endsWith("quota-backend-bytes=2097152");
   }
 
   @Test
@@ -244,7 +244,7 @@ class ClusterDoctorTest {
             "java -jar balsa.jar member remove" + access,
             "mv -T --backup=numbered /data/n1/member /data/n1/member.old",
             "java -jar balsa.jar member add" + access + " http://n1:2380",
-            "Start n1 with --initial-cluster-state existing",
+            "Start n1 with initial-cluster-state=existing",
             "java -jar balsa.jar member promote --wait" + access);
   }
 

@@ -15,7 +15,7 @@ class DirectoryDoctorTest {
   private static final List<Step> REJOIN =
       List.of(
           Step.run("balsa member add --endpoints http://n1:2379 n3 http://n3:2380"),
-          Step.todo("Start n3 with --initial-cluster-state existing"),
+          Step.todo("Start n3 with initial-cluster-state=existing"),
           Step.run("balsa member promote --wait --endpoints http://n1:2379 n3"));
 
   private Optional<String> holder = Optional.empty();

@@ -37,8 +37,8 @@ class ForeignChecksTest {
             "Choose the cluster to keep",
             "Stop the members",
             "Move their data directories aside",
-            "member add",
-            "--initial-cluster-state existing");
+            "add it as a learner",
+            "initial-cluster-state=existing");
     assertThat(cluster.findings(first).get(0).steps()).noneMatch(Step::isCommand);
     assertThat(cluster.facts(first).failuresTolerated()).isEmpty();
   }
@@ -59,7 +59,7 @@ class ForeignChecksTest {
         .startsWith("CRITICAL two-clusters")
         .contains("without a leader, with n1 (http://n1:2379); ", "n2 (http://n2:2379) and n3")
         .contains("founded twice");
-    assertThat(advice()).contains("recover DATA-DIR").doesNotContain("meant to be separate");
+    assertThat(advice()).contains("the steps to recover it").doesNotContain("meant to be separate");
   }
 
   @Test
@@ -89,7 +89,7 @@ class ForeignChecksTest {
     assertThat(cluster.worst())
         .startsWith("WARNING foreign-cluster")
         .endsWith(": the address of n1 answers for another cluster");
-    assertThat(advice()).contains("members of both in --endpoints", "Choose the cluster to keep");
+    assertThat(advice()).contains("members of both as endpoints", "Choose the cluster to keep");
   }
 
   @Test

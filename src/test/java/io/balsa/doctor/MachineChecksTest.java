@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MachineChecksTest {
   private static final String ID = "00c0ffee00c0ffee";
-  private static final String SKIP = "start them with --skip-commands ";
+  private static final String SKIP = "start them with skip-commands=";
 
   private final SickCluster cluster = new SickCluster();
 
@@ -39,7 +39,7 @@ class MachineChecksTest {
             "CRITICAL machine-stuck: n1 and n2: command 00c0ffee00c0ffee of machine tally has not returned for 8 s, so all writes are blocked");
     assertThat(steps(0)).hasSize(3);
     assertThat(steps(0).get(1)).contains("Stop all members", SKIP + ID);
-    assertThat(steps(0).get(2)).contains("remove the flag");
+    assertThat(steps(0).get(2)).contains("remove the setting");
   }
 
   @Test
@@ -66,7 +66,7 @@ class MachineChecksTest {
     assertThat(cluster.findings())
         .extracting(Finding::name)
         .containsExactly("machine-stuck", "member-down");
-    assertThat(steps(0).get(1)).contains("n3", "run doctor again", "diverge");
+    assertThat(steps(0).get(1)).contains("n3", "diagnose again", "diverge");
     assertThat(steps(0).get(2)).contains(SKIP + ID);
   }
 
@@ -93,7 +93,7 @@ class MachineChecksTest {
     assertThat(cluster.worst())
         .isEqualTo(
             "WARNING machine-stuck: n2: query of machine tally has not returned for 9 s, so its other queries time out");
-    assertThat(steps(0)).last().isEqualTo("Restart n2. No flag is needed");
+    assertThat(steps(0)).last().isEqualTo("Restart n2. No setting is needed");
   }
 
   @Test
@@ -107,8 +107,8 @@ class MachineChecksTest {
         .startsWith(
             "WARNING machine-stuck: n1: code of machine tally has passed its deadline and still runs. It was refused and blocks nothing");
     assertThat(String.join("\n", steps(0)))
-        .contains("--machine-timeout", "Restart n1")
-        .doesNotContain("--skip-commands");
+        .contains("machine-timeout", "Restart n1")
+        .doesNotContain("skip-commands");
   }
 
   @Test

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** The advice for a managed cluster has no step that the cluster refuses, or takes by itself. */
 class ManagedDoctorTest {
-  private static final Warning NO_QUORUM = new Warning("no-quorum", "no leader is known");
+  private static final Warning NO_QUORUM =
+      new Warning("no-quorum", "no leader is known: set recover=ORDER");
 
   private final SickCluster cluster = new SickCluster().managed();
 
@@ -77,9 +78,33 @@ class ManagedDoctorTest {
 
     assertThat(steps(cluster.findings(), "majority-lost"))
         .endsWith(
-            "java -jar balsa.jar recover /data/n4",
-            "Start n4, and wait until it is ready",
-            "Move the data directories of all other instances aside, and start them: they join as new members by themselves");
+            "If their data is permanently lost, make sure that they cannot restart",
+            "Then follow the warning of n4: no leader is known: set recover=ORDER");
+  }
+
+  @Test
+  void aSurvivorThatDoesNotWarnYetIsAskedAgain() {
+    cluster.silent("n2", "cannot connect").silent("n3", "cannot connect").withoutLeader();
+
+    assertThat(steps(cluster.findings(), "majority-lost"))
+        .last()
+        .asString()
+        .startsWith("Then diagnose again in a few seconds");
+  }
+
+  @Test
+  void membersWithOneNameAreToldApartByTheirIds() {
+    for (String place : List.of("n1", "n2")) {
+      cluster.process(place).name = "vm";
+      cluster.process(place).warnings = List.of(new Warning("fsync-slow", "slow"));
+    }
+    cluster.process("n3").version = "0.3.0";
+
+    assertThat(cluster.findings())
+        .extracting(Finding::text)
+        .containsExactly(
+            "vm (n1id) and vm (n2id): slow",
+            "The members run different releases: vm (n1id) and vm (n2id) 0.2.0, n3 0.3.0");
   }
 
   @Test
@@ -89,6 +114,7 @@ class ManagedDoctorTest {
 
     assertThat(steps(cluster.findings(), "no-quorum"))
         .containsExactly("Check the network between n3 and the voters, in both directions");
+    assertThat(cluster.worst()).doesNotContain("ORDER");
   }
 
   @Test

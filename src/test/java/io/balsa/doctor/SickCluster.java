@@ -35,7 +35,8 @@ final class SickCluster {
 
   /** What one process says. */
   static final class Process {
-    final String name;
+    final String id;
+    String name;
     String url;
     String clusterId = "c1";
     String version = "0.2.0";
@@ -53,6 +54,7 @@ final class SickCluster {
     List<String> notReady = List.of();
 
     Process(String name) {
+      this.id = name + "id";
       this.name = name;
       this.url = "http://" + name + ":2379";
       this.listenPeerUrl = "http://" + name + ":2380";
@@ -63,7 +65,7 @@ final class SickCluster {
           url,
           clusterId,
           clusterId,
-          name + "id",
+          id,
           name,
           version,
           "/data/" + url.replaceAll(".*/|:.*", ""),
@@ -145,6 +147,23 @@ final class SickCluster {
     return ClusterDoctor.judge(
         facts(more),
         new Commands("java -jar balsa.jar", "http://n1:2379", List.of("--cacert", "my ca.pem")));
+  }
+
+  /** As the JDK API gives them. */
+  List<Finding> findingsForJava() {
+    return ClusterDoctor.judge(facts(), new JavaCalls());
+  }
+
+  /** Only its peers can tell of this member, and they cannot connect. */
+  SickCluster unreached(String name, String trouble) {
+    processes.remove(name);
+    Link link = new Link(name + "id", "http://" + name + ":2380", trouble);
+    processes
+        .values()
+        .forEach(
+            process ->
+                process.links = Stream.concat(process.links.stream(), Stream.of(link)).toList());
+    return this;
   }
 
   /** The worst finding in one line. */

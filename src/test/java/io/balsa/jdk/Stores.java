@@ -33,6 +33,15 @@ final class Stores {
     return "http://127.0.0.1:" + member.clientPorts().get(0);
   }
 
+  /** A client of one of the {@link io.balsa.kit.TestUsers}. */
+  static BalsaStore as(String user, String... urls) {
+    return BalsaStore.connect(
+        new ClientSettings()
+            .endpoints(urls)
+            .user(user, user + "pw")
+            .requestTimeout(Duration.ofSeconds(2)));
+  }
+
   static <T> T done(CompletionStage<T> stage) {
     return stage.toCompletableFuture().copy().orTimeout(WAIT_SECONDS, TimeUnit.SECONDS).join();
   }

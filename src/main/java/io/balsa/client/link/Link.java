@@ -7,6 +7,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backup;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One way to reach a cluster.
@@ -38,6 +39,11 @@ public interface Link extends Sender {
    */
   default Future<Backup> backup() {
     return Future.failedFuture(Fault.notOnEventBus().asRefused());
+  }
+
+  /** The way to ask single members about themselves; empty if this link cannot choose one. */
+  default Optional<Inquiry> inquiry() {
+    return Optional.empty();
   }
 
   /**

@@ -20,6 +20,7 @@ import io.balsa.client.link.Link;
 import io.balsa.client.lock.StandingLease;
 import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -107,6 +108,15 @@ public interface InternalClient extends BalsaClient {
 
   /** As {@link Election#observe}, but outlasts any outage. */
   ReadStream<KeyValue> leaders(String name);
+
+  /**
+   * Asks all members how they are. Needs no quorum. Fails only if the members want another user, or
+   * if the member in this process does not answer.
+   *
+   * @param followsClientUrls whether to ask at the URLs that members advertise, which tests those
+   *     too. Otherwise it connects only to its endpoints, and they ask their peers
+   */
+  Future<ClusterFacts> examine(boolean followsClientUrls);
 
   /** A counter in a key of the caller's choice. */
   Counter counterAt(String key);

@@ -37,6 +37,7 @@ import io.balsa.client.lease.Leases;
 import io.balsa.client.lease.Session;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
+import io.balsa.client.link.Fault;
 import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
@@ -53,6 +54,7 @@ import io.balsa.client.recipe.TypedMachine;
 import io.balsa.client.scope.Scopes;
 import io.balsa.client.watch.ItemStream;
 import io.balsa.client.watch.Watches;
+import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -320,6 +322,17 @@ final class StandardClient implements InternalClient {
   @Override
   public Counter counter(String name) {
     return counterAt(RecipeKeys.counter(name));
+  }
+
+  @Override
+  public Future<ClusterFacts> examine(boolean followsClientUrls) {
+    return clientContext.call(
+        () ->
+            link.inquiry()
+                .map(
+                    inquiry ->
+                        ClusterReader.read(inquiry, followsClientUrls, clientContext.scheduler()))
+                .orElseGet(() -> Future.failedFuture(Fault.notOnEventBus().asRefused())));
   }
 
   @Override

@@ -5,28 +5,23 @@ import io.balsa.client.Consistency;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
-import io.balsa.client.RefusedException;
-import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.ClientLimits;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
-import io.balsa.client.link.http.Connections.Traffic;
 import io.balsa.data.Endpoint;
-import io.balsa.net.ConnectFailure;
 import io.balsa.net.Http2Client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * An {@link HttpLink} for the command line, with what applications do not need: requests to one
- * chosen member, and ranges between two keys. Must be called on a context.
+ * An {@link HttpLink} for the command line, with what applications do not need: a preferred member,
+ * and ranges between two keys. Must be called on a context.
  */
 public final class CommandLink extends HttpLink {
   private static final int CONNECT_MILLIS_MAX = 5_000;
@@ -76,47 +71,6 @@ public final class CommandLink extends HttpLink {
   /** Sends further requests to this endpoint of the options, until it fails. */
   public void prefer(Endpoint member) {
     endpoints.use(member);
-  }
-
-  /**
-   * The user's token, after a login at this member if there is none yet; null if none is needed.
-   */
-  public Future<String> token(Endpoint member) {
-    return login == null
-        ? Future.succeededFuture()
-        : explained(member, login.token(member, requestTimeoutMillis));
-  }
-
-  /**
-   * Sends a GET request once, to any member. Any status is a success.
-   *
-   * @param token null for none
-   */
-  public Future<HttpAnswer> get(Endpoint member, String path, String token, long limitMillis) {
-    Ask ask = new Ask(HttpMethod.GET, path);
-    if (token != null) {
-      ask.header(HttpHeaders.AUTHORIZATION, token);
-    }
-    return explained(
-        member,
-        new AnswerAttempt<>(vertx, member, limitMillis, false, reply -> reply)
-            .start(connections.request(Traffic.REQUEST, member, ask, path, limitMillis), null)
-            .outcome());
-  }
-
-  /**
-   * Fails with a {@link RefusedException} that tells an operator why the member does not answer.
-   */
-  private static <T> Future<T> explained(Endpoint member, Future<T> attempt) {
-    return attempt.recover(
-        failure -> {
-          Fault fault = ((FaultException) failure).fault();
-          String detail =
-              fault.cause() == null
-                  ? fault.detail()
-                  : member + " " + ConnectFailure.phrase(fault.cause(), member.tls());
-          return Future.failedFuture(ClientErrors.refused(fault.status(), fault.kind(), detail));
-        });
   }
 
   /**

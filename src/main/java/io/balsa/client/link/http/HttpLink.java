@@ -13,6 +13,7 @@ import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.FailoverLink;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
+import io.balsa.client.link.Inquiry;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.Repetition;
@@ -34,6 +35,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -234,6 +236,16 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     return request(Traffic.BACKUP, member, ask, ask.target(), requestTimeoutMillis)
         .recover(cause -> Future.failedFuture(Attempt.unreachable(member, cause).asRefused()))
         .map(request -> new HttpBackup(vertx, member, request, ask, idleMillis));
+  }
+
+  @Override
+  public Optional<Inquiry> inquiry() {
+    return Optional.of(singleMembers());
+  }
+
+  /** For requests to one chosen member. */
+  public HttpInquiry singleMembers() {
+    return new HttpInquiry(this, endpoints.all());
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Fault;
+import io.balsa.client.link.Inquiry;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LocalResults;
@@ -32,9 +33,11 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -126,6 +129,20 @@ public final class LocalLink implements Link {
   @Override
   public Future<Backup> backup() {
     return Future.succeededFuture(new LocalBackup(this::ask));
+  }
+
+  @Override
+  public Optional<Inquiry> inquiry() {
+    return Optional.of(new LocalInquiry(this));
+  }
+
+  /** The status document of another member. */
+  Future<Buffer> statusOf(String member) {
+    Context caller = Vertx.currentContext();
+    Promise<Buffer> promise = Promise.promise();
+    toHome.execute(
+        () -> replica.statusOf(member).onComplete(done -> on(caller, () -> promise.handle(done))));
+    return promise.future();
   }
 
   private Future<Reply> ask(Request request) {

@@ -1,0 +1,271 @@
+package io.balsa.client.spi;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.MemberStatus;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Inquiry;
+import io.balsa.data.Endpoint;
+import io.balsa.doctor.ClusterFacts;
+import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.Report;
+import io.balsa.doctor.ClusterFacts.Silence;
+import io.balsa.doctor.ClusterFacts.Waiting;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Gathers the facts of a cluster once, on one context. It asks the endpoints, and then the members
+ * that they know: at their client URLs if it may, and otherwise through their peers.
+ */
+final class ClusterReader {
+  private static final int UNAUTHORIZED = 401;
+  // A member looks at its links once a second.
+  private static final long LINKS_REFRESHED_MILLIS = 1_200;
+
+  private final Inquiry inquiry;
+  private final boolean followsClientUrls;
+  private final Map<String, Answer> answers = new LinkedHashMap<>(); // By URL.
+  private final Map<String, String> silences = new LinkedHashMap<>();
+  private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+  private final List<Report> throughPeers = new ArrayList<>();
+  private boolean isContradicted; // A member did not answer a peer that is connected to it.
+
+  private ClusterReader(Inquiry inquiry, boolean followsClientUrls) {
+    this.inquiry = inquiry;
+    this.followsClientUrls = followsClientUrls;
+  }
+
+  /** What a URL answered. */
+  private record Answer(Report report, List<Member> members) {}
+
+  /** As {@link InternalClient#examine}. */
+  static Future<ClusterFacts> read(
+      Inquiry inquiry, boolean followsClientUrls, Scheduler scheduler) {
+    ClusterReader first = new ClusterReader(inquiry, followsClientUrls);
+    return first
+        .read()
+        .compose(
+            facts -> {
+              if (!first.isContradicted) {
+                return Future.succeededFuture(facts);
+              }
+              // Otherwise a member that has just stopped would seem to hang.
+              return Future.<Void>future(
+                      later -> scheduler.after(LINKS_REFRESHED_MILLIS, later::complete))
+                  .compose(none -> new ClusterReader(inquiry, followsClientUrls).read());
+            });
+  }
+
+  private Future<ClusterFacts> read() {
+    return askAll(inquiry.urls())
+        .compose(none -> askAll(followsClientUrls ? clientUrlsOfEachCluster() : List.of()))
+        .compose(none -> askPeers())
+        .map(none -> facts());
+  }
+
+  private ClusterFacts facts() {
+    List<Member> members =
+        members(answers.values()).stream().sorted(Comparator.comparing(Member::name)).toList();
+    // One process may answer at several URLs. Two may have started in the same hundredth of a
+    // second.
+    Map<List<Object>, Report> processes = new LinkedHashMap<>();
+    for (Answer answer : answers.values()) {
+      Report report = answer.report();
+      processes.putIfAbsent(
+          List.of(report.id(), report.startedMillis(), report.dataDir(), report.listenPeerUrl()),
+          report);
+    }
+    if (followsClientUrls) {
+      members.forEach(this::noteStrangersAt);
+    }
+    return new ClusterFacts(
+        members,
+        Stream.concat(processes.values().stream(), throughPeers.stream()).toList(),
+        silences.entrySet().stream()
+            .map(each -> new Silence(each.getKey(), each.getValue()))
+            .toList(),
+        List.copyOf(waiting.values()));
+  }
+
+  private void noteStrangersAt(Member member) {
+    for (String url : member.clientUrls()) {
+      Answer answer = answers.get(url);
+      if (answer != null && !answer.report().id().equals(member.id())) {
+        silences.put(
+            url,
+            "is answered by member "
+                + answer.report().name()
+                + (answer.report().name().equals(member.name())
+                    ? " (" + answer.report().id() + ")"
+                    : ""));
+      } else if (waiting.containsKey(url)) {
+        silences.put(url, "is answered by a process that waits to join");
+      }
+    }
+  }
+
+  private Collection<List<Answer>> clusters() {
+    Map<String, List<Answer>> clusters = new LinkedHashMap<>();
+    for (Answer answer : answers.values()) {
+      clusters
+          .computeIfAbsent(answer.report().peerClusterId(), id -> new ArrayList<>())
+          .add(answer);
+    }
+    return clusters.values();
+  }
+
+  private List<String> clientUrlsOfEachCluster() {
+    return clusters().stream()
+        .flatMap(ofOne -> members(ofOne).stream())
+        .filter(member -> !member.isGone())
+        .flatMap(member -> member.clientUrls().stream())
+        .filter(url -> Endpoint.parse(url).isPresent())
+        .toList();
+  }
+
+  /** As the member knows them that has applied most. */
+  private static List<Member> members(Collection<Answer> answers) {
+    return answers.stream()
+        .max(Comparator.comparingLong(answer -> answer.report().appliedIndex()))
+        .map(Answer::members)
+        .orElse(List.of());
+  }
+
+  /** Takes the answers in the order of the URLs, so that the findings keep theirs. */
+  private Future<Void> askAll(Collection<String> urls) {
+    Map<String, Future<Runnable>> asked = new LinkedHashMap<>();
+    for (String url : urls) {
+      if (!answers.containsKey(url) && !silences.containsKey(url) && !waiting.containsKey(url)) {
+        asked.computeIfAbsent(url, this::ask);
+      }
+    }
+    return Future.join(List.copyOf(asked.values()))
+        .onSuccess(all -> asked.values().forEach(note -> note.result().run()))
+        .mapEmpty();
+  }
+
+  /** Gives the action that notes the outcome. Fails if no other member would do better. */
+  private Future<Runnable> ask(String url) {
+    return inquiry
+        .status(url)
+        .compose(status -> answered(url, status))
+        .recover(
+            failure ->
+                url.equals(Inquiry.LOCAL)
+                    ? Future.failedFuture(failure)
+                    : whySilent(url, failure).map(reason -> () -> silences.put(url, reason)));
+  }
+
+  private Future<Runnable> answered(String url, JsonObject status) {
+    long receivedMillis = inquiry.clockMillis();
+    // It has neither an ID nor a cluster to compare with the others.
+    Optional<String> waitingFor = StatusFacts.waitingFor(status);
+    if (waitingFor.isPresent()) {
+      Waiting process = new Waiting(url, new MemberStatus(status).name(), waitingFor.get());
+      return Future.succeededFuture(() -> waiting.put(url, process));
+    }
+    Future<JsonObject> members = inquiry.members(url);
+    Future<List<String>> notReady = inquiry.notReadyReasons(url);
+    return Future.all(members, notReady)
+        .map(
+            both ->
+                new Answer(
+                    StatusFacts.report(url, status, notReady.result(), receivedMillis),
+                    StatusFacts.members(members.result())))
+        .map(answer -> () -> answers.put(url, answer));
+  }
+
+  /** Whether the member answers, and wants another user or password. */
+  private static boolean isAboutUser(Throwable failure) {
+    return failure instanceof BalsaException refusal && refusal.status() == UNAUTHORIZED;
+  }
+
+  /** A stuck command or a lost quorum blocks logins. The readiness probe tells without a user. */
+  private Future<String> whySilent(String url, Throwable failure) {
+    if (!(failure instanceof BalsaException)) {
+      return Future.succeededFuture(withoutUrl(url, Inquiry.notBalsa(url)));
+    }
+    return inquiry
+        .notReadyReasons(url)
+        .otherwise(List.of())
+        .compose(
+            reasons -> {
+              if (reasons.contains(Silence.STUCK)) {
+                return Future.succeededFuture(Silence.STUCK);
+              }
+              if (isAboutUser(failure)) {
+                return Future.failedFuture(failure);
+              }
+              return Future.succeededFuture(
+                  reasons.contains(Silence.LEADERLESS)
+                      ? Silence.LEADERLESS
+                      : withoutUrl(url, failure));
+            });
+  }
+
+  private static String withoutUrl(String url, Throwable failure) {
+    return failure.getMessage().replace(url + " ", "");
+  }
+
+  private Future<Void> askPeers() {
+    List<Future<Report>> asked = new ArrayList<>();
+    for (List<Answer> cluster : clusters()) {
+      members(cluster).stream()
+          .filter(member -> needsPeer(cluster, member))
+          .forEach(member -> asked.add(askPeer(cluster, member)));
+    }
+    return Future.join(asked)
+        .otherwiseEmpty()
+        .onSuccess(
+            all ->
+                asked.stream()
+                    .filter(Future::succeeded)
+                    .map(Future::result)
+                    .forEach(throughPeers::add))
+        .mapEmpty();
+  }
+
+  /** Not if its client URL was asked in vain: that is a finding, whatever its peers say. */
+  private boolean needsPeer(List<Answer> cluster, Member member) {
+    if (member.isGone()
+        || cluster.stream().anyMatch(each -> each.report().id().equals(member.id()))) {
+      return false;
+    }
+    if (member.clientUrls().isEmpty()) { // In manual mode, it has never started.
+      return member.isManaged();
+    }
+    return !followsClientUrls && member.clientUrls().stream().noneMatch(silences::containsKey);
+  }
+
+  private Future<Report> askPeer(List<Answer> cluster, Member member) {
+    Optional<Answer> connected =
+        cluster.stream()
+            .filter(
+                each ->
+                    each.report().links().stream()
+                        .anyMatch(
+                            link -> link.id().equals(member.id()) && link.trouble().isEmpty()))
+            .findFirst();
+    return inquiry
+        .statusOfPeer(connected.orElse(cluster.get(0)).report().url(), member.id())
+        .map(
+            status ->
+                StatusFacts.report(
+                    "", status, new MemberStatus(status).notReadyReasons(), inquiry.clockMillis()))
+        // A new member may have taken over its address.
+        .compose(
+            report ->
+                report.id().equals(member.id())
+                    ? Future.succeededFuture(report)
+                    : Future.failedFuture("another member answers"))
+        .onFailure(failure -> isContradicted |= connected.isPresent());
+  }
+}

@@ -1,0 +1,128 @@
+package io.balsa.client.spi;
+
+import io.balsa.client.ManagedMember;
+import io.balsa.client.MemberStatus;
+import io.balsa.doctor.ClusterFacts.Foreign;
+import io.balsa.doctor.ClusterFacts.Hashes;
+import io.balsa.doctor.ClusterFacts.Link;
+import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.Progress;
+import io.balsa.doctor.ClusterFacts.Report;
+import io.balsa.doctor.ClusterFacts.Silent;
+import io.balsa.doctor.ClusterFacts.Waiting;
+import io.balsa.doctor.ClusterFacts.Warning;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Reads the documents of {@code /v1/status} and {@code /v1/members}, of any release. A document of
+ * another server causes a {@link ClassCastException} or a {@link NullPointerException}.
+ */
+public final class StatusFacts {
+  private StatusFacts() {}
+
+  /** Why the managed process with this status is no member yet; empty if it is one. */
+  public static Optional<String> waitingFor(JsonObject status) {
+    return warnings(status).stream()
+        .filter(warning -> warning.name().equals(Waiting.NAME))
+        .map(Warning::detail)
+        .findFirst();
+  }
+
+  private static List<Warning> warnings(JsonObject status) {
+    return list(
+        status, "warnings", each -> new Warning(each.getString("name"), each.getString("detail")));
+  }
+
+  static Report report(String url, JsonObject status, List<String> notReady, long receivedMillis) {
+    JsonObject self = status.getJsonObject("self");
+    JsonObject leader = status.getJsonObject("leader");
+    long clockMillis = status.getLong("clockMillis", 0L);
+    return new Report(
+        url,
+        status.getString("clusterId"),
+        status.getString("peerClusterId", status.getString("clusterId")),
+        self.getString("id"),
+        self.getString("name"),
+        status.getString("version"),
+        status.getString("dataDir", ""),
+        status.getString("listenPeerUrl", ""),
+        status.getLong("startedMillis", 0L),
+        clockMillis == 0 ? Optional.empty() : Optional.of(clockMillis - receivedMillis),
+        leader == null ? "" : leader.getString("id"),
+        status.getLong("commitIndex"),
+        status.getLong("appliedIndex"),
+        status.getLong("revision", 0L),
+        status.getJsonObject("store").getLong("quotaBytes", 0L),
+        list(
+            status,
+            "members",
+            each ->
+                new Progress(
+                    each.getString("id"), each.getLong("match"), each.getBoolean("recentActive"))),
+        list(
+            status,
+            "links",
+            each ->
+                new Link(each.getString("id"), each.getString("url"), each.getString("trouble"))),
+        new MemberStatus(status).failuresTolerated(),
+        list(
+            status,
+            "silentMembers",
+            each -> new Silent(each.getString("id"), each.getLong("sinceMillis"))),
+        list(
+            status,
+            "foreignMembers",
+            each -> new Foreign(each.getString("peerClusterId"), each.getString("name"))),
+        hashes(status.getJsonObject("hashes")),
+        warnings(status),
+        notReady);
+  }
+
+  private static Hashes hashes(JsonObject hashes) {
+    if (hashes == null) { // Of a release that does not compare them.
+      return Hashes.EQUAL;
+    }
+    Map<String, Long> diverged = new LinkedHashMap<>();
+    for (JsonObject each : list(hashes, "diverged", each -> each)) {
+      diverged.put(each.getString("id"), each.getLong("sinceIndex"));
+    }
+    return new Hashes(diverged, hashes.getBoolean("undecided"));
+  }
+
+  static List<Member> members(JsonObject members) {
+    return list(members, "members", StatusFacts::member);
+  }
+
+  private static Member member(JsonObject member) {
+    String state = member.getString("state"); // Only managed members have one.
+    return new Member(
+        member.getString("id"),
+        member.getString("name"),
+        texts(member, "peerUrls"),
+        texts(member, "clientUrls"),
+        member.getBoolean("learner"),
+        state != null,
+        state != null
+            && new ManagedMember("", "", member.getBoolean("learner"), state, "").isGone());
+  }
+
+  private static List<String> texts(JsonObject object, String field) {
+    return object.getJsonArray(field).stream().map(String.class::cast).toList();
+  }
+
+  /** Empty where a member of an earlier release has no such field. */
+  private static <T> List<T> list(JsonObject object, String field, Function<JsonObject, T> read) {
+    List<T> list = new ArrayList<>();
+    for (Object item : object.getJsonArray(field, new JsonArray())) {
+      list.add(read.apply((JsonObject) item));
+    }
+    return list;
+  }
+}

@@ -1,0 +1,64 @@
+package io.balsa.jdk;
+
+import io.balsa.client.spi.InternalClient;
+import io.balsa.doctor.ClusterDoctor;
+import io.balsa.doctor.Finding.Certainty;
+import io.balsa.doctor.Finding.Step;
+import io.balsa.doctor.JavaCalls;
+import java.util.List;
+
+/**
+ * A problem of a cluster, and what to do about it; see {@link BalsaStore#diagnose}. The texts are
+ * for people, and their wording may change.
+ *
+ * @param severity how bad it is
+ * @param name the kind of problem, for programs, such as {@code majority-lost}. Where a member
+ *     warns of it, this is the name of that warning. Later releases may add names
+ * @param summary what is wrong, and with which member
+ * @param isCertain false if the evidence allows other causes too
+ * @param advice the steps to take, in their order
+ */
+public record Finding(
+    Severity severity, String name, String summary, boolean isCertain, List<String> advice) {
+  /** Copies the list. */
+  public Finding {
+    advice = List.copyOf(advice);
+  }
+
+  /** How bad a problem is; the worst first. */
+  public enum Severity {
+    /** The cluster is unavailable, or may lose data. */
+    CRITICAL,
+    /** Something has failed, but the cluster is available. */
+    WARNING,
+    /** Nothing has failed yet. */
+    NOTICE,
+    /** The cluster is healthy, but a setting should change. */
+    INFO
+  }
+
+  static Call<List<Finding>> all(Loop loop, InternalClient client) {
+    return loop.read(
+        () ->
+            client
+                .examine(/* followsClientUrls= */ false)
+                .map(facts -> ClusterDoctor.judge(facts, new JavaCalls()))
+                .map(findings -> findings.stream().map(Finding::of).toList()));
+  }
+
+  private static Finding of(io.balsa.doctor.Finding finding) {
+    Severity severity =
+        switch (finding.severity()) {
+          case CRITICAL -> Severity.CRITICAL;
+          case WARNING -> Severity.WARNING;
+          case NOTICE -> Severity.NOTICE;
+          case INFO -> Severity.INFO;
+        };
+    return new Finding(
+        severity,
+        finding.name(),
+        finding.text(),
+        finding.certainty() == Certainty.CERTAIN,
+        finding.steps().stream().map(Step::text).toList());
+  }
+}
