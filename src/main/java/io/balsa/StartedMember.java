@@ -4,6 +4,7 @@ import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.config.BadSettingException;
 import io.balsa.config.MemberConfig;
 import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.member.Member;
@@ -41,8 +42,16 @@ final class StartedMember implements Balsa {
 
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
     return vertx
-        .executeBlocking(() -> MemberConfig.of(options.settings())) // Reads files.
+        .executeBlocking(() -> config(options)) // Reads files.
         .compose(config -> start((VertxInternal) vertx, config));
+  }
+
+  private static MemberConfig config(BalsaOptions options) throws BadSettingException {
+    try {
+      return MemberConfig.of(options.settings());
+    } catch (BadSettingException e) {
+      throw e.ofOptions();
+    }
   }
 
   private static Future<Balsa> start(VertxInternal vertx, MemberConfig config) {

@@ -117,7 +117,7 @@ class BalsaTest {
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK))) {
       String reason = "cannot listen on port " + taken.getLocalPort();
       assertThatThrownBy(() -> await(Balsa.start(vertx, options)))
-          .hasMessageContainingAll("is empty", reason, "hazelcastPort");
+          .hasMessageContainingAll("is empty", reason, "hazelcast-port");
       await(await(Balsa.start(vertx, options("n1"))).stop());
 
       member = await(Balsa.start(vertx, options));

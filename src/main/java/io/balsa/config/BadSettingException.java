@@ -1,6 +1,8 @@
 package io.balsa.config;
 
 import io.balsa.data.Text;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +19,8 @@ public final class BadSettingException extends Exception {
   private static final Pattern SECRET =
       Pattern.compile("(?<![\\w+/])[A-Za-z0-9+/]{43}=(?![\\w+/])");
 
+  private static final Pattern VALUE_OR_FLAG = Pattern.compile("\"[^\"]*\"|(?<!\\S)--([a-z-]+)");
+
   /**
    * @param line the whole message
    */
@@ -27,6 +31,20 @@ public final class BadSettingException extends Exception {
   /** The error that {@code value}, given by {@code origin}, breaks {@code rule}. */
   public static BadSettingException of(String origin, String value, String rule) {
     return new BadSettingException(origin + " " + quoted(value) + ": " + rule);
+  }
+
+  /** The same error for an embedded member, whose options have other names than the flags. */
+  public BadSettingException ofOptions() {
+    return new BadSettingException(
+        VALUE_OR_FLAG
+            .matcher(getMessage())
+            .replaceAll(
+                found ->
+                    Matcher.quoteReplacement(
+                        Optional.ofNullable(found.group(1))
+                            .flatMap(Flag::ofKey)
+                            .map(Flag::property)
+                            .orElse(found.group()))));
   }
 
   /** {@code text} in quotes on one line: control characters escaped, cut off when too long. */

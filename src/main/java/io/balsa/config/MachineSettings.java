@@ -65,8 +65,7 @@ public final class MachineSettings {
     Set<Long> ids = new HashSet<>();
     for (String id : items(setting)) {
       if (!id.matches("\\p{XDigit}{16}")) {
-        throw setting.refused(
-            "must be ids of 16 hexadecimal digits, as the log and doctor print them");
+        throw setting.refused("must be ids of 16 hexadecimal digits, as the log prints them");
       }
       ids.add(HexFormat.fromHexDigitsToLong(id));
     }

@@ -195,9 +195,9 @@ public final class HazelcastDiscovery implements Discovery {
         ? node.clusteredVertx(options)
         : Future.failedFuture(
             new IllegalStateException(
-                "--event-bus clustered needs Hazelcast, which is down: "
+                "event-bus=clustered needs Hazelcast, which is down: "
                     + failure
-                    + "; with --event-bus local a member that has data starts without it"));
+                    + "; with event-bus=local a member that has data starts without it"));
   }
 
   /** Leaves Hazelcast. A start of it that takes longer is not awaited, and is undone at its end. */

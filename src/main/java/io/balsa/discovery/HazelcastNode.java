@@ -76,7 +76,7 @@ final class HazelcastNode implements Presence {
     if (failure.getCause() instanceof BindException refused) {
       return new IllegalStateException(
           Text.format(
-              "cannot listen on port %d (%s): choose another with --hazelcast-port, or hazelcastPort",
+              "cannot listen on port %d (%s): choose another with the setting hazelcast-port",
               port, refused.getMessage()),
           failure);
     }

@@ -104,7 +104,7 @@ public final class Member {
       return Future.failedFuture(
           new IllegalArgumentException(
               "event bus: found clustered, but this Vert.x is not clustered: expected local or off"
-                  + " (--event-bus), or a Vert.x that was built with a cluster manager"));
+                  + " (setting event-bus), or a Vert.x that was built with a cluster manager"));
     }
     return failingOnThrow(member::takeAddresses)
         .compose(done -> member.start())
@@ -172,7 +172,7 @@ public final class Member {
             name -> LOG.info("machine installed name={} versions={}", name, code.versions(name)));
     if (!code.skipped().isEmpty()) {
       LOG.warn(
-          "skipping commands ids={}: remove --skip-commands once all members are past them",
+          "skipping commands ids={}: remove the setting skip-commands once all members are past them",
           code.skipped().stream().map(HexFormat.of()::toHexDigits).sorted().toList());
     }
     return failingOnThrow(() -> MemberTls.open(vertx, config))

@@ -32,10 +32,10 @@ final class Replacement {
         + Text.format(" 2. move %s out of %s", ownFiles, config.dataDir())
         + (joinsByItself
             ? " 3. start it again: it joins as a new member"
-            : Text.format(" 3. add it: %s 4. start it with --initial-cluster-state existing", add)
+            : Text.format(" 3. add it: %s 4. start it with initial-cluster-state=existing", add)
                 + Text.format(
                     " 5. when it has caught up: curl -X POST http://OTHER/v1/members/%s/promote",
                     name))
-        + "; without other members, restore a copy of the directory";
+        + "; without other members, start with an empty directory, membership=managed and restore-from=BACKUP";
   }
 }

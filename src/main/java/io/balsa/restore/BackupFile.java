@@ -37,8 +37,8 @@ public final class BackupFile implements AutoCloseable {
       file.close();
       throw new StorageException(
           Text.format(
-              "snapshot: %s has no checksum at its end, or is truncated; for a copy of etcd's"
-                  + " member/snap/db use --skip-hash-check",
+              "snapshot: %s has no checksum at its end, or is truncated; a copy of etcd's"
+                  + " member/snap/db has none, and is read only if the hash check is skipped",
               path));
     }
   }

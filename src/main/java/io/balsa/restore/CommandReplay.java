@@ -44,13 +44,13 @@ final class CommandReplay implements AutoCloseable {
     } catch (MissingMachineException e) {
       throw new StorageException(
           Text.format(
-              "the log has commands for version %d of machine %s: pass its class with --machines and --machine-class-path; nothing was changed",
+              "the log has commands for version %d of machine %s: pass its class in the settings machines and machine-class-path; nothing was changed",
               machines.active().get(work.machine()), work.machine()));
     } catch (InvariantException e) {
       if (e.getCause() instanceof LinkageError missing) {
         throw new StorageException(
             Text.format(
-                "machine %s failed with %s: add its libraries to --machine-class-path; nothing was changed",
+                "machine %s failed with %s: add its libraries to machine-class-path; nothing was changed",
                 work.machine(), missing));
       }
       throw e;
@@ -62,7 +62,7 @@ final class CommandReplay implements AutoCloseable {
   private static void warn(MachineEntry.Work work) {
     String id = LoggedCommands.id(work);
     LOG.warn(
-        "command {} of machine {} has not returned for {} s. If it never will, press Ctrl-C and recover with --skip-commands {}",
+        "command {} of machine {} has not returned for {} s. If it never will, stop this process and recover with skip-commands={}",
         id,
         work.machine(),
         OVERDUE_SECONDS,

@@ -185,8 +185,7 @@ public final class DataDir implements AutoCloseable {
       throw new StorageException(
           Text.format(
               "storage: %s is an etcd data directory, which Balsa leaves unchanged: save a backup"
-                  + " with etcdctl, and create another directory from it with \"balsa snapshot"
-                  + " restore\"",
+                  + " with etcd, and restore that into another directory",
               root));
     }
     if (!hasLogFile(files, root, SEGMENT)) {
@@ -328,7 +327,7 @@ public final class DataDir implements AutoCloseable {
       if (isRestoring(files, root)) {
         throw new StorageException(
             Text.format(
-                "storage: a restore into %s was not finished: run \"snapshot restore\" again; to start without the backup's data, delete %s",
+                "storage: a restore into %s was not finished: repeat the restore; to start without the backup's data, delete %s",
                 root, root.resolve(RESTORING)));
       }
       if (!files.exists(member)) {

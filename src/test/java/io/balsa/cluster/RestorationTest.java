@@ -128,8 +128,7 @@ class RestorationTest {
         .isNotEmpty()
         .allSatisfy(
             start ->
-                assertThat(start)
-                    .hasMessageContaining("was not finished: run \"snapshot restore\" again"));
+                assertThat(start).hasMessageContaining("was not finished: repeat the restore"));
     assertThat(DataDir.identity(new LocalFileSystem(), volume)).isPresent();
   }
 

@@ -139,7 +139,7 @@ class StuckCommandTest {
   }
 
   private static String stuckId(Path log) {
-    Pattern advice = Pattern.compile("--skip-commands (\\p{XDigit}{16})");
+    Pattern advice = Pattern.compile("skip-commands[= ](\\p{XDigit}{16})"); // 0.3.0 names the flag.
     until("advice in " + log, LIMIT, () -> advice.matcher(text(log)).find());
     Matcher found = advice.matcher(text(log));
     return found.results().findFirst().orElseThrow().group(1);

@@ -56,7 +56,7 @@ class HazelcastDiscoveryTest {
     discovery = HazelcastDiscovery.start(vertx, StandIn::new, 1).await();
     assertThat(discovery.failure()).contains("java.lang.NoClassDefFoundError: com/hazelcast/Node");
     assertThat(discovery.clusteredVertx(new VertxOptions()).cause())
-        .hasMessageStartingWith("--event-bus clustered needs Hazelcast, which is down: java.lang.");
+        .hasMessageStartingWith("event-bus=clustered needs Hazelcast, which is down: java.lang.");
 
     trouble = null;
 

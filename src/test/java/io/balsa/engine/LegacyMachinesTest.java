@@ -135,11 +135,11 @@ class LegacyMachinesTest {
 
     try (LogLines log = LogLines.of(LoggedCommands.class.getPackage())) {
       assertThat(((Reply.Refused) cluster.call(hanging)).unknown()).isTrue();
-      assertThat(log.count("ERROR", "machine is stuck", "--skip-commands")).isEqualTo(3);
+      assertThat(log.count("ERROR", "machine is stuck", "skip-commands=")).isEqualTo(3);
     }
     Reply.MemberStatus status = cluster.status(leader);
     Reply.Warning warning = status.warnings().get(0);
-    Matcher id = Pattern.compile("--skip-commands (\\w+)").matcher(warning.detail());
+    Matcher id = Pattern.compile("skip-commands=(\\w+)").matcher(warning.detail());
     assertThat(id.find()).isTrue();
     assertThat(warning.name()).isEqualTo("machine-stuck");
     assertThat(warning.detail())
@@ -182,6 +182,6 @@ class LegacyMachinesTest {
 
     assertThatThrownBy(() -> cluster.call(command))
         .isInstanceOf(InvariantException.class)
-        .hasMessageContainingAll("of machine scripted", "failed with", "Prices", "--skip-commands");
+        .hasMessageContainingAll("of machine scripted", "failed with", "Prices", "skip-commands=");
   }
 }

@@ -42,7 +42,7 @@ class MemberTest {
     assertThatThrownBy(() -> await(Balsa.start(vertx, options)))
         .hasRootCauseMessage(
             "event bus: found clustered, but this Vert.x is not clustered: expected local or off"
-                + " (--event-bus), or a Vert.x that was built with a cluster manager");
+                + " (setting event-bus), or a Vert.x that was built with a cluster manager");
     assertThat(directory).isEmptyDirectory();
   }
 

@@ -87,7 +87,9 @@ final class OriginPolicy implements Handler<RoutingContext> {
     if (web.hosts().stream().noneMatch(name::equalsIgnoreCase)) {
       throw new ProblemException(
           Problem.foreignHost(
-              "Host: found " + Problem.quote(name) + ", expected one of --host-whitelist"));
+              "Host: found "
+                  + Problem.quote(name)
+                  + ", expected a host in the setting host-whitelist"));
     }
   }
 
@@ -103,7 +105,8 @@ final class OriginPolicy implements Handler<RoutingContext> {
   private static ProblemException foreign(String found) {
     return new ProblemException(
         Problem.foreignOrigin(
-            found + ", expected a page of this member or of an origin that --cors allows"));
+            found
+                + ", expected a page of this member or of an origin that the setting cors allows"));
   }
 
   private boolean isAllowed(String origin) {

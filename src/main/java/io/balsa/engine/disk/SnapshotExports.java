@@ -101,7 +101,7 @@ final class SnapshotExports {
   private String whyStalled(ValueInput.Export read) {
     return isTrusted(read)
         ? "a corrupt value of it was not repaired"
-        : "its state is not confirmed: run balsa doctor";
+        : "its state is not confirmed: diagnose the cluster";
   }
 
   /** As {@link ValueInput.Trusted}. */

@@ -173,7 +173,7 @@ public final class LoggedCommands {
 
   private String wayOut() {
     return Text.format(
-        "restart all members with --skip-commands %s, but only if no member has finished it: balsa doctor checks that",
+        "restart all members with skip-commands=%s, but only if no member has finished it: diagnose the cluster to check that",
         id(work));
   }
 }

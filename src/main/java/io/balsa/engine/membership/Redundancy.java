@@ -96,7 +96,7 @@ public final class Redundancy {
         : Optional.of(
             new Warning(
                 Warning.VOTER_SILENT,
-                Text.format("%s: %s; see balsa doctor", voters, effect(tolerance.failures()))));
+                Text.format("%s: %s; diagnose the cluster", voters, effect(tolerance.failures()))));
   }
 
   private boolean isSilent(long member, Surroundings surroundings, List<Progress> progress) {

@@ -159,13 +159,13 @@ final class StaticJoining implements Joining {
     String cure =
         listed.isEmpty()
             ? Text.format(
-                "add %s to it as a learner (POST /v1/members), start it with --initial-cluster-state existing, and promote it",
+                "add %s to it as a learner (POST /v1/members), start it with initial-cluster-state=existing, and promote it",
                 settings.name())
             : cluster.hasRun(listed.get().id())
                 ? Text.format(
-                    "%s has been running before: restore its data directory, or remove it, add it again, and start it with --initial-cluster-state existing",
+                    "%s has been running before: restore its data directory, or remove it, add it again, and start it with initial-cluster-state=existing",
                     settings.name())
-                : "start it with --initial-cluster-state existing, or with the founders and the token of the others";
+                : "start it with initial-cluster-state=existing, or with the founders and the token of the others";
     return new JoinStep.Refused(
         Text.format(
             "data directory %s is empty, and founding would start a second cluster: founder %s is a member of cluster %x, but the settings name cluster %x; to join that cluster, %s",
@@ -177,7 +177,7 @@ final class StaticJoining implements Joining {
   private JoinStep emptied(long id, boolean removed) {
     return new JoinStep.Refused(
         Text.format(
-            "data directory %s is empty, but member %s (%x) %s, and start it with --initial-cluster-state existing",
+            "data directory %s is empty, but member %s (%x) %s, and start it with initial-cluster-state=existing",
             settings.dataDir(),
             settings.name(),
             id,

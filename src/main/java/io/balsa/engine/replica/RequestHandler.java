@@ -100,7 +100,7 @@ final class RequestHandler {
         Refusal.DIVERGED,
         "this member's state differs from the majority's since index "
             + checks.divergedSince()
-            + ": use another member, and run balsa doctor");
+            + ": use another member, and diagnose the cluster");
   }
 
   /**

@@ -461,7 +461,7 @@ public sealed interface Reply {
    */
   record Diverged(long member, long sinceIndex) {
     /** The steps that heal it. */
-    public static final String CURE = "run balsa doctor before you remove or empty any member";
+    public static final String CURE = "diagnose the cluster before you remove or empty any member";
   }
 
   /** The replication progress of a member, as its leader sees it. */

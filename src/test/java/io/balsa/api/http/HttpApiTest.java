@@ -275,7 +275,7 @@ class HttpApiTest {
     status.agreement = new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa1, 39)), false);
 
     String reason =
-        "this member's state differs from the majority's since index 39: run balsa doctor before you remove or empty any member";
+        "this member's state differs from the majority's since index 39: diagnose the cluster before you remove or empty any member";
     assertThat(client.send("GET", "/readyz?verbose").text().lines())
         .containsExactly(
             "[-]data_corruption failed: " + reason,

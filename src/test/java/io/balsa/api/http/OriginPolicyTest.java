@@ -41,7 +41,7 @@ class OriginPolicyTest {
     start(WebAccess.OWN_PAGES);
     String foreign = "Origin: http://evil.example";
     String rule =
-        "Origin: found 'http://evil.example', expected a page of this member or of an origin that --cors allows";
+        "Origin: found 'http://evil.example', expected a page of this member or of an origin that the setting cors allows";
 
     assertProblem(
         client.send("POST", "/v1/txn", TXN, foreign, "Content-Type: text/plain"), 403, rule);
@@ -58,7 +58,7 @@ class OriginPolicyTest {
     assertProblem(
         client.send("GET", "/v1/kv/a", "Sec-Fetch-Site: cross-site", "Sec-Fetch-Mode: no-cors"),
         403,
-        "Sec-Fetch-Site: found 'cross-site', expected a page of this member or of an origin that --cors allows");
+        "Sec-Fetch-Site: found 'cross-site', expected a page of this member or of an origin that the setting cors allows");
     assertThat(server.replica.requests).isEmpty();
   }
 
@@ -167,7 +167,7 @@ class OriginPolicyTest {
     assertProblem(
         send("GET", "/version", "evil.example:2379"),
         421,
-        "Host: found 'evil.example', expected one of --host-whitelist");
+        "Host: found 'evil.example', expected a host in the setting host-whitelist");
   }
 
   /** HAProxy's check without arguments; etcd answers it for any path. */

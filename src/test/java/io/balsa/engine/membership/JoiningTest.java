@@ -111,7 +111,7 @@ class JoiningTest {
         .contains(
             "founder n2 is a member of cluster d",
             "add n1 to it as a learner",
-            "--initial-cluster-state existing");
+            "initial-cluster-state=existing");
 
     declined = Set.of(refused.declined());
     peers.clear();

@@ -85,7 +85,7 @@ class RedundancyTest {
             new Warning(
                 "voter-silent",
                 "voter n3 has been silent since 2026-03-01T12:00:00Z: one more failure loses the"
-                    + " quorum; see balsa doctor"));
+                    + " quorum; diagnose the cluster"));
 
     connect(3);
     lookAfter(1_000);
@@ -108,7 +108,7 @@ class RedundancyTest {
     assertThat(detail())
         .isEqualTo(
             "voter n2 has been silent since 2026-03-01T12:00:00Z, and voter n3 has been silent"
-                + " since 2026-03-01T12:01:00Z: this member reaches no quorum; see balsa doctor");
+                + " since 2026-03-01T12:01:00Z: this member reaches no quorum; diagnose the cluster");
   }
 
   @Test

@@ -136,7 +136,7 @@ public final class HashChecks implements ReplicaPart {
       divergedIndex = divergedIndex == 0 ? round.index() : divergedIndex;
       LOG.error(
           "replaying the log gives another state than before, not serving member={} index={} hash={}"
-              + " before={} cure=start the previous release and code, or run balsa doctor",
+              + " before={} cure=start the previous release and code, or diagnose the cluster",
           Long.toHexString(self),
           round.index(),
           Long.toHexString(round.hash()),
@@ -152,7 +152,7 @@ public final class HashChecks implements ReplicaPart {
       divergedIndex = round.index();
       LOG.error(
           "state differs from the majority's, no longer serving member={} index={} agreedIndex={}"
-              + " hash={} majority={} cure=run balsa doctor",
+              + " hash={} majority={} cure=diagnose the cluster",
           Long.toHexString(self),
           divergedIndex,
           agreedIndex,

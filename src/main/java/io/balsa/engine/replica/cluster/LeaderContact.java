@@ -73,7 +73,7 @@ public final class LeaderContact {
   public String reason() {
     return Text.format(
         state.knowsLeader()
-            ? "member %s has not kept up with its leader for %d ms: use another member, and run balsa doctor"
+            ? "member %s has not kept up with its leader for %d ms: use another member, and diagnose the cluster"
             : "member %s has had no leader for %d ms: is a majority of the voters running and connected?",
         state.options().self.name(),
         silentNanos / NANOS_PER_MILLI);

@@ -50,7 +50,7 @@ public final class Publication {
       isDone = true;
       if (!listed.equals(own)) {
         LOG.warn(
-            "keeping the peer URLs of member update, not the configured ones listed={} configured={}",
+            "keeping the updated peer URLs, not the configured ones listed={} configured={}",
             listed.peerUrls(),
             own.peerUrls());
       }

@@ -402,7 +402,7 @@ public final class MachineDesk implements ReplicaPart {
             warningOfEach(
                 Reply.Warning.MACHINE_MISSING,
                 ServedMachine::missingCode,
-                "install it with addMachine or --machines, or remove it"),
+                "install it with addMachine or the setting machines, or remove it"),
             warningOfEach(
                 Reply.Warning.MACHINE_NEWER,
                 ServedMachine::newerCode,
@@ -417,7 +417,7 @@ public final class MachineDesk implements ReplicaPart {
                 name -> served(name).usage().isOverloaded()),
             warning(
                 Reply.Warning.TIMERS_PARKED,
-                "machine %s has timers that failed: see balsa machine parked",
+                "machine %s has timers that failed: fix the cause and retry them; diagnose the cluster for the steps",
                 name -> served(name).usage().hasParkedTimers()))
         .flatMap(Optional::stream)
         .toList();

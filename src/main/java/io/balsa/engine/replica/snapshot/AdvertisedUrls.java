@@ -43,7 +43,7 @@ public final class AdvertisedUrls {
       try {
         note.write(now);
       } catch (StorageException e) {
-        LOG.warn("the next start may undo a member update reason={}", e.getMessage());
+        LOG.warn("the next start may undo an update of the peer URLs reason={}", e.getMessage());
       }
     }
     return haveChanged;

@@ -63,7 +63,7 @@ final class SelfCheck {
     return warning(
         !foreign.isEmpty(),
         Warning.FOREIGN_CLUSTER,
-        "another cluster is in contact with this one: %s%s; %s: see balsa doctor",
+        "another cluster is in contact with this one: %s%s; %s: diagnose the cluster",
         foreign.stream()
             .limit(FOREIGN_NAMES_MAX)
             .map(
@@ -83,7 +83,7 @@ final class SelfCheck {
       return warning(
           agreement.undecided(),
           Warning.DIVERGED,
-          "the members' state hashes differ, and no majority agrees on one: see balsa doctor");
+          "the members' state hashes differ, and no majority agrees on one: diagnose the cluster");
     }
     return warning(
         true,
@@ -134,7 +134,7 @@ final class SelfCheck {
         ? warning(
             true,
             Warning.HEAP_FULL,
-            "the index has reached its limit of %s, puts are refused: delete keys and compact, or raise -Xmx or --memory-budget-bytes",
+            "the index has reached its limit of %s, puts are refused: delete keys and compact, or raise -Xmx or memory-budget-bytes",
             limit)
         : warning(
             percent >= INDEX_PERCENT_MAX,

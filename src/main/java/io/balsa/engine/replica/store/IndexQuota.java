@@ -105,7 +105,7 @@ public final class IndexQuota {
           Text.format(
               "keys and leases take %d bytes of memory, %d more would exceed the %d that the smallest"
                   + " member has for them: delete keys or revoke leases, or raise the heap or"
-                  + " --memory-budget-bytes of every member",
+                  + " memory-budget-bytes of every member",
               keyBytes(), newBytes, keyBytesMax()));
     }
     long members = Math.max(1, state.membership().presentCount());
@@ -132,7 +132,7 @@ public final class IndexQuota {
           Refusal.SPACE_EXCEEDED,
           Text.format(
               "the index is full, and sessions take %d bytes of its %d: end sessions, delete keys"
-                  + " without one, or raise the heap or --memory-budget-bytes of every member",
+                  + " without one, or raise the heap or memory-budget-bytes of every member",
               store().sessionBytes(), share));
     }
     return pending * ANSWER_BYTES * state.membership().presentCount() <= free ? null : nearlyFull();
@@ -153,7 +153,7 @@ public final class IndexQuota {
           Refusal.SPACE_EXCEEDED,
           Text.format(
               "users and roles take %d bytes of memory, %d more would exceed their %d: delete"
-                  + " some, or raise the heap or --memory-budget-bytes of every member",
+                  + " some, or raise the heap or memory-budget-bytes of every member",
               used, bytes, max));
     }
     return used + bytes + pendingBytes <= 2 * max ? null : nearlyFull();

@@ -125,28 +125,28 @@ function downFinding({ name, down, clientUrls, learner }, { reports, own, leader
     return {
       title,
       text: learner ? "It has no vote, so nothing needs to be done."
-        : hasSpare ? "The leader gives its vote to a learner that has caught up, after --voter-timeout."
-          : `Start ${name}${leader ? ", or a spare instance to take its vote" : ""}. For the cause, run: balsa doctor`,
+        : hasSpare ? "The leader gives its vote to a learner that has caught up, after voter-timeout."
+          : `Start ${name}${leader ? ", or a spare instance to take its vote" : ""}. For the cause, diagnose the cluster.`,
     };
   }
   if (reports.some((status) => status.foreignMembers?.some((foreign) => foreign.name === name))) {
     return {
       title: `${name} runs in another cluster`,
-      text: "Choose the cluster to keep before you start or remove any member. For the steps, run: balsa doctor",
+      text: "Choose the cluster to keep before you start or remove any member. For the steps, diagnose the cluster.",
     };
   }
   return clientUrls.length === 0 ? {
     title: `${name} has never started`,
-    text: `Start it with --initial-cluster-state existing, or remove it: balsa member remove ${name}`,
+    text: "Start it with initial-cluster-state=existing, or remove it.",
   } : {
     title,
     text: `Start ${name}, or restart it if it hangs. If it is permanently lost, remove it and add a new member.`
-      + " For the cause and the exact commands, run: balsa doctor",
+      + " For the cause and the exact steps, diagnose the cluster.",
   };
 }
 
 /**
- * What the members warn of, under the names that metrics and "balsa doctor" use too; each text once.
+ * What the members warn of, under the names that metrics and findings use too; each text once.
  * A voter that is down has a finding of its own.
  */
 function warnings({ members }) {

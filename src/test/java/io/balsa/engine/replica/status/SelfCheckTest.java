@@ -25,12 +25,12 @@ class SelfCheckTest {
     assertThat(foreign(new Reply.Foreign(0xc2, "n2"), new Reply.Foreign(0xc3, "")))
         .isEqualTo(
             "another cluster is in contact with this one: n2 of cluster c2, a member of cluster c3;"
-                + " the clusters share neither data nor locks: see balsa doctor");
+                + " the clusters share neither data nor locks: diagnose the cluster");
     assertThat(foreign(new Reply.Foreign(0xc1, "n2")))
         .isEqualTo(
             "another cluster is in contact with this one: n2 of cluster c1; the same founders have"
                 + " founded twice, so there are two histories, whose members refuse each other:"
-                + " see balsa doctor");
+                + " diagnose the cluster");
   }
 
   @Test
@@ -89,7 +89,7 @@ class SelfCheckTest {
         .containsExactly(
             new Warning(
                 "heap-full",
-                "the index has reached its limit of 40 MiB, set by the member with the smallest memory budget, puts are refused: delete keys and compact, or raise -Xmx or --memory-budget-bytes"));
+                "the index has reached its limit of 40 MiB, set by the member with the smallest memory budget, puts are refused: delete keys and compact, or raise -Xmx or memory-budget-bytes"));
   }
 
   @Test
@@ -100,7 +100,7 @@ class SelfCheckTest {
         .containsExactly(
             new Warning(
                 "diverged",
-                "the state of n2 differs from the majority's since index 412: run balsa doctor before you remove or empty any member"));
+                "the state of n2 differs from the majority's since index 412: diagnose the cluster before you remove or empty any member"));
     assertThat(warnings(new Reply.Agreement(3, 9, List.of(), true), MEMORY))
         .extracting(Warning::name)
         .containsExactly("diverged");

@@ -88,7 +88,7 @@ class IndexQuotaTest {
     Reply.Refused refused = fill(keyBytes);
 
     assertThat(refused.refusal()).isEqualTo(Refusal.SPACE_EXCEEDED);
-    assertThat(refused.detail()).contains("bytes of memory", "--memory-budget-bytes");
+    assertThat(refused.detail()).contains("bytes of memory", "memory-budget-bytes");
     assertThat(solo.status().memory().indexFull()).isTrue();
     assertThat(call(write("old", "overwritten"))).isInstanceOf(Reply.Done.class);
 
