@@ -71,6 +71,12 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="certificate-ended"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="peers-insecure"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="backup-overdue"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="backup-local"}
+        values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="clocks-apart"}
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="foreign-cluster"}
@@ -181,6 +187,15 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaCertificateEnded
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaPeersInsecure
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaBackupOverdue
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaBackupLocal
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaClocksApart
@@ -315,7 +330,7 @@ tests:
               summary: quorum is lost, at least half of the voters are down
               description: Writes are rejected until quorum is restored. Start the voters that are down.
 
-  # n1 is the only voter. Two learners go down, and n4, a learner with --max-voters, stops being ready.
+  # n1 is the only voter. Two learners go down, and n4, a learner with max-voters, stops being ready.
   - interval: 15s
     input_series:
       - series: up{job="balsa",instance="n1"}
@@ -367,8 +382,7 @@ tests:
             exp_annotations:
               summary: member a3 is 40k entries behind
               description: >-
-                Its disk or network is slower than its peers'; "balsa status" shows its
-                name.
+                Its disk or network is slower than its peers'; /v1/members has its name.
       - eval_time: 10m
         alertname: BalsaMemberUnreachable
         exp_alerts:
@@ -376,7 +390,7 @@ tests:
             exp_annotations:
               summary: the leader cannot reach member a2
               description: >-
-                It is down or disconnected; "balsa status" shows its name. If it does not come back,
+                It is down or disconnected; /v1/members has its name. If it does not come back,
                 remove it; a managed cluster only needs a spare instance.
       - eval_time: 4m
         alertname: BalsaStoreNearQuota
@@ -387,7 +401,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa, instance: n2}
             exp_annotations:
               summary: n2 has used more than 80% of its quota
-              description: Above the quota, puts are rejected. Delete keys, or raise --quota-backend-bytes and the heap on all members.
+              description: Above the quota, puts are rejected. Delete keys, or raise quota-backend-bytes and the heap on all members.
 
   # Sick: n2 has every warning from the third minute on, for two scrapes before that, and n3 sees its clock
   # too.
@@ -464,7 +478,7 @@ tests:
             exp_annotations:
               summary: n2 rejects puts because the quota is exhausted
               description: >-
-                Delete keys, or raise --quota-backend-bytes and the heap on all
+                Delete keys, or raise quota-backend-bytes and the heap on all
                 members.
       - eval_time: 2m
         alertname: BalsaHeapSmall
@@ -476,7 +490,7 @@ tests:
             exp_annotations:
               summary: the index of n2 uses more than 80% of its memory limit
               description: >-
-                Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+                Delete keys and compact, or raise -Xmx, and memory-budget-bytes where it is set, on all members.
       - eval_time: 10m
         alertname: BalsaHeapFull
         exp_alerts:
@@ -484,7 +498,7 @@ tests:
             exp_annotations:
               summary: n2 rejects puts because the index has reached its memory limit
               description: >-
-                Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+                Delete keys and compact, or raise -Xmx, and memory-budget-bytes where it is set, on all members.
       - eval_time: 10m
         alertname: BalsaMemberDiverged
         exp_alerts:
@@ -493,7 +507,7 @@ tests:
               summary: the state of n2 differs from the majority's since index 41200345
               description: >-
                 It rejects client requests. Remove it from the cluster, move its data directory aside and add it as a new
-                member; "balsa doctor" prints the commands.
+                member. Diagnose the cluster for the steps.
       - eval_time: 10m
         alertname: BalsaHashesDiffer
         exp_alerts:
@@ -501,7 +515,7 @@ tests:
             exp_annotations:
               summary: the members' state hashes differ, and no majority agrees on one
               description: >-
-                Clients may get different results from different members. "balsa doctor" prints the steps.
+                Clients may get different results from different members. Diagnose the cluster for the steps.
       - eval_time: 2m
         alertname: BalsaCertificateEnds
         exp_alerts: []
@@ -537,7 +551,7 @@ tests:
               summary: a state machine's code does not return on n2
               description: >-
                 It was refused, but keeps a thread. At cluster version 3 a command blocks all writes
-                instead. "balsa doctor" prints the steps.
+                instead. Diagnose the cluster for the steps.
       - eval_time: 2m
         alertname: BalsaMachineMissing
         exp_alerts: []
@@ -587,7 +601,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa}
             exp_annotations:
               summary: a state machine has timers that failed
-              description: They wait to be retried or dropped. "balsa machine parked" shows the reasons.
+              description: They wait to be retried or dropped. Diagnose the cluster for the steps.
       - eval_time: 2m
         alertname: BalsaClocksApart
         exp_alerts: []
@@ -619,8 +633,7 @@ tests:
             exp_annotations:
               summary: members of another cluster are in contact with this one
               description: >-
-                The two share neither data nor locks, and clients may use both. "balsa doctor" prints the
-                steps.
+                The two share neither data nor locks, and clients may use both. Diagnose the cluster for the steps.
 
   # One request in fifty fails; probes that say no do not count.
   - interval: 15s
@@ -695,7 +708,7 @@ tests:
           - exp_labels: {severity: critical, job: balsa}
             exp_annotations:
               summary: a managed cluster has no quorum, and cannot replace its voters
-              description: Start the voters that are down. If they are lost, "balsa doctor" prints the steps.
+              description: Start the voters that are down. If they are lost, the warning no-quorum in /v1/status says how to recover.
       - eval_time: 6m
         alertname: BalsaNoLeader
         exp_alerts: []
@@ -715,4 +728,51 @@ tests:
           - exp_labels: {severity: warning, job: other}
             exp_annotations:
               summary: some members run in managed mode, but the cluster replaces no voters
-              description: Finish the conversion. "balsa status" says what is missing.
+              description: Finish the conversion. The warning in /v1/status says what is missing.
+
+  # Unprotected: two members warn of their peer ports and of the backups, which gives one alert each.
+  - interval: 1m
+    input_series:
+      - series: balsa_warning{job="balsa",instance="n1",warning="peers-insecure"}
+        values: 1x70
+      - series: balsa_warning{job="balsa",instance="n2",warning="peers-insecure"}
+        values: 1x70
+      - series: balsa_warning{job="balsa",instance="n1",warning="backup-overdue"}
+        values: 1x70
+      - series: balsa_warning{job="balsa",instance="n2",warning="backup-overdue"}
+        values: 1x70
+      - series: balsa_warning{job="balsa",instance="n1",warning="backup-local"}
+        values: 1x70
+      - series: balsa_warning{job="balsa",instance="n2",warning="backup-local"}
+        values: 1x70
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: BalsaPeersInsecure
+        exp_alerts: []
+      - eval_time: 65m
+        alertname: BalsaPeersInsecure
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: a peer port accepts connections without authentication
+              description: Anyone who reaches it can pose as a member. Give all members a cluster-secret or peer certificates, and finish the rollout.
+      - eval_time: 4m
+        alertname: BalsaBackupOverdue
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: BalsaBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: the scheduled backup is overdue
+              description: A total loss would lose more than an interval of writes. The warning in /v1/status says why; check backup-dir.
+      - eval_time: 30m
+        alertname: BalsaBackupLocal
+        exp_alerts: []
+      - eval_time: 65m
+        alertname: BalsaBackupLocal
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: backups lie only on their writer's own disk
+              description: They would be lost with it. Set backup-dir to a shared volume, or copy them elsewhere.

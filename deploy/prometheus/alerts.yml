@@ -38,7 +38,7 @@ groups:
         annotations:
           summary: "the leader cannot reach member {{ $labels.member }}"
           description: >-
-            It is down or disconnected; "balsa status" shows its name. If it does not come back, remove it;
+            It is down or disconnected; /v1/members has its name. If it does not come back, remove it;
             a managed cluster only needs a spare instance.
       - alert: BalsaNoQuorum
         expr: max by (job) (balsa_warning{warning="no-quorum"}) == 1 unless max by (job) (balsa_is_leader) == 1
@@ -47,7 +47,7 @@ groups:
           severity: critical
         annotations:
           summary: a managed cluster has no quorum, and cannot replace its voters
-          description: Start the voters that are down. If they are lost, "balsa doctor" prints the steps.
+          description: Start the voters that are down. If they are lost, the warning no-quorum in /v1/status says how to recover.
       - alert: BalsaMemberWaiting
         expr: balsa_warning{warning="waiting"} == 1
         for: 5m
@@ -63,7 +63,7 @@ groups:
           severity: warning
         annotations:
           summary: some members run in managed mode, but the cluster replaces no voters
-          description: Finish the conversion. "balsa status" says what is missing.
+          description: Finish the conversion. The warning in /v1/status says what is missing.
       - alert: BalsaForeignCluster
         expr: max by (job) (balsa_warning{warning="foreign-cluster"}) == 1
         for: 1m
@@ -72,7 +72,7 @@ groups:
         annotations:
           summary: members of another cluster are in contact with this one
           description: >-
-            The two share neither data nor locks, and clients may use both. "balsa doctor" prints the steps.
+            The two share neither data nor locks, and clients may use both. Diagnose the cluster for the steps.
       - alert: BalsaMemberSilent
         expr: balsa_answers == 0
         for: 1m
@@ -108,7 +108,7 @@ groups:
           summary: "the leader changed {{ $value | humanize }} times in 15 minutes"
           description: Check the leader for a slow disk, CPU saturation and packet loss.
       - alert: BalsaMemberNotReady
-        # A learner without --max-voters is never ready, and may stay a learner.
+        # A learner without max-voters is never ready, and may stay a learner.
         expr: balsa_ready == 0 unless (balsa_is_learner == 1 and max_over_time(balsa_ready[1d]) == 0)
         for: 2m
         labels:
@@ -133,7 +133,7 @@ groups:
         annotations:
           summary: "member {{ $labels.member }} is {{ $value | humanize }} entries behind"
           description: >-
-            Its disk or network is slower than its peers'; "balsa status" shows its name.
+            Its disk or network is slower than its peers'; /v1/members has its name.
       - alert: BalsaMemberDiverged
         expr: balsa_hash_diverged_index > 0
         labels:
@@ -143,7 +143,7 @@ groups:
             the state of {{ $labels.instance }} differs from the majority's since index {{ printf "%.0f" $value }}
           description: >-
             It rejects client requests. Remove it from the cluster, move its data directory aside and add it as a new
-            member; "balsa doctor" prints the commands.
+            member. Diagnose the cluster for the steps.
       - alert: BalsaHashesDiffer
         expr: max by (job) (balsa_hash_undecided) == 1
         labels:
@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: the members' state hashes differ, and no majority agrees on one
           description: >-
-            Clients may get different results from different members. "balsa doctor" prints the steps.
+            Clients may get different results from different members. Diagnose the cluster for the steps.
       - alert: BalsaDiskFull
         expr: balsa_warning{warning="disk-full"} == 1
         for: 1m
@@ -180,7 +180,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has used more than 80% of its quota"
           description: >-
-            Above the quota, puts are rejected. Delete keys, or raise --quota-backend-bytes and the heap on
+            Above the quota, puts are rejected. Delete keys, or raise quota-backend-bytes and the heap on
             all members.
       - alert: BalsaStoreFull
         expr: balsa_warning{warning="over-quota"} == 1
@@ -190,7 +190,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} rejects puts because the quota is exhausted"
           description: >-
-            Delete keys, or raise --quota-backend-bytes and the heap on all members.
+            Delete keys, or raise quota-backend-bytes and the heap on all members.
       - alert: BalsaHeapSmall
         expr: balsa_warning{warning="heap-small"} == 1
         for: 5m
@@ -199,7 +199,7 @@ groups:
         annotations:
           summary: "the index of {{ $labels.instance }} uses more than 80% of its memory limit"
           description: >-
-            Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+            Delete keys and compact, or raise -Xmx, and memory-budget-bytes where it is set, on all members.
       - alert: BalsaHeapFull
         expr: balsa_warning{warning="heap-full"} == 1
         for: 1m
@@ -208,7 +208,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} rejects puts because the index has reached its memory limit"
           description: >-
-            Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+            Delete keys and compact, or raise -Xmx, and memory-budget-bytes where it is set, on all members.
       - alert: BalsaCertificateEnds
         expr: balsa_warning{warning="certificate-ends"} == 1
         for: 5m
@@ -229,6 +229,34 @@ groups:
           description: >-
             Clients or other members cannot connect. Replace its files; the member reloads
             them automatically.
+      - alert: BalsaPeersInsecure
+        # A change to the secret takes a few rolling restarts.
+        expr: max by (job) (balsa_warning{warning="peers-insecure"}) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: a peer port accepts connections without authentication
+          description: >-
+            Anyone who reaches it can pose as a member. Give all members a cluster-secret or peer certificates, and finish the rollout.
+      - alert: BalsaBackupOverdue
+        expr: max by (job) (balsa_warning{warning="backup-overdue"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: the scheduled backup is overdue
+          description: >-
+            A total loss would lose more than an interval of writes. The warning in /v1/status says why; check backup-dir.
+      - alert: BalsaBackupLocal
+        expr: max by (job) (balsa_warning{warning="backup-local"}) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: backups lie only on their writer's own disk
+          description: >-
+            They would be lost with it. Set backup-dir to a shared volume, or copy them elsewhere.
       - alert: BalsaClocksApart
         # Both members report the skew, and so may a third.
         expr: max by (job) (balsa_warning{warning="clocks-apart"}) == 1
@@ -257,7 +285,7 @@ groups:
           summary: "a state machine's code does not return on {{ $labels.instance }}"
           description: >-
             It was refused, but keeps a thread. At cluster version 3 a command blocks all writes instead.
-            "balsa doctor" prints the steps.
+            Diagnose the cluster for the steps.
       - alert: BalsaMachineMissing
         expr: balsa_warning{warning="machine-missing"} == 1
         for: 5m
@@ -298,7 +326,7 @@ groups:
           severity: warning
         annotations:
           summary: a state machine has timers that failed
-          description: They wait to be retried or dropped. "balsa machine parked" shows the reasons.
+          description: They wait to be retried or dropped. Diagnose the cluster for the steps.
       - alert: BalsaProposalsPending
         expr: min_over_time(balsa_proposals_pending[2m]) > 1000
         labels:
