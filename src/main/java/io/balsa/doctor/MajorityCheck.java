@@ -13,10 +13,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Of a cluster without a leader, in which too few voters are left to elect one. */
 final class MajorityCheck {
   static final String NO_QUORUM = "no-quorum";
+
+  private static final Pattern NAMES_SETTING = Pattern.compile("recover=|membership=");
 
   private MajorityCheck() {}
 
@@ -84,13 +87,11 @@ final class MajorityCheck {
     String ifLost = "If their data is permanently lost, make sure that they cannot restart";
     Optional<Step> command = tools.recover(furthest.dataDir());
     // Members in managed mode warn also while their cluster is not converted.
-    Optional<Report> warner =
-        survivors.stream()
-            .filter(each -> warning(each).isPresent())
-            .max(Comparator.comparingLong(Report::commitIndex));
-    if (warner.isPresent() || facts.isManaged() || command.isEmpty()) {
+    boolean isManaged =
+        facts.isManaged() || survivors.stream().anyMatch(each -> warning(each).isPresent());
+    if (isManaged || command.isEmpty()) {
       steps.add(Step.todo(ifLost));
-      steps.add(Step.todo(warner.map(each -> passOn(facts, each)).orElse(awaitWarning(facts))));
+      steps.add(Step.todo(wayOut(facts, survivors).orElse(awaitWarning(isManaged))));
       return steps;
     }
     steps.add(Step.todo(ifLost + ", and stop " + facts.labels(survivors)));
@@ -109,15 +110,24 @@ final class MajorityCheck {
     return report.warnings().stream().filter(each -> each.name().equals(NO_QUORUM)).findFirst();
   }
 
-  /** Only a member can write the value of the setting. */
-  private static String passOn(ClusterFacts facts, Report warner) {
-    return Text.format(
-        "Then follow the warning of %s: %s",
-        facts.label(warner), warning(warner).orElseThrow().detail());
+  /** Only the members can write the setting's value, once they have compared their logs. */
+  private static Optional<String> wayOut(ClusterFacts facts, List<Report> survivors) {
+    return survivors.stream()
+        .sorted(Comparator.comparingLong(Report::commitIndex).reversed())
+        .flatMap(
+            report ->
+                warning(report)
+                    .map(Warning::detail)
+                    .filter(NAMES_SETTING.asPredicate())
+                    .map(
+                        detail ->
+                            "Then follow the warning of " + facts.label(report) + ": " + detail)
+                    .stream())
+        .findFirst();
   }
 
-  private static String awaitWarning(ClusterFacts facts) {
-    return (facts.isManaged()
+  private static String awaitWarning(boolean isManaged) {
+    return (isManaged
             ? "Then diagnose again in a few seconds"
             : "Then restart the survivors with membership=managed and seeds, and diagnose again")
         + ": the warning no-quorum gives the value for the setting recover";

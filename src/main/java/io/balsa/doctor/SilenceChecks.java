@@ -54,7 +54,7 @@ final class SilenceChecks {
         List.of(
             Step.todo("Start the voters that are down, and check the network between them"),
             Step.todo(
-                "If a majority of them is permanently lost, recover from a survivor. The log of a managed member says how")));
+                "If a majority of them is permanently lost, recover from a survivor. An embedded one needs no login, so diagnose there")));
   }
 
   static List<Finding> waiting(ClusterFacts facts, Tools tools) {

@@ -179,6 +179,7 @@ class ManagedClusterTest {
         "the survivor warns",
         LIMIT,
         () -> get(0, "/metrics").body().contains("warning=\"no-quorum\"} 1.0"));
+    until("the warning has the setting", LIMIT, () -> run("doctor").out().contains(" recover="));
     assertThat(run("doctor").out())
         .contains("Quorum is lost", "Then follow the warning of app (")
         .doesNotContain("member add", "member promote");

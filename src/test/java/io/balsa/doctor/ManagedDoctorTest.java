@@ -83,8 +83,9 @@ class ManagedDoctorTest {
   }
 
   @Test
-  void aSurvivorThatDoesNotWarnYetIsAskedAgain() {
+  void aSurvivorThatKnowsNoWayOutYetIsAskedAgain() {
     cluster.silent("n2", "cannot connect").silent("n3", "cannot connect").withoutLeader();
+    cluster.process("n1").warnings = List.of(new Warning("no-quorum", "no leader is known"));
 
     assertThat(steps(cluster.findings(), "majority-lost"))
         .last()

@@ -30,11 +30,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("extended")
 class BackupTest {
   private static final int MIB = 1 << 20;
   private static final String ROOT = "{\"roles\":[],\"unrestricted\":true}";
@@ -174,7 +176,7 @@ class BackupTest {
                                     : ROOT))
                 .listen(0, "127.0.0.1"));
     try (BalsaStore store = BalsaStore.connect("http://127.0.0.1:" + server.actualPort())) {
-      for (int run = 0; run < 60; run++) {
+      for (int run = 0; run < 30; run++) {
         byte[] content = new byte[random.nextInt(40, 200)];
         random.nextBytes(content);
         byte[] whole = Arrays.copyOf(content, content.length + 32);

@@ -146,16 +146,14 @@ class DiagnoseTest {
 
     members.get(1).close();
     members.get(2).close();
-    Await.until(() -> first.status().warnings().stream().anyMatch(each -> each.contains("quorum")));
 
+    String step = "Then follow the warning of vm (" + first.status().id() + "): ";
     Await.until(
-        "the warning as the last step",
+        "a step with the setting",
         LIMIT,
-        () -> {
-          List<String> advice = awaitOnly(first, "majority-lost").advice();
-          String step = "Then follow the warning of vm (" + first.status().id() + "): ";
-          return advice.get(advice.size() - 1).startsWith(step);
-        });
+        () ->
+            awaitOnly(first, "majority-lost").advice().stream()
+                .anyMatch(each -> each.startsWith(step) && each.contains(" recover=")));
   }
 
   @Test
