@@ -78,6 +78,17 @@ class RescuesTest {
   }
 
   @Test
+  void aPrefixComesBackFromABackup() throws Exception {
+    Path file = directory.resolve("backup.db");
+    rescues.backUp(file);
+    deleteByMistake();
+
+    rescues.fromBackup("orders/", file);
+
+    assertOnlyWhatWasLostIsBack();
+  }
+
+  @Test
   void aBackupGetsItsNameWhenItIsComplete() throws Exception {
     Path file = directory.resolve("backup.db");
 
