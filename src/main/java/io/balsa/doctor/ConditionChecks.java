@@ -137,7 +137,7 @@ final class ConditionChecks {
               INFO,
               warning,
               names,
-              "Give all members the same cluster-secret, or peer certificates. If you have begun that, finish the rolling restart that removes insecure-peers");
+              "Give all members the same cluster-secret, or certificates and https peer URLs, with a rolling restart. If one is under way, finish it");
       case "backup-overdue" ->
           finding(
               WARNING,

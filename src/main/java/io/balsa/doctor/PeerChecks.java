@@ -105,9 +105,8 @@ final class PeerChecks {
             List.of(
                 Step.todo(
                     Text.format(
-                        "Start %s with the right address instead of %s, %s",
+                        "Start %s with an address at which its peers can reach it, %s",
                         name,
-                        link.url(),
                         member.isManaged()
                             ? "in initial-advertise-peer-urls"
                             : "both in initial-advertise-peer-urls and in initial-cluster"))))

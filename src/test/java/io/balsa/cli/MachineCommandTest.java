@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.BalsaOptions;
 import io.balsa.client.MachineClient;
+import io.balsa.jdk.BalsaStore;
 import io.balsa.kit.Alarms;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
@@ -52,7 +53,7 @@ class MachineCommandTest {
   static void start() {
     BalsaOptions options =
         TestMember.small(directory.resolve("one")).setMachineTimeoutMillis(2_000);
-    Stream.of("listed", "shown", "retried", "many", "removed")
+    Stream.of("listed", "shown", "retried", "many", "removed", "advised")
         .forEach(name -> options.addMachine(new Alarms(name)));
     member = TestMember.start(vertx, options.addMachine(new Waiter()));
     commands = new MemberCommands(member);
@@ -185,6 +186,16 @@ class MachineCommandTest {
   }
 
   @Test
+  void anApplicationListsParkedTimersAsItsFindingAdvises() {
+    park("advised", List.of("t"));
+
+    try (BalsaStore store = BalsaStore.connect(member.url())) {
+      assertThat(store.diagnose().toString()).contains("list(\"balsa/machine/advised/parked/\")");
+      assertThat(store.list("balsa/machine/advised/parked/")).hasSize(1);
+    }
+  }
+
+  @Test
   void aCommandIsRefusedAtTheMachineTimeoutAndItsThreadIsReported() {
     try {
       assertThat(machine("submit", "waiter", "\"\"").err()).contains("refused", "2000 ms");
@@ -192,7 +203,7 @@ class MachineCommandTest {
       assertThat(Http.get(member.port(), "/metrics").body())
           .contains("\nbalsa_machine_threads_stuck{machine=\"waiter\"} 1.0\n");
       assertThat(commands.run("doctor").out())
-          .contains("waiter has passed its deadline", "--machine-timeout");
+          .contains("waiter has passed its deadline", "machine-timeout");
     } finally {
       GATE.release();
     }

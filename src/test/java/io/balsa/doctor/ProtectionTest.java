@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The findings about peer security and backups. */
 class ProtectionTest {
-  private static final String MISMATCH = "the other end has another cluster secret";
+  private static final String MISMATCH = "it presents another cluster secret";
 
   private final SickCluster cluster = new SickCluster();
 
@@ -61,6 +61,7 @@ class ProtectionTest {
       strings = {
         MISMATCH,
         "the other end speaks plain text, not TLS",
+        "closed without a response: does the other end expect https, or a cluster secret?",
         "closed without a response: does the other end expect https?",
         "its certificate is not signed by a trusted CA",
         "refused by the other end, whose log says why: handshake_failure"
@@ -77,7 +78,7 @@ class ProtectionTest {
   }
 
   @Test
-  void aHostOrSchemeInTheReasonIsNoFailedHandshake() {
+  void aHostInTheReasonIsNoFailedHandshake() {
     cluster.cutOff("n3", "connection timed out after 1000 ms: secrets-tls-0.example/10.0.0.3:2380");
 
     assertThat(cluster.worst()).startsWith("WARNING peer-unreachable");

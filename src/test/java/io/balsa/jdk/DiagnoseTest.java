@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
+import io.balsa.data.Sha256;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Ports;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -138,6 +140,32 @@ class DiagnoseTest {
   }
 
   @Test
+  @Tag("slow")
+  void anotherSecretIsNamedOnBothSidesAndIsNoLostMajority() {
+    startThree(place -> founder(place).set("cluster-secret", secret(1)));
+    awaitHealth(members.get(0));
+    members.get(2).close();
+    BalsaMember odd = BalsaMember.start(founder(2).set("cluster-secret", secret(2)));
+    members.add(odd);
+
+    Finding mismatch = awaitOnly(members.get(0), "peer-tls");
+    assertThat(mismatch.summary()).startsWith("n2 is running").contains("cluster secret");
+    Await.until(
+        "both others refuse it",
+        LIMIT,
+        () ->
+            problems(odd).stream()
+                .map(Finding::name)
+                .toList()
+                .equals(List.of("peer-tls", "peer-tls")));
+  }
+
+  private static String secret(int number) {
+    return Base64.getEncoder().encodeToString(Sha256.digest().digest(new byte[number]));
+  }
+
+  @Test
+  @Tag("slow")
   void managedMembersWithoutClientPortsPassTheirWarningOn() {
     startThree(place -> managed(place).set("found", LocalDate.now(ZoneOffset.UTC).plusDays(1)));
     BalsaMember first = members.get(0);
@@ -167,6 +195,7 @@ class DiagnoseTest {
   }
 
   @Test
+  @Tag("slow")
   void anEndpointThatIsDownOrHangsIsAFinding() {
     members.add(BalsaMember.start(settings(0)));
     FaultyProxy proxy = FaultyProxy.start(vertx, members.get(0).clientPorts().get(0));
