@@ -5,6 +5,7 @@ import static io.balsa.doctor.Finding.Certainty.LIKELY;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
 
 import io.balsa.data.Text;
+import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.ClusterFacts.Warning;
@@ -75,9 +76,11 @@ final class MajorityCheck {
         survivors.stream().max(Comparator.comparingLong(Report::commitIndex)).orElseThrow();
     List<Step> steps = new ArrayList<>();
     if (lost.stream().anyMatch(facts::isUnasked)) {
+      List<Link> links = lost.stream().flatMap(each -> facts.linksTo(each.id()).stream()).toList();
       steps.add(
           Step.todo(
-              "Check whether they are running. If so, they may have a quorum of their own: repair the network, and take no other step"));
+              "If they are running, they may have a quorum of their own, so take no other step than this: "
+                  + PeerChecks.reconnect(links, facts.labels(survivors), "those voters").text()));
     }
     steps.add(
         Step.todo(

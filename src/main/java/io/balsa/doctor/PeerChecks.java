@@ -51,9 +51,9 @@ final class PeerChecks {
   }
 
   /** Whether this member runs, and its peers cannot connect only because TLS fails. */
-  static boolean refusesTls(ClusterFacts facts, Member member) {
+  private static boolean refusesTls(ClusterFacts facts, Member member) {
     return !member.isGone()
-        && (facts.report(member).isPresent() || facts.isUnasked(member))
+        && (facts.report(member).isPresent() || SilenceChecks.failsHandshakes(facts, member))
         && !ForeignChecks.isDisplaced(facts, member)
         && trouble(facts, member.id()).filter(PeerChecks::isOfTls).isPresent();
   }
@@ -170,12 +170,16 @@ final class PeerChecks {
   static Optional<Link> trouble(ClusterFacts facts, String id) {
     List<Link> links = facts.linksTo(id);
     return links.stream().allMatch(link -> !link.trouble().isEmpty())
-        ? links.stream().min(Comparator.comparing(link -> !isOfHandshake(link)))
+        ? links.stream().min(Comparator.comparing(link -> !isOfTls(link) && !isOfHandshake(link)))
         : Optional.empty();
   }
 
-  /** Whether something answers at the other end, so that the member is not down. */
+  /**
+   * Whether a member answers at the other end, and so is not down. A connection that is only closed
+   * proves nothing: a proxy in front of a dead member does that too.
+   */
   static boolean isOfHandshake(Link link) {
-    return isOfTls(link) || Trouble.of(link.trouble()) == Trouble.CERTIFICATE;
+    return (isOfTls(link) && !link.trouble().contains("closed without a response"))
+        || Trouble.of(link.trouble()) == Trouble.CERTIFICATE;
   }
 }

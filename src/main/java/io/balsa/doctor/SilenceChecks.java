@@ -194,7 +194,8 @@ final class SilenceChecks {
       steps.add(tools.explainFailedStart());
     }
     if (isHearsay) {
-      steps.add(Step.todo("If it is running, check the network between it and the other members"));
+      steps.add(Step.todo("If it is running already:"));
+      steps.add(PeerChecks.reconnect(facts.linksTo(member.id()), name, "the other members"));
     }
     return new Finding(
         severity(facts),

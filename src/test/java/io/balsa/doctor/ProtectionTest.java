@@ -84,6 +84,20 @@ class ProtectionTest {
     assertThat(cluster.worst()).startsWith("WARNING peer-unreachable");
   }
 
+  /** A proxy closes connections to a dead member, and a member with a secret closes plain ones. */
+  @Test
+  void closedConnectionsLeaveBothCausesOpen() {
+    String closed = "closed without a response: does the other end expect https?";
+    cluster.managed().unreached("n2", closed).unreached("n3", closed).withoutLeader();
+    cluster.process("n1").warnings = List.of(new Warning("no-quorum", "set recover=ORDER"));
+
+    List<Finding> findings = cluster.findingsForJava();
+
+    assertThat(findings).extracting(Finding::name).containsExactly("majority-lost");
+    assertThat(steps(findings).get(0)).contains("If they are running", "cluster-secret");
+    assertThat(steps(findings)).last().asString().endsWith("recover=ORDER");
+  }
+
   @Test
   void aMemberWithAnotherSecretHasNotLostItsMajority() {
     cluster.managed().unreached("n2", MISMATCH).unreached("n3", MISMATCH).withoutLeader();
