@@ -19,6 +19,20 @@ import java.util.function.Consumer;
 
 /** Deployments need no script: the platform goes by readiness alone. */
 enum DeploymentScenario implements ManagedScenario {
+  /** An application writes as soon as its member has started. */
+  FIRST_WRITE_OF_A_NEW_INSTANCE_IS_APPLIED {
+    @Override
+    public void play(ManagedWorld world) {
+      world.deploy(3);
+      world.snapshotNanos = Timeline.SECONDS;
+      SimHost added = world.add();
+      world.stepUntil(() -> added.engine() != null && added.engine().isRunning());
+      Bytes key = Bytes.utf8("first");
+      assertThat(world.call(added, new Request.Write(Op.Put.of(key, key, 0))))
+          .isInstanceOf(Reply.Done.class);
+    }
+  },
+
   ROLLOUT_OF_ONE {
     @Override
     public void play(ManagedWorld world) {

@@ -192,8 +192,15 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
             reason ->
                 reason.contains(SecretCertificates.OTHER_SECRET)
                     ? SecretCertificates.OTHER_SECRET
-                    : reason.contains("the other end")
-                        ? "it does not accept this member's cluster secret"
-                        : "it does not prove the cluster secret: " + reason);
+                    : explain(reason));
+  }
+
+  private static String explain(String reason) {
+    if (!reason.contains("the other end")) {
+      return "it does not prove the cluster secret: " + reason;
+    }
+    // With TLS 1.3, a refusal of the client may look like a port that is being closed.
+    return (reason.startsWith("closed") ? "it has just closed its port, or " : "")
+        + "it does not accept this member's cluster secret";
   }
 }

@@ -46,7 +46,9 @@ public final class Proposer implements ReplicaPart {
   /** Sends the leader what waits for it. */
   public void send() {
     RaftView view = state.view();
-    boolean takesClients = !state.cluster().awaitsHistory();
+    // A new member's first snapshot would leave the outcome of its proposals unknown.
+    boolean takesClients =
+        !state.cluster().awaitsHistory() && !state.membership().members().isEmpty();
     if (!state.knowsLeader() || view.transferring()) {
       proposals.dropOwn();
     } else if (proposals.canSend(takesClients)) {
