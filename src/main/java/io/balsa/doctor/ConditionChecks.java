@@ -190,7 +190,8 @@ final class ConditionChecks {
   static Step renew(String subject) {
     return Step.todo(
         Text.format(
-            "Replace the certificate and key files of %s. It reloads them automatically", subject));
+            "Replace the expiring certificate of %s, be it its own or a CA's. It reloads its files automatically",
+            subject));
   }
 
   /** Compares the clocks of the members, and ours with them where that tells which one is wrong. */

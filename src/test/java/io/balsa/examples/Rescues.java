@@ -70,7 +70,6 @@ record Rescues(BalsaStore balsa) {
     MemberSettings settings =
         new MemberSettings()
             .managed()
-            .listenPeerUrl("http://127.0.0.1:0")
             .set("restore-from", file)
             .set("request-timeout", "10m"); // The first call waits for the restore.
     try (BalsaMember past = BalsaMember.startTemporary(settings)) {

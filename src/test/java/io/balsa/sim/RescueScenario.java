@@ -37,6 +37,9 @@ enum RescueScenario implements ManagedScenario {
       RecoveryOrder order = order(world);
       world.await(
           "the same advice", 5, () -> waiting.process.waitingFor.contains("recover=" + order));
+      assertThat(world.wanted())
+          .as("every log")
+          .allMatch(host -> host.process.waitingFor.contains("recover=" + order));
       world.deploy(2);
       assertThat(world.counts).containsEntry("recovered", 1).containsEntry("followed", 1);
     }

@@ -41,6 +41,7 @@ public final class Lookout implements Joining {
   private final Lasting leaderless = new Lasting();
   private final Lasting ordered = new Lasting();
   private final Lasting doubted = new Lasting();
+  private boolean isLost; // Whether no leader has been in sight for longer than an election takes.
   private String advice = "";
   private int enrolments;
 
@@ -111,7 +112,9 @@ public final class Lookout implements Joining {
         || living.stream()
             .anyMatch(
                 cluster -> cluster.member(self).isPresent() || cluster.removed().contains(self))) {
-      return ask(Survey.DESCRIBE, DiscoveredJoining.urlsOf(sight.others(place)), "");
+      // With users and without a quorum, nobody can log in to read the status.
+      String line = isLost && !advice.isEmpty() ? "no leader is known: " + advice : "";
+      return ask(Survey.DESCRIBE, DiscoveredJoining.urlsOf(sight.others(place)), line);
     }
     if (own.hadLeader()) {
       return new JoinStep.Forgotten();
@@ -130,7 +133,7 @@ public final class Lookout implements Joining {
       List<ClusterDescription> foreign,
       long nowNanos) {
     Optional<ClusterDescription> self = gate.reception().outline().filter(any -> !isLed);
-    boolean isLost = leaderless.millis(self.isPresent(), nowNanos) >= settings.steadyMillis();
+    isLost = leaderless.millis(self.isPresent(), nowNanos) >= settings.steadyMillis();
     if (self.isEmpty()) {
       ordered.millis(false, nowNanos);
       doubted.millis(false, nowNanos);
