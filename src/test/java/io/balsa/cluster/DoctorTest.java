@@ -302,7 +302,7 @@ class DoctorTest {
     servers.closeLater(server::destroyForcibly);
     Patient alone = new Patient(url, authority.file(), files);
     alone.does(
-        "Replace the certificate and key files of .*\\. It reloads them automatically",
+        "Replace the expiring certificate of .*\\. It reloads its files automatically",
         none -> {
           try {
             authority.issue("server");
