@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * A person's decision to give up a cluster that has lost its majority, and to go on with the data
- * of one survivor. It names the end of that survivor's log. Every leader appends an entry, so the
- * order is void for good once the survivor has had a leader again.
+ * of one survivor. It names the end of that survivor's log. So it is void for good once that log
+ * has changed, as it does with the next leader.
  *
  * @param clusterId by which the members know each other
  */

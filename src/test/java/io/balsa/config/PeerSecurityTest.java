@@ -166,6 +166,6 @@ class PeerSecurityTest {
     MemberConfig config = config("config-file=@/etcd.yaml" + HTTPS + CERTIFICATE);
 
     assertThat(config.peerTls().orElseThrow().clientFiles().orElseThrow().certificate())
-        .isEqualTo(pem);
+        .hasToString(pem.toString());
   }
 }

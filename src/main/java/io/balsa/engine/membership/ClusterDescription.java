@@ -56,8 +56,10 @@ public record ClusterDescription(
    *
    * @param members of the other cluster
    */
-  boolean succeeds(long otherId, Collection<Long> members) {
-    return clusterId != otherId && members.stream().anyMatch(removed::contains);
+  boolean succeeds(String token, long otherId, Collection<Long> members) {
+    return pulse.token().equals(token)
+        && clusterId != otherId
+        && members.stream().anyMatch(removed::contains);
   }
 
   /** Whether a process has run as this member, so that no empty directory may take its id. */

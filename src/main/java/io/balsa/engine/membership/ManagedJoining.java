@@ -203,7 +203,7 @@ final class ManagedJoining implements Joining {
         .map(
             own ->
                 cluster.clusterId() == own.clusterId()
-                    || cluster.succeeds(own.clusterId(), List.of(own.memberId())))
+                    || cluster.succeeds(settings.token(), own.clusterId(), List.of(own.memberId())))
         .orElse(true);
   }
 

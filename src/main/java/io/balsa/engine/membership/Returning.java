@@ -109,8 +109,7 @@ final class Returning implements Joining {
                 order.stream().map(RecoveryOrder::survivor))
             .toList();
     return survey.answers(ClusterDescription.class).stream()
-        .filter(cluster -> cluster.pulse().token().equals(settings.token()))
-        .filter(cluster -> cluster.succeeds(identity.clusterId(), members))
+        .filter(cluster -> cluster.succeeds(settings.token(), identity.clusterId(), members))
         .findFirst();
   }
 

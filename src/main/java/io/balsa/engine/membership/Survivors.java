@@ -74,7 +74,7 @@ record Survivors(long clusterId, List<ClusterDescription> members) {
                     name(unmanaged)));
   }
 
-  private static RecoveryOrder orderFor(ClusterDescription member) {
+  static RecoveryOrder orderFor(ClusterDescription member) {
     return new RecoveryOrder(member.clusterId(), member.memberId(), member.pulse().last());
   }
 

@@ -19,7 +19,8 @@
  * <tr><td>in managed mode: swap, promote, dismiss or forget</td><td>the leader</td>
  * <td>{@link io.balsa.engine.membership.Steward}, by the {@link io.balsa.engine.membership.Roster}
  * </td></tr>
- * <tr><td>in managed mode: find the cluster again</td><td>a member without a leader</td>
+ * <tr><td>in managed mode: find the cluster again, or recover it</td>
+ * <td>a member without a leader</td>
  * <td>{@link io.balsa.engine.membership.Lookout}</td></tr>
  * <tr><td>let it into the log, by the members' {@link io.balsa.engine.membership.Health}</td>
  * <td>the leader</td><td>{@link io.balsa.engine.membership.ChangeGuard}</td></tr>
