@@ -218,6 +218,12 @@ public record ClusterFacts(
     return report(member).isEmpty() && silence(member).isEmpty();
   }
 
+  /** Whether a member that only its peers could ask has not answered, though one is connected. */
+  public boolean hasConnectedMemberWithoutAnswer() {
+    return members.stream()
+        .anyMatch(member -> isUnasked(member) && SilenceChecks.isConnected(this, member));
+  }
+
   /** The links of the reporting members to this one. */
   List<Link> linksTo(String id) {
     return reports.stream()

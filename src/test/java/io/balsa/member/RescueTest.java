@@ -38,11 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RescueTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
-  private static final String TOMORROW = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
 
   private static final int KEYS = 30;
 
   @TempDir Path directory;
+  private final String tomorrow = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
   private final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(3).toList();
   private final List<BalsaMember> started = new CopyOnWriteArrayList<>();
 
@@ -111,7 +111,7 @@ class RescueTest {
 
   @Test
   void aRunningSurvivorTakesTheOrderFromANewInstanceAndALostVoterFollows() {
-    List<BalsaMember> old = startThree("a", settings -> settings.set("found", TOMORROW));
+    List<BalsaMember> old = startThree("a", settings -> settings.set("found", tomorrow));
     awaitReady(old);
     BalsaMember survivor = old.get(0);
     String large = "v".repeat(100_000);
@@ -146,7 +146,7 @@ class RescueTest {
     Path draft = directory.resolve("draft.db");
     SampleBackup.write(draft, KEYS, 20, 1_000);
     UnaryOperator<MemberSettings> restoring =
-        settings -> settings.set("found", "always").set("restore-from", backups + "@" + TOMORROW);
+        settings -> settings.set("found", "always").set("restore-from", backups + "@" + tomorrow);
     long lastRevision =
         ClusterState.revisionAt(System.currentTimeMillis()); // That the lost one gave.
     Files.createDirectories(directory.resolve("b0/recovering.tmp/member")); // Left by a kill.

@@ -36,7 +36,6 @@ final class ClusterReader {
   private final Map<String, String> silences = new LinkedHashMap<>();
   private final Map<String, Waiting> waiting = new LinkedHashMap<>();
   private final List<Report> throughPeers = new ArrayList<>();
-  private boolean isContradicted; // A member did not answer a peer that is connected to it.
 
   private ClusterReader(Inquiry inquiry, boolean followsClientUrls) {
     this.inquiry = inquiry;
@@ -49,12 +48,11 @@ final class ClusterReader {
   /** As {@link InternalClient#examine}. */
   static Future<ClusterFacts> read(
       Inquiry inquiry, boolean followsClientUrls, Scheduler scheduler) {
-    ClusterReader first = new ClusterReader(inquiry, followsClientUrls);
-    return first
+    return new ClusterReader(inquiry, followsClientUrls)
         .read()
         .compose(
             facts -> {
-              if (!first.isContradicted) {
+              if (!facts.hasConnectedMemberWithoutAnswer()) {
                 return Future.succeededFuture(facts);
               }
               // Otherwise a member that has just stopped would seem to hang.
@@ -265,7 +263,6 @@ final class ClusterReader {
             report ->
                 report.id().equals(member.id())
                     ? Future.succeededFuture(report)
-                    : Future.failedFuture("another member answers"))
-        .onFailure(failure -> isContradicted |= connected.isPresent());
+                    : Future.failedFuture("another member answers"));
   }
 }

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param voterTimeoutMillis a voter that is silent for so long loses its vote to a learner
  * @param upgradeDelayMillis how long the cluster version stays after the last member's upgrade
  * @param restore present if a new cluster must begin with a backup
- * @param recovery the setting {@code recover}
+ * @param recovery present if a person has given up a lost majority
  */
 public record ManagedSettings(
     String token,
