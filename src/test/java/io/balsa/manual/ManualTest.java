@@ -24,6 +24,9 @@ class ManualTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
   private static final Pattern FLAG = Pattern.compile("(?<![\\w-])--(?:from-|to-)?([a-z][a-z-]+)");
+  private static final Pattern RELEASE = Pattern.compile("(?m)^## (\\d+\\.\\d+\\.\\d+)");
+  private static final Pattern CLUSTER_VERSION =
+      Pattern.compile("(?i)(cluster\\s+version\\s+\\d+)");
 
   /** Options of other programs and of scripts. */
   private static final Pattern OTHER_COMMAND =
@@ -58,6 +61,26 @@ class ManualTest {
       assertThat(find(LINK, Page.of("README.md").text()))
           .containsAll(files.map(Path::toString).toList());
     }
+  }
+
+  /** Code may have the current release, as the version of a dependency, an image or an archive. */
+  @Test
+  void onlyTheUpgradePageAndTheChangelogTellOfReleases() {
+    List<String> releases = find(RELEASE, Page.of("CHANGELOG.md").text());
+    Pattern any = oneOf(releases);
+    Pattern old = oneOf(releases.subList(1, releases.size()));
+    assertThat(find(old, Page.of("docs/upgrade.md").text())).isNotEmpty();
+
+    List<String> named = new ArrayList<>();
+    for (Page page : pages) {
+      if (!Set.of("CHANGELOG.md", "docs/upgrade.md").contains(page.toString())) {
+        Stream.of(
+                find(any, page.prose()), find(old, page.text()), find(CLUSTER_VERSION, page.text()))
+            .flatMap(List::stream)
+            .forEach(release -> named.add(page + ": " + release));
+      }
+    }
+    assertThat(named).isEmpty();
   }
 
   @Test
@@ -168,6 +191,14 @@ class ManualTest {
   private static String version(String application, String artifact) throws IOException {
     String pom = Files.readString(Path.of("src/test/applications", application, "pom.xml"));
     return find(Pattern.compile(">" + artifact + "</artifactId>\\s*<version>(.*)<"), pom).get(0);
+  }
+
+  /** Not as a part of an IP address or of a longer version. */
+  private static Pattern oneOf(List<String> releases) {
+    return Pattern.compile(
+        releases.stream()
+            .map(Pattern::quote)
+            .collect(Collectors.joining("|", "(?<![\\d.])(", ")(?!\\.?\\d)")));
   }
 
   private static Path resolve(Page page, String file) {
