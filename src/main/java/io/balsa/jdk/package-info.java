@@ -38,6 +38,18 @@
  * directly instead. Exceptions carry the caller's stack trace, unless the call was made on an event
  * loop.
  *
+ * <h2>Batching and failover</h2>
+ *
+ * <p>A remote client may combine concurrent key operations, commands and queries into one request.
+ * It never waits to fill a batch, and each call keeps its own outcome and deadline. A client that
+ * writes a lot moves to the leader, if that is one of its endpoints.
+ *
+ * <p>If a member fails, calls are retried on another endpoint whenever that is safe. Watches,
+ * mirrors, waiting calls and lease renewals resume there, without gaps or duplicates. The client
+ * replaces a connection that has gone silent. With a single endpoint, it also replaces the
+ * connection to a member that has no leader. It therefore fails over behind a load balancer too,
+ * and with one host name for several addresses.
+ *
  * <h2>Interrupts and cancellation</h2>
  *
  * <p>A method that declares {@link java.lang.InterruptedException} leaves the wait queue before it

@@ -3,7 +3,6 @@ package io.balsa.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Flag;
-import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.ReplicaOptions;
@@ -17,6 +16,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual's tables of settings, limits and metrics are those of the code. */
 class ReferenceTest {
@@ -67,17 +68,24 @@ class ReferenceTest {
             constant(machine, "KEY_BYTES"));
   }
 
-  @Test
-  void theIndexShare() {
-    assertThat(Page.of("docs/limits.md").text())
-        .contains(
-            Text.format(
-                "%d MiB of 128, %d of 256, %d of 512, %d of 1,024",
-                indexMib(128), indexMib(256), indexMib(512), indexMib(1024)));
+  @ParameterizedTest
+  @CsvSource({"2, 128", "3, 256", "4, 512", "5, 1024", "6, 4096"})
+  void theSharesOfABudget(int column, long budgetMib) {
+    MemoryBudget budget = new MemoryBudget(budgetMib << 20);
+
+    assertThat(Page.of("docs/limits.md").table("share"))
+        .extracting(row -> number(row.get(column)))
+        .containsExactly(
+            mib(budget.cacheBytes() + budget.transitBytes()),
+            mib(budget.logBytes()),
+            mib(budget.requestBytes()),
+            mib(budget.answerBytes()),
+            mib(budget.watchBytes()),
+            mib(budget.indexBytes()));
   }
 
-  private static long indexMib(long budgetMib) {
-    return Math.round(new MemoryBudget(budgetMib << 20).indexBytes() / (double) (1 << 20));
+  private static long mib(long bytes) {
+    return Math.round(bytes / (double) (1 << 20));
   }
 
   /** From the sources, because a member exports many only once they have a value. */
