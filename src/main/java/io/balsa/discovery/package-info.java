@@ -6,6 +6,10 @@
  * is there. If discovery fails, {@link io.balsa.discovery.AddressBook} still has the last
  * addresses.
  *
+ * <p>While Hazelcast is down, a member restarts it, with a backoff of up to 16 s. If the other
+ * Hazelcast members do not admit it in time, as when many start at once, a member with an empty
+ * data directory keeps trying for two minutes.
+ *
  * <p>Start with {@link io.balsa.discovery.Discovery}; then {@link io.balsa.discovery.SeedDiscovery}
  * and {@link io.balsa.discovery.HazelcastDiscovery}, which implement it. The caller starts one
  * before the member, and closes it after the member has stopped.

@@ -13,9 +13,9 @@
  * decided by {@link io.balsa.engine.membership.PeerGate}, through {@link
  * io.balsa.verticle.peer.Handshakes}.
  *
- * <p>A member is reached at its URLs in the log, at those found by discovery, at those that it has
- * sent itself and at those in the settings. For a host name, the address from which it has just
- * connected is tried first. The handshake proves its identity.
+ * <p>A member is dialled at these URLs, in order: those that it has sent itself, those found by
+ * discovery, those in the log and those in the settings. For a host name, the address on which it
+ * listens or from which it has just connected is tried first. The handshake proves its identity.
  *
  * <p>After the handshake, frames and messages of unknown kinds are skipped. For a peer whose hello
  * does not announce signals, {@link io.balsa.verticle.peer.DisguisedSignals} translates them.

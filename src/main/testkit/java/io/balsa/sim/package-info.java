@@ -92,7 +92,16 @@
  * single test that client and a cluster in virtual time.
  *
  * <p>{@code MembershipWorld} has hosts that start empty, and lose or copy their disks: {@code
- * src/test/run --long membership-simulation}.
+ * src/test/run --long membership-simulation}. {@code MembershipSimulationTest} lets them found and
+ * join, and wipes, reverts, clones, moves, upgrades and restores them. A run that meets a limit of
+ * {@code docs/membership.md} is counted under that limit's name. {@code ManagedSimulationTest} does
+ * the same without an operator, and plays named scenarios of foundings, deployments, failures and
+ * damage. No write may take more than 0.2 s of simulated time in a graceful deployment.
+ *
+ * <p>{@code GoodputTest} puts an open loop on each queue, at a half, twice and ten times its
+ * capacity, with round trips of 1 to 300 ms. {@code .ci/run} tries the tenfold load only at 300 ms,
+ * and the suite {@code goodput} at any distance. Goodput must stay above 80% of capacity, with no
+ * unknown outcome and no starved client, and a burst must cost in proportion to its size.
  *
  * <p>The test kit, {@link io.balsa.machine.testkit}, runs an application's machine here through
  * {@link io.balsa.sim.Trial}. This package is published with it.
