@@ -14,6 +14,10 @@ import java.util.regex.Pattern;
 final class JsonDecoder {
   private static final int QUOTED_CHARS_MAX = 60;
   private static final Pattern ZERO = Pattern.compile("-?0(\\.0+)?([eE].*)?");
+  // Jackson's messages advise settings, which no sender of a command can change.
+  private static final Pattern JACKSON_SWITCHES =
+      Pattern.compile(
+          ": enable `.*| \\((not recognized as one since|consider enabling) .*|, from `[^`]*`|Source: [^;]*; ");
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -31,7 +35,7 @@ final class JsonDecoder {
           .build();
 
   final JsonParser parser;
-  private final boolean isCommand;
+  final boolean isCommand;
   private int depth;
 
   private JsonDecoder(JsonParser parser, boolean isCommand) {
@@ -50,10 +54,14 @@ final class JsonDecoder {
       }
       return value;
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException("JSON: " + reason(e), e);
     } catch (IOException e) {
       throw new IllegalArgumentException("JSON: " + e.getMessage(), e); // A wrong encoding.
     }
+  }
+
+  private static String reason(JsonProcessingException e) {
+    return JACKSON_SWITCHES.matcher(String.valueOf(e.getOriginalMessage())).replaceAll("");
   }
 
   /** Reads the component or element that begins with the current token. */

@@ -22,11 +22,13 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.Temporal;
 import java.util.Base64;
 import java.util.Currency;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -126,8 +128,20 @@ final class JsonScalar extends JsonType {
   /** Parses the current token's text, which may be a map's key. */
   Object parse(JsonDecoder in) throws IOException {
     Object value = parseOrNull(in.parser.getText());
+    if (value == null && in.isCommand) {
+      value = respelled(in).map(this::parseOrNull).orElse(null);
+    }
     in.expect(value != null && isFinite(value) && isWithinScale(value), expected);
     return value;
+  }
+
+  private Optional<String> respelled(JsonDecoder in) throws IOException {
+    if (in.parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
+      return JsonSpellings.wholeNumber(in.parser.getText());
+    }
+    return Temporal.class.isAssignableFrom(raw)
+        ? JsonSpellings.dateTime(in.parser.getText())
+        : Optional.empty();
   }
 
   private Object parseOrNull(String text) {

@@ -77,7 +77,11 @@ abstract class JsonType {
     final String reason;
 
     Unsupported(Class<?> raw) {
-      this(raw, raw.getName() + " is not supported: use a record, or a Codec of your own");
+      this(
+          raw,
+          raw.getName()
+              + " is not supported: "
+              + KotlinTypes.cure(raw).orElse("use a record, or a Codec of your own"));
     }
 
     Unsupported(Class<?> raw, String reason) {

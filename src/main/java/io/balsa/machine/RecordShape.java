@@ -137,7 +137,13 @@ final class RecordShape extends JsonType {
     try {
       return constructor == null ? singleton.get(null) : constructor.newInstance(values);
     } catch (ReflectiveOperationException e) {
-      throw refusal(e, raw.getSimpleName());
+      IllegalArgumentException refusal = refusal(e, raw.getSimpleName());
+      boolean rejectsNull =
+          e.getCause() instanceof NullPointerException && Arrays.asList(values).contains(null);
+      throw rejectsNull && KotlinTypes.isKotlin(raw)
+          ? new IllegalArgumentException(
+              refusal.getMessage() + "; " + KotlinTypes.NULLABLE_RULE, e.getCause())
+          : refusal;
     }
   }
 

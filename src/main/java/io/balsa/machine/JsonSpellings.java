@@ -1,0 +1,54 @@
+package io.balsa.machine;
+
+import java.math.BigDecimal;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Turns what other languages and databases write into the codec's own spelling. Only for commands
+ * and queries: stored values were written by the codec.
+ */
+final class JsonSpellings {
+  private static final Pattern DATE_TIME =
+      Pattern.compile(
+          "(?<date>\\d{4}-\\d\\d-\\d\\d[T ])?(?<time>\\d\\d:\\d\\d)(?<seconds>:\\d\\d(\\.\\d{1,9})?)?"
+              + "( ?((?<utc>Z|UTC)|(?<hours>[+-]\\d\\d)(:?(?<minutes>\\d\\d))?))?(?<zone>\\[.*])?");
+
+  private JsonSpellings() {}
+
+  /** The digits of 1500.0 or 1.5e3; empty for a fraction, or beyond the codec's limits. */
+  static Optional<String> wholeNumber(String text) {
+    try {
+      return Optional.of(new BigDecimal(text))
+          .filter(number -> Math.abs((long) number.scale()) <= JsonCodec.SCALE_MAX)
+          .map(number -> number.toBigIntegerExact().toString())
+          .filter(digits -> digits.length() <= JsonCodec.DIGITS_MAX);
+    } catch (ArithmeticException | NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** ISO 8601 for a time with a space or with an offset such as +0000. Never adds an offset. */
+  static Optional<String> dateTime(String text) {
+    Matcher parts = DATE_TIME.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    String offset = parts.group("utc") == null ? "" : "Z";
+    if (parts.group("hours") != null) {
+      offset = parts.group("hours") + ":" + part(parts, "minutes", "00");
+    }
+    return Optional.of(
+        part(parts, "date", "").replace(' ', 'T')
+            + parts.group("time")
+            + part(parts, "seconds", ":00")
+            + offset
+            + part(parts, "zone", ""));
+  }
+
+  private static String part(Matcher parts, String name, String otherwise) {
+    return Objects.requireNonNullElse(parts.group(name), otherwise);
+  }
+}
