@@ -7,6 +7,7 @@ import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  * call {@link #end} last: a field that nobody asked for is refused by name.
  */
 public class Fields {
+  private static final double EXACT_DOUBLES_END = 0x1p53; // From here on, digits may be lost.
+
   private final String path; // Empty for the body itself.
   private final Map<String, Object> unread;
 
@@ -125,13 +128,28 @@ public class Fields {
   /** A whole number in a range. */
   public long number(String name, long least, long most) {
     Object value = take(name);
-    if (value instanceof Integer || value instanceof Long) {
-      long number = ((Number) value).longValue();
-      if (number >= least && number <= most) {
-        return number;
-      }
+    Long number = whole(value);
+    if (number != null && number >= least && number <= most) {
+      return number;
     }
     throw wrong(path(name), value, "a whole number from " + least + " to " + most);
+  }
+
+  /** Null if it is none. Some languages write every number with a fraction, as in 1500.0. */
+  private static Long whole(Object value) {
+    if (value instanceof Integer || value instanceof Long) {
+      return ((Number) value).longValue();
+    }
+    if (value instanceof Double real) {
+      return real == Math.rint(real) && Math.abs(real) < EXACT_DOUBLES_END
+          ? (Long) real.longValue()
+          : null;
+    }
+    try {
+      return value instanceof BigDecimal decimal ? (Long) decimal.longValueExact() : null;
+    } catch (ArithmeticException e) { // A fraction, or too large.
+      return null;
+    }
   }
 
   /** A whole number in a range; {@code otherwise} where the field is missing. */

@@ -547,7 +547,7 @@ class HttpApiTest {
             + " to 16 lower-case hexadecimal digits other than 0",
         "POST   | /v1/compact | {\"revision\":0}       | revision: found 0, expected a whole number"
             + " from 1 to 9223372036854775807",
-        "POST   | /v1/compact | {\"revision\":1e2}     | revision: found 1E+2, expected a whole"
+        "POST   | /v1/compact | {\"revision\":1e22}    | revision: found 1E+22, expected a whole"
             + " number from 1 to 9223372036854775807",
         "POST   | /v1/compact | {\"revision\":null}    | revision: found null, expected a whole"
             + " number from 1 to 9223372036854775807",
