@@ -76,6 +76,9 @@ public interface InternalClient extends BalsaClient {
   /** Grants a lease, and keeps it alive through outages of any length. */
   Future<StandingLease> standingLease(long ttlSeconds);
 
+  /** Reads another owner's lease, without renewing it. */
+  Future<LeaseInfo> leaseInfo(String leaseId);
+
   /** Revokes another owner's lease. */
   Future<Void> revoke(String leaseId);
 

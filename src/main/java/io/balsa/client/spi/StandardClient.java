@@ -223,6 +223,11 @@ final class StandardClient implements InternalClient {
   }
 
   @Override
+  public Future<LeaseInfo> leaseInfo(String leaseId) {
+    return channel.send(LinkCalls.readLease(leaseId)).map(LeaseStatus::info);
+  }
+
+  @Override
   public Future<Void> revoke(String leaseId) {
     return channel.sendPlain(LinkCalls.revokeLease(leaseId));
   }
