@@ -116,7 +116,7 @@ final class Node {
     mapQueue = new MapQueue(loop.scheduler());
     probe = new BusProbe(loop.vertx());
     detours = new Detours(loop.scheduler(), probe, nodes, routes);
-    predecessors = new Predecessors(client, keys, id);
+    predecessors = new Predecessors(loop.scheduler(), client, keys, id);
     haStore = new HaStore(data, expiry, keys, id);
   }
 
@@ -143,10 +143,7 @@ final class Node {
         .compose(cleared -> connection.memberId())
         .onSuccess(found -> member = found)
         .compose(
-            found ->
-                found == null
-                    ? Future.succeededFuture()
-                    : predecessors.retire(value -> Nodes.hasMember(value, found)));
+            found -> found == null ? Future.succeededFuture() : predecessors.retireByMember(found));
   }
 
   private Future<Void> register() {
@@ -232,13 +229,7 @@ final class Node {
 
   Future<Void> publish(NodeInfo published) {
     info = published;
-    return predecessors
-        .retire(value -> Nodes.parse(value).filter(this::hasOwnAddress).isPresent())
-        .compose(none -> write());
-  }
-
-  private boolean hasOwnAddress(NodeInfo other) {
-    return other.port() == info.port() && other.host().equals(info.host());
+    return predecessors.retireByAddress(published).compose(none -> write());
   }
 
   private Future<Void> write() {

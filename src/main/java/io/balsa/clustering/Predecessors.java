@@ -2,27 +2,74 @@ package io.balsa.clustering;
 
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the leases of nodes that this one has replaced. No two processes have one port or one
- * member, so such a node is dead. Confined to the {@link PrivateLoop}.
+ * Ends the leases of nodes that this one has replaced. No method fails: a lease that is not revoked
+ * expires. Confined to the {@link PrivateLoop}.
  */
-record Predecessors(InternalClient client, ClusterKeys keys, String self) {
+record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys, String self) {
   private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);
 
+  private static final int READS_PER_TTL = 20;
+  private static final int READS_MAX = 2 * READS_PER_TTL; // A dead node's lease is gone by then.
+
+  /** No two processes run one member, so another node that names this member is dead. */
+  Future<Void> retireByMember(String member) {
+    return forEach(value -> Nodes.hasMember(value, member), this::revoke);
+  }
+
   /**
-   * Never fails: a lease that is not revoked expires.
-   *
-   * @param isReplaced gets the value of each other node's key
+   * A node with the same address may be alive, on another host that has the same private address.
+   * Its consumers go now, or this node would get their messages; a living node writes them again.
+   * Its lease, and so its locks, go only after it has missed a renewal, which is not awaited.
    */
-  Future<Void> retire(Predicate<Buffer> isReplaced) {
+  Future<Void> retireByAddress(NodeInfo own) {
+    return forEach(
+        value ->
+            Nodes.parse(value)
+                .filter(other -> other.port() == own.port() && other.host().equals(own.host()))
+                .isPresent(),
+        node -> {
+          revokeIfSilent(node, READS_MAX, /* wasOverdue= */ false).onFailure(Predecessors::report);
+          return client.deletePrefix(Buffer.buffer(keys.consumers(id(node))));
+        });
+  }
+
+  /** A lease must be overdue twice: right after an outage, that of a living node is overdue too. */
+  private Future<Void> revokeIfSilent(KeyValue node, int readsLeft, boolean wasOverdue) {
+    return client
+        .leaseInfo(node.leaseId())
+        .compose(
+            lease -> {
+              // It is renewed after a third of its TTL. The remaining seconds are rounded down.
+              boolean isOverdue = 2 * (lease.remainingSeconds() + 1) <= lease.ttlSeconds();
+              if (isOverdue && wasOverdue) {
+                return revoke(node);
+              }
+              if (readsLeft == 0) {
+                LOG.warn(
+                    "a living node has the same event bus host and port, so messages go astray: give each node its own clusterPublicHost node={}",
+                    id(node));
+                return Future.succeededFuture();
+              }
+              return scheduler
+                  .delay(TimeUnit.SECONDS.toMillis(lease.ttlSeconds()) / READS_PER_TTL)
+                  .compose(none -> revokeIfSilent(node, readsLeft - 1, isOverdue));
+            });
+  }
+
+  private Future<Void> forEach(Predicate<Buffer> isReplaced, Function<KeyValue, Future<?>> retire) {
     return client
         .scan(keys.nodes())
         .collect(Collectors.toList())
@@ -32,20 +79,25 @@ record Predecessors(InternalClient client, ClusterKeys keys, String self) {
                     listed.stream()
                         .filter(node -> node.leaseId() != null && isReplaced.test(node.value()))
                         .filter(node -> !node.keyText().equals(keys.nodes() + self))
-                        .map(this::revoke)
+                        .map(retire)
                         .toList()))
         .<Void>mapEmpty()
-        .otherwise(
-            failure -> {
-              if (!ClientErrors.isLeaseNotFound(failure)) {
-                LOG.warn("cannot retire a predecessor reason=\"{}\"", failure.getMessage());
-              }
-              return null;
-            });
+        .onFailure(Predecessors::report)
+        .otherwiseEmpty();
+  }
+
+  private static void report(Throwable failure) {
+    if (!ClientErrors.isLeaseNotFound(failure)) {
+      LOG.warn("cannot retire a predecessor reason=\"{}\"", failure.getMessage());
+    }
+  }
+
+  private String id(KeyValue node) {
+    return node.keyText().substring(keys.nodes().length());
   }
 
   private Future<Void> revoke(KeyValue node) {
-    LOG.info("retiring a predecessor node={}", node.keyText().substring(keys.nodes().length()));
+    LOG.info("retiring a predecessor node={}", id(node));
     return client.revoke(node.leaseId());
   }
 }

@@ -15,8 +15,10 @@
  * <ul>
  *   <li><b>A node dies.</b> A sender that is refused a connection routes around it. After its TTL,
  *       its entry, consumers and locks are deleted in one revision.
- *   <li><b>A node restarts.</b> If it has the same event bus host and port, or the same member, it
- *       revokes its predecessor's lease immediately.
+ *   <li><b>A node restarts.</b> If it has the same member, it revokes its predecessor's lease
+ *       immediately. If it only has the same event bus host and port, it deletes the predecessor's
+ *       consumers, and revokes the lease once that has not been renewed for half its TTL. So a
+ *       living node with the same address keeps its locks.
  *   <li><b>A node is paused or partitioned beyond its TTL.</b> It is treated as dead. When it is
  *       back, it registers again under the same ID, with all its consumers but without its locks.
  *       It waits half a TTL, at least 3 s, before it drops the nodes and consumers that have gone

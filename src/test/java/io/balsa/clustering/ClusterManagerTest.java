@@ -25,6 +25,7 @@ import io.balsa.config.Settings;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Http;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
@@ -39,6 +40,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.VertxServiceProvider;
+import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.streams.ReadStream;
 import java.nio.charset.StandardCharsets;
@@ -353,7 +355,7 @@ class ClusterManagerTest {
   }
 
   @Test
-  void aNodeRetiresItsPredecessorAtTheSameAddress() {
+  void aNodeDropsTheConsumersOfItsPredecessorAtTheSameAddressAtOnce() {
     TestNode other = nodes.client(member.url());
     int port = Ports.free();
     TestNode killed = doomed(port);
@@ -365,8 +367,50 @@ class ClusterManagerTest {
     await(successor.consume("work").completion());
 
     assertThat(other.consumers("work")).isOne();
-    assertThat(other.manager().getNodes()).containsExactlyInAnyOrder(other.id(), successor.id());
-    await(successor.lock("job", 0));
+    assertThat(failure(successor.lock("job", 0))).hasMessageStartingWith("Timed out");
+  }
+
+  @Test
+  void aPredecessorAtTheSameAddressLosesItsLeaseOnceARenewalIsMissed() {
+    InternalClient client = (InternalClient) member.client();
+    int port = Ports.free();
+    String lease = await(client.expiringLease(4)).id();
+    Buffer value = Nodes.value(new NodeInfo("127.0.0.1", port, null), null);
+    await(client.put(nodes.keys().nodes() + "killed", value, new PutOptions().setLeaseId(lease)));
+
+    try (LogLines log = LogLines.of(Predecessors.class.getPackage())) {
+      TestNode successor = atPort(member.url(), port);
+
+      until("it is gone", () -> successor.manager().getNodes().equals(List.of(successor.id())));
+      assertThat(log.count("INFO", "retiring a predecessor node=killed")).isOne();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aLivingNodeAtTheSameAddressKeepsItsLocksAndConsumers() {
+    int port = Ports.free();
+    TestNode first = publishing(port);
+    await(first.consume("work").completion());
+    await(first.lock("job", 0));
+
+    try (LogLines log = LogLines.of(Predecessors.class.getPackage())) {
+      TestNode second = publishing(port);
+
+      until("it warns", () -> log.count("WARN", "a living node") == 1);
+      assertThat(failure(second.lock("job", 0))).hasMessageStartingWith("Timed out");
+      assertThat(second.consumers("work")).isOne();
+    }
+  }
+
+  private TestNode publishing(int port) {
+    VertxOptions options = new VertxOptions();
+    options.getEventBusOptions().setClusterPublicHost("127.0.0.1").setClusterPublicPort(port);
+    return await(
+        nodes.start(
+            BalsaClusterManager.client(
+                TestNodes.clientOf(member.url()), nodes.options().setTtlSeconds(2)),
+            options));
   }
 
   @Test
