@@ -1,6 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Checks;
+import io.balsa.data.Endpoint;
 import io.balsa.wire.Frame;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
@@ -16,6 +17,7 @@ import javax.net.ssl.SSLSession;
  * @param name its name, for logs
  * @param host address to listen on
  * @param port port to listen on; 0 selects a free one, and a negative number opens none
+ * @param alsoOn further addresses to listen on
  * @param peerUrls URLs of this member, sent to the others; may be empty
  * @param tls empty for cleartext
  * @param queueBytesMax limit of the queue for one member; messages beyond it are dropped
@@ -40,6 +42,7 @@ public record PeerOptions(
     long clusterId,
     String host,
     int port,
+    List<Endpoint> alsoOn,
     List<String> peerUrls,
     Optional<Tls> tls,
     long queueBytesMax,
@@ -54,6 +57,7 @@ public record PeerOptions(
   private static final int MEBIBYTE = 1024 * 1024;
 
   public PeerOptions {
+    alsoOn = List.copyOf(alsoOn);
     peerUrls = List.copyOf(peerUrls);
     Checks.argument(
         peerUrls.size() <= Frame.Hello.URLS_MAX,
@@ -99,6 +103,7 @@ public record PeerOptions(
         host,
         port,
         List.of(),
+        List.of(),
         Optional.empty(),
         Math.max(64L * MEBIBYTE, 4L * messageBytesMax),
         Math.min(MEBIBYTE / 8, messageBytesMax),
@@ -111,19 +116,24 @@ public record PeerOptions(
         random);
   }
 
+  /** A copy that listens on further addresses. */
+  public PeerOptions withAlsoOn(List<Endpoint> more) {
+    return with(more, peerUrls, tls, queueBytesMax);
+  }
+
   /** A copy with TLS. */
   public PeerOptions withTls(Tls own) {
-    return with(peerUrls, Optional.of(own), queueBytesMax);
+    return with(alsoOn, peerUrls, Optional.of(own), queueBytesMax);
   }
 
   /** A copy with URLs of this member for the others. */
   public PeerOptions withPeerUrls(List<String> own) {
-    return with(own, tls, queueBytesMax);
+    return with(alsoOn, own, tls, queueBytesMax);
   }
 
   /** A copy whose queues hold so many bytes beside two of the largest messages. */
   public PeerOptions withQueueBytes(long bytes) {
-    return with(peerUrls, tls, bytes + 2L * messageBytesMax);
+    return with(alsoOn, peerUrls, tls, bytes + 2L * messageBytesMax);
   }
 
   /** Whether this member's own URL is https. */
@@ -135,13 +145,15 @@ public record PeerOptions(
     return tls.flatMap(Tls::secret);
   }
 
-  private PeerOptions with(List<String> ownUrls, Optional<Tls> ownTls, long queueBytes) {
+  private PeerOptions with(
+      List<Endpoint> more, List<String> ownUrls, Optional<Tls> ownTls, long queueBytes) {
     return new PeerOptions(
         memberId,
         name,
         clusterId,
         host,
         port,
+        more,
         ownUrls,
         ownTls,
         queueBytes,

@@ -1,5 +1,6 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.data.Endpoint;
 import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
@@ -34,10 +35,12 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +60,7 @@ public final class PeerPort {
   private final Vertx vertx;
   private final PeerOptions options;
   private final GrpcServer grpc;
-  private final HttpServer server;
+  private final List<HttpServer> servers; // One for each address, the main one first.
   private final Warnings warnings = new Warnings(LOG);
 
   PeerPort(Vertx vertx, PeerOptions options) {
@@ -71,19 +74,22 @@ public final class PeerPort {
                 .removeEnabledProtocol(GrpcProtocol.WEB_TEXT)
                 .removeEnabledProtocol(GrpcProtocol.TRANSCODING)
                 .setMaxMessageSize(frameBytesMax(options)));
-    this.server =
-        options
-            .secret()
-            .map(guard -> OptionalTlsServer.create(vertx, httpOptions(options), guard))
-            .orElseGet(() -> vertx.createHttpServer(httpOptions(options)))
-            .connectionHandler(
-                connection ->
-                    connection.exceptionHandler(
-                        options.isHttps() || options.secret().isPresent()
-                            ? PeerPort::logFailure
-                            : REFUSED))
-            .exceptionHandler(REFUSED)
-            .requestHandler(this::serve);
+    this.servers = Stream.generate(this::server).limit(1L + options.alsoOn().size()).toList();
+  }
+
+  private HttpServer server() {
+    return options
+        .secret()
+        .map(guard -> OptionalTlsServer.create(vertx, httpOptions(options), guard))
+        .orElseGet(() -> vertx.createHttpServer(httpOptions(options)))
+        .connectionHandler(
+            connection ->
+                connection.exceptionHandler(
+                    options.isHttps() || options.secret().isPresent()
+                        ? PeerPort::logFailure
+                        : REFUSED))
+        .exceptionHandler(REFUSED)
+        .requestHandler(this::serve);
   }
 
   /**
@@ -207,28 +213,41 @@ public final class PeerPort {
   }
 
   Future<?> listen() {
+    Future<?> listening = listen(servers.get(0), options.host(), options.port());
+    for (int i = 1; i < servers.size(); i++) {
+      HttpServer server = servers.get(i);
+      Endpoint url = options.alsoOn().get(i - 1);
+      listening =
+          listening.compose(
+              none ->
+                  listen(server, url.host(), url.port())
+                      .recover(failure -> close().transform(done -> Future.failedFuture(failure))));
+    }
+    return listening;
+  }
+
+  private Future<HttpServer> listen(HttpServer server, String host, int port) {
     return ListenAddresses.listen(
-        vertx,
-        server,
-        options.host(),
-        options.port(),
-        "peer " + Long.toHexString(options.memberId()));
+        vertx, server, host, port, "peer " + Long.toHexString(options.memberId()));
   }
 
   /** Replaces the certificates for new connections. */
   public Future<?> renew(PeerOptions.Tls tls) {
-    return tls.isHttps() ? server.updateSSLOptions(sslOptions(tls)) : Future.succeededFuture();
+    return tls.isHttps()
+        ? Future.all(
+            servers.stream().map(server -> server.updateSSLOptions(sslOptions(tls))).toList())
+        : Future.succeededFuture();
   }
 
   /** The listening port. */
   int number() {
-    return server.actualPort();
+    return servers.get(0).actualPort();
   }
 
   /** Closes the port and its calls. The data directory may be given back afterwards. */
   public Future<Void> close() {
-    return server
-        .close()
+    return Future.join(servers.stream().map(HttpServer::close).toList())
+        .<Void>mapEmpty()
         .eventually(
             () -> options.secret().map(SecretGuard::kept).orElseGet(Future::succeededFuture));
   }
