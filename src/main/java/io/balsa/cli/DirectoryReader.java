@@ -1,7 +1,9 @@
 package io.balsa.cli;
 
+import io.balsa.data.DeniedAccess;
 import io.balsa.doctor.DirectoryFacts;
 import io.balsa.doctor.DirectoryFacts.Unfinished;
+import io.balsa.doctor.DirectoryFacts.WrongFile;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueInspector;
 import io.balsa.storage.DataDir;
@@ -85,13 +87,43 @@ final class DirectoryReader {
    */
   DirectoryFacts read() throws IOException, StorageException {
     String user = user();
+    try {
+      return read(user);
+    } catch (IOException | StorageException e) {
+      Optional<Path> denied = DeniedAccess.behind(e);
+      if (denied.isEmpty()) {
+        throw e;
+      }
+      // What cannot be seen is neither missing nor corrupt.
+      return new DirectoryFacts(
+          directory.toString(),
+          Optional.empty(),
+          user,
+          wrongFile(user).or(() -> denied.map(Path::toString)).map(DirectoryReader::withOwner),
+          files.usableBytes(directory),
+          /* isEtcd= */ false,
+          Optional.empty(),
+          /* hasData= */ true,
+          Optional.empty(),
+          List.of(),
+          Unfinished.NONE,
+          OptionalLong.empty());
+    }
+  }
+
+  private static WrongFile withOwner(String file) {
+    Path obstacle = DeniedAccess.obstacle(Path.of(file));
+    return new WrongFile(obstacle.toString(), DeniedAccess.owner(obstacle));
+  }
+
+  private DirectoryFacts read(String user) throws IOException, StorageException {
     boolean isEtcd = Files.exists(directory.resolve("member/snap/db"));
     Optional<String> wrongFile = isEtcd ? Optional.empty() : wrongFile(user); // They stay etcd's.
     Optional<Identity> identity = Optional.empty();
     Optional<String> otherVersion = Optional.empty();
     List<String> damage = new ArrayList<>();
     OptionalLong lastIndex = OptionalLong.empty();
-    boolean hasData = !isEtcd && Files.exists(directory.resolve("member"));
+    boolean hasData = !isEtcd && files.exists(directory.resolve("member"));
     if (hasData) {
       try {
         identity = DataDir.identity(files, directory);
@@ -113,7 +145,7 @@ final class DirectoryReader {
         directory.toString(),
         files.holder(directory.resolve(LOCK)),
         user,
-        wrongFile,
+        wrongFile.map(DirectoryReader::withOwner),
         files.usableBytes(directory),
         isEtcd,
         identity.map(
@@ -145,12 +177,12 @@ final class DirectoryReader {
 
   /** Who has to use the files: who runs this command, or for the superuser the owner. */
   private String user() throws IOException {
-    String self = System.getProperty("user.name");
+    String self = DeniedAccess.user();
     return self.equals(SUPERUSER) ? Files.getOwner(directory).getName() : self;
   }
 
   private Optional<String> wrongFile(String user) throws IOException {
-    if (user.equals(SUPERUSER) || !hasOwners()) {
+    if (!hasOwners()) {
       return Optional.empty();
     }
     if (!isUsable(directory, user)) {
@@ -188,6 +220,9 @@ final class DirectoryReader {
 
   private static boolean isUsable(Path path, String user) {
     try {
+      if (user.equals(SUPERUSER)) { // In a container, it may lack the right to read everything.
+        return Files.isReadable(path) || Files.notExists(path);
+      }
       if (!System.getProperty("user.name").equals(SUPERUSER)) {
         return Files.isReadable(path) && Files.isWritable(path);
       }

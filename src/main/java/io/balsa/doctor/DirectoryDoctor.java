@@ -159,7 +159,14 @@ public final class DirectoryDoctor {
                 warning(
                     CERTAIN,
                     "wrong-owner",
-                    Text.format("%s cannot be read and written by %s", file, facts.user()),
+                    Text.format(
+                        "%s is unreadable or read-only for %s, and belongs to %s%s",
+                        file.path(),
+                        facts.user(),
+                        file.owner(),
+                        file.owner().equals(facts.user())
+                            ? ""
+                            : "; change nothing if the member is meant to run as " + file.owner()),
                     List.of(
                         Step.run(
                             Text.format(

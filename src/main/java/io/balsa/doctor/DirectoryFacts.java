@@ -24,7 +24,7 @@ public record DirectoryFacts(
     String path,
     Optional<String> holder,
     String user,
-    Optional<String> wrongFile,
+    Optional<WrongFile> wrongFile,
     long freeBytes,
     boolean isEtcd,
     Optional<Identity> identity,
@@ -36,6 +36,9 @@ public record DirectoryFacts(
   public DirectoryFacts {
     damage = List.copyOf(damage);
   }
+
+  /** A file that cannot be used, and the user that it belongs to. */
+  public record WrongFile(String path, String owner) {}
 
   /** The member that the data belongs to. */
   public record Identity(String clusterId, String id, String name) {}

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.data.DeniedAccess;
 import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
@@ -56,8 +57,8 @@ public final class DataDir implements AutoCloseable {
    * Takes the directory, creating it if it is not there. Completes a {@link #replaceBy} that a
    * crash interrupted.
    *
-   * @throws StorageException if another process holds it, or it has the data of another program;
-   *     then nothing is written
+   * @throws StorageException if another process holds it, it is unreadable, or it has the data of
+   *     another program; then nothing is written
    */
   public static DataDir open(FileSystem files, Path root) throws StorageException {
     try {
@@ -74,8 +75,21 @@ public final class DataDir implements AutoCloseable {
         throw e;
       }
     } catch (IOException e) {
-      throw new StorageException("storage: cannot take data directory " + root, e);
+      throw failure("storage: cannot take data directory " + root, root, e);
     }
+  }
+
+  private static StorageException failure(String message, Path root, IOException cause) {
+    return DeniedAccess.behind(cause)
+        .map(file -> denied(root, file))
+        .orElseGet(() -> new StorageException(message, cause));
+  }
+
+  /** The error that this process may not use a file of the directory. Waits for the disk. */
+  public static StorageException denied(Path root, Path file) {
+    return new StorageException(
+        Text.format(
+            "storage: cannot use data directory %s: %s", root, DeniedAccess.explain(file, root)));
   }
 
   /**
@@ -352,7 +366,7 @@ public final class DataDir implements AutoCloseable {
           "identity",
           0);
     } catch (IOException e) {
-      throw new StorageException("storage: cannot read " + path, e);
+      throw failure("storage: cannot read " + path, root, e);
     }
   }
 

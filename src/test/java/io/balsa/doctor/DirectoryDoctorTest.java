@@ -19,7 +19,7 @@ class DirectoryDoctorTest {
           Step.run("balsa member promote --wait --endpoints http://n1:2379 n3"));
 
   private Optional<String> holder = Optional.empty();
-  private Optional<String> wrongFile = Optional.empty();
+  private Optional<DirectoryFacts.WrongFile> wrongFile = Optional.empty();
   private long freeBytes = 1L << 30;
   private boolean isEtcd;
   private OptionalLong lastIndex = OptionalLong.of(499);
@@ -138,10 +138,10 @@ class DirectoryDoctorTest {
             "CERTAIN in-use: data/n3 is in use by process 123, so no other member can start with"
                 + " it");
 
-    wrongFile = Optional.of("data/n3/member/wal/1.wal");
+    wrongFile = Optional.of(new DirectoryFacts.WrongFile("data/n3/member/wal/1.wal", "root"));
     assertThat(worst())
         .isEqualTo(
-            "CERTAIN wrong-owner: data/n3/member/wal/1.wal cannot be read and written by balsa");
+            "CERTAIN wrong-owner: data/n3/member/wal/1.wal is unreadable or read-only for balsa, and belongs to root; change nothing if the member is meant to run as root");
     assertThat(findings().get(0).steps())
         .containsExactly(Step.run("chown -R balsa data/n3"), Step.run("chmod -R u+rwX data/n3"));
 

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -48,8 +49,17 @@ public final class LocalFileSystem implements FileSystem {
   }
 
   @Override
-  public boolean exists(Path path) {
-    return Files.exists(path);
+  public boolean exists(Path path) throws AccessDeniedException {
+    try {
+      path.getFileSystem().provider().checkAccess(path);
+      return true;
+    } catch (IOException e) {
+      // Data that is hidden must not pass for missing. Windows also denies what is being deleted.
+      if (POSIX && e instanceof AccessDeniedException denied) {
+        throw denied;
+      }
+      return false;
+    }
   }
 
   @Override

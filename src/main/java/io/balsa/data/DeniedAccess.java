@@ -1,0 +1,88 @@
+package io.balsa.data;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
+/** Says why this process cannot use a file, and what to do about it. */
+public final class DeniedAccess {
+  private DeniedAccess() {}
+
+  /** The file to which access was denied, if that caused the failure. Does not block. */
+  public static Optional<Path> behind(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof AccessDeniedException denied && denied.getFile() != null) {
+        return Optional.of(Path.of(denied.getFile()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The file itself if this user can see it, or else the nearest directory above it. Blocks. */
+  public static Path obstacle(Path denied) {
+    Path path = denied;
+    while (!Files.exists(path) && path.toAbsolutePath().getParent() != null) {
+      path = path.toAbsolutePath().getParent();
+    }
+    return path;
+  }
+
+  /** The name of a file's owner, or "unknown". Blocks. */
+  public static String owner(Path path) {
+    try {
+      return Files.getOwner(path).getName();
+    } catch (IOException | UnsupportedOperationException e) {
+      return "unknown";
+    }
+  }
+
+  /** The name of this process's user, or its ID in a container that has no name for it. Blocks. */
+  public static String user() {
+    String name = System.getProperty("user.name");
+    return name.equals("?") ? owner(Path.of("/proc/self")) : name;
+  }
+
+  /**
+   * One line with the obstacle, its owner and the cure. Blocks.
+   *
+   * @param directory must belong to this user as a whole, unlike the directories above it
+   */
+  public static String explain(Path denied, Path directory) {
+    Path path = obstacle(denied).toAbsolutePath().normalize();
+    Path root = directory.toAbsolutePath().normalize();
+    boolean isReadable =
+        Files.isReadable(path) && (!Files.isDirectory(path) || Files.isExecutable(path));
+    String user = user();
+    String owner = owner(path);
+    String cure;
+    if (!path.startsWith(root)) {
+      cure = isReadable ? "create " + root + " for that user" : "give that user access to it";
+    } else if (isDeniedDespiteMode(path, owner.equals(user))) {
+      cure = "check for a read-only mount, an ACL or a security policy";
+    } else if (owner.equals(user)) {
+      cure = "run chmod -R u+rwX " + word(root);
+    } else {
+      cure = Text.format("run chown -R %s %s, or run Balsa as %s", user, word(root), owner);
+    }
+    return Text.format(
+        "%s is %s for user %s, and belongs to %s: %s",
+        path, isReadable ? "not writable" : "unreadable", user, owner, cure);
+  }
+
+  private static boolean isDeniedDespiteMode(Path path, boolean isOwner) {
+    try {
+      String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+      return isOwner && mode.startsWith(Files.isDirectory(path) ? "rwx" : "rw");
+    } catch (IOException | UnsupportedOperationException e) {
+      return true; // Windows has no modes.
+    }
+  }
+
+  private static String word(Path path) {
+    String text = path.toString();
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+}
