@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
+import io.balsa.data.DeniedAccess;
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.ManagedSettings;
@@ -12,6 +13,7 @@ import io.balsa.storage.file.LocalFileSystem;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -73,7 +75,19 @@ record MemberContext(
         .compose(
             directory ->
                 closingOnFailure(
-                    directory, () -> tls.enter(directory).compose(done -> use.apply(directory))));
+                    directory, () -> tls.enter(directory).compose(done -> use.apply(directory))))
+        .recover(this::explainDenial);
+  }
+
+  /** A start as another user may have left single files that only that user can open. */
+  private <T> Future<T> explainDenial(Throwable failure) {
+    Path root = config.dataDir().toAbsolutePath().normalize();
+    Optional<Path> denied = DeniedAccess.behind(failure).filter(file -> file.startsWith(root));
+    return denied.isEmpty()
+        ? Future.failedFuture(failure)
+        : vertx
+            .executeBlocking(() -> DataDir.denied(root, denied.get()))
+            .compose(Future::failedFuture);
   }
 
   /** Runs a step, and closes {@code opened} if it throws or fails. */
