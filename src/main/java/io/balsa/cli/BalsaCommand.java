@@ -96,9 +96,13 @@ public final class BalsaCommand {
     Map<String, Map<String, Supplier<Object>>> groups = groups(environment, streams);
     String[] words =
         withDefaultSubcommand(withoutHelpCommand(arguments, commands(groups).keySet()));
+    CommandLine line = line(words, groups);
+    if (words.length > 0 && words[0].equals("server")) {
+      words =
+          FlagOptions.withTwoDashes(line.getSubcommands().get("server").getCommandSpec(), words);
+    }
     int exitCode =
-        line(words, groups)
-            .setExpandAtFiles(false) // A value may begin with an @.
+        line.setExpandAtFiles(false) // A value may begin with an @.
             .registerConverter(Path.class, BalsaCommand::path)
             .setExecutionStrategy(parsed -> execute(parsed, groups))
             .setOut(out)

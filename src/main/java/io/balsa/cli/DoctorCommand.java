@@ -97,7 +97,7 @@ final class DoctorCommand implements Callable<Integer> {
                   Text.format(
                       "healthy: %s has no data, a new member can start with it", directory)));
     } else {
-      throw BadSettingException.of("DATA-DIR", directory.toString(), "must be a data directory");
+      throw FlagOptions.noDirectory("DATA-DIR", directory);
     }
     return findings.isEmpty() ? BalsaCommand.OK : exitCode(findings.get(0).severity());
   }

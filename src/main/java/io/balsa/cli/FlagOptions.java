@@ -4,8 +4,12 @@ import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.Setting;
 import io.balsa.config.Settings;
+import io.balsa.data.DeniedAccess;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -34,6 +38,21 @@ final class FlagOptions {
       flag.formerKey()
           .ifPresent(key -> spec.addOption(option("--" + key, false).hidden(true).build()));
     }
+  }
+
+  /** Turns {@code -name} into {@code --name}, as etcd takes both. A flag's value is left alone. */
+  static String[] withTwoDashes(CommandSpec spec, String[] arguments) {
+    Map<String, OptionSpec> options = spec.optionsMap();
+    String[] words = arguments.clone();
+    boolean isValue = false;
+    for (int i = 0; i < words.length; i++) {
+      if (!isValue && options.containsKey("-" + words[i].split("=", 2)[0])) {
+        words[i] = "-" + words[i];
+      }
+      OptionSpec option = options.get(words[i]);
+      isValue = !isValue && option != null && option.arity().min() > 0;
+    }
+    return words;
   }
 
   /** Lists the options of the help under the {@link Flag#heading headings} of their settings. */
@@ -101,9 +120,20 @@ final class FlagOptions {
       directory = setting.path();
     }
     if (!Files.isDirectory(directory)) {
-      throw BadSettingException.of(origin, directory.toString(), "must be a data directory");
+      throw noDirectory(origin, directory);
     }
     return directory;
+  }
+
+  /** The error for a path that is no directory, or that this user cannot reach. */
+  static BadSettingException noDirectory(String origin, Path path) {
+    String rule = "must be a data directory";
+    try {
+      Files.readAttributes(path, BasicFileAttributes.class);
+    } catch (IOException e) {
+      rule = e instanceof AccessDeniedException ? DeniedAccess.explain(path, path) : rule;
+    }
+    return BadSettingException.of(origin, path.toString(), rule);
   }
 
   /**

@@ -74,7 +74,7 @@ final class ServerCommand implements Callable<Integer> {
         config.name(),
         config.dataDir(),
         config.listenClientUrls(),
-        List.of(config.listenPeerUrl()));
+        config.listenPeerUrls());
     Launch.run(
         List.of(config),
         log,

@@ -47,14 +47,14 @@ public final class BadSettingException extends Exception {
                             .orElse(found.group()))));
   }
 
-  /** {@code text} in quotes on one line: control characters escaped, cut off when too long. */
+  /** {@code text} in quotes on one line: invisible characters escaped, cut off when too long. */
   public static String quoted(String text) {
     String value = SECRET.matcher(text).replaceAll("(a secret)");
     StringBuilder shown = new StringBuilder("\"");
     int end = Math.min(value.length(), SHOWN_CHARACTERS_MAX);
     for (int i = 0; i < end; i++) {
       char c = value.charAt(i);
-      if (Character.isISOControl(c) || c == '\u2028' || c == '\u2029') {
+      if (Character.isISOControl(c) || (Character.isSpaceChar(c) && c != ' ')) {
         shown.append(Text.format("\\u%04x", (int) c));
       } else {
         shown.append(c);

@@ -35,8 +35,8 @@ public enum Flag {
   /** {@link MemberConfig#listenMetricsUrls}. */
   LISTEN_METRICS_URLS(
       null, "URLS", "Additional http URLs that serve only /metrics, /health, /livez and /readyz"),
-  /** {@link MemberConfig#listenPeerUrl}. */
-  LISTEN_PEER_URLS("http://127.0.0.1:2380", "URLS", "URL to listen on for peer traffic"),
+  /** {@link MemberConfig#listenPeerUrls}. */
+  LISTEN_PEER_URLS("http://127.0.0.1:2380", "URLS", "URLs to listen on for peer traffic"),
   /** {@link MemberConfig#managed}. */
   MEMBERSHIP(
       "manual",

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Endpoint;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,11 +15,18 @@ final class ListenUrls {
 
   private ListenUrls() {}
 
-  /** Empty for {@link #NONE}. */
+  /** Empty for {@link #NONE}. Of several peer URLs, the main one comes first. */
   static List<Endpoint> of(Settings settings, Flag listening) throws BadSettingException {
     Setting setting = settings.get(listening);
     boolean isNone = settings.isEmbedded() && setting.value().strip().equalsIgnoreCase(NONE);
     List<Endpoint> urls = isNone ? List.of() : setting.endpointsToListenOn();
+    if (listening == Flag.LISTEN_PEER_URLS && urls.size() > 1) {
+      if (urls.stream().map(Endpoint::tls).distinct().count() > 1) {
+        throw setting.refused("must be all http or all https");
+      }
+      Optional<Setting> advertised = settings.given(Flag.INITIAL_ADVERTISE_PEER_URLS);
+      urls = mainFirst(urls, advertised.isEmpty() ? List.of() : advertised.get().endpoints());
+    }
     if (areFixed(urls)) {
       return urls;
     }
@@ -42,6 +50,18 @@ final class ListenUrls {
       }
     }
     return urls;
+  }
+
+  /**
+   * Sorts peer URLs. The first decides whether the port counts as exposed, and peers are told its
+   * address, so loopback comes last.
+   */
+  static List<Endpoint> mainFirst(List<Endpoint> urls, List<Endpoint> advertised) {
+    return urls.stream()
+        .sorted(
+            Comparator.comparing((Endpoint url) -> ThisHost.isLoopback(url.host()))
+                .thenComparing(url -> !advertised.contains(url)))
+        .toList();
   }
 
   /** Whether the member listens there, on ports that are known before it starts. */

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * @param advertiseClientUrls none a wildcard; empty only if those are
  * @param listenMetricsUrls for metrics and health checks only; none is https, and none has a port
  *     of the others
- * @param listenPeerUrl its port is not also in {@code listenClientUrls}; or {@link #NO_PEER_URL}
+ * @param listenPeerUrls all of one scheme, and without a port of {@code listenClientUrls}; empty if
+ *     the member stays alone
  * @param advertisePeerUrls none a wildcard, as in {@code initialCluster}; empty without a peer URL
  * @param initialCluster the founders. A member that joins an existing cluster asks them for the
  *     present members
@@ -57,7 +58,7 @@ public record MemberConfig(
     List<Endpoint> listenClientUrls,
     List<String> advertiseClientUrls,
     List<Endpoint> listenMetricsUrls,
-    Endpoint listenPeerUrl,
+    List<Endpoint> listenPeerUrls,
     List<String> advertisePeerUrls,
     InitialCluster initialCluster,
     Optional<HazelcastOptions> hazelcast,
@@ -104,21 +105,28 @@ public record MemberConfig(
     listenClientUrls = List.copyOf(listenClientUrls);
     advertiseClientUrls = List.copyOf(advertiseClientUrls);
     listenMetricsUrls = List.copyOf(listenMetricsUrls);
+    listenPeerUrls = List.copyOf(listenPeerUrls);
     advertisePeerUrls = List.copyOf(advertisePeerUrls);
   }
 
   /** Whether it opens a port for other members. */
   public boolean hasPeerUrl() {
-    return !listenPeerUrl.equals(NO_PEER_URL);
+    return !listenPeerUrls.isEmpty();
+  }
+
+  /** The main peer URL, which is loopback only if all are; or {@link #NO_PEER_URL}. */
+  public Endpoint listenPeerUrl() {
+    return main(listenPeerUrls);
+  }
+
+  private static Endpoint main(List<Endpoint> peerUrls) {
+    return peerUrls.isEmpty() ? NO_PEER_URL : peerUrls.get(0);
   }
 
   /** Everything that it listens on: for clients, for metrics, and for peers. */
   public List<Endpoint> listenUrls() {
-    return Stream.of(
-            listenClientUrls.stream(),
-            listenMetricsUrls.stream(),
-            Stream.of(listenPeerUrl).filter(url -> hasPeerUrl()))
-        .flatMap(urls -> urls)
+    return Stream.of(listenClientUrls, listenMetricsUrls, listenPeerUrls)
+        .flatMap(List::stream)
         .toList();
   }
 
@@ -131,15 +139,14 @@ public record MemberConfig(
     int metricsEnd = listenClientUrls.size() + listenMetricsUrls.size();
     List<Endpoint> clients = chosen.subList(0, listenClientUrls.size());
     List<Endpoint> peers = chosen.subList(metricsEnd, chosen.size());
-    Endpoint peer = hasPeerUrl() ? peers.get(0) : NO_PEER_URL;
     return new MemberConfig(
         name,
         dataDir,
         clients,
         clients.equals(listenClientUrls) ? advertiseClientUrls : reachable(clients),
         chosen.subList(clients.size(), metricsEnd),
-        peer,
-        peer.equals(listenPeerUrl) ? advertisePeerUrls : reachable(peers),
+        peers,
+        peers.equals(listenPeerUrls) ? advertisePeerUrls : reachable(peers),
         initialCluster,
         hazelcast,
         managed,
@@ -262,11 +269,11 @@ public record MemberConfig(
     name.name(); // Other rules quote it.
     List<Endpoint> listenClientUrls = ListenUrls.of(settings, Flag.LISTEN_CLIENT_URLS);
     List<Endpoint> listenPeerUrls = ListenUrls.of(settings, Flag.LISTEN_PEER_URLS);
-    if (listenPeerUrls.size() > 1) {
-      throw settings.get(Flag.LISTEN_PEER_URLS).refused("must be one URL");
+    for (Endpoint peerUrl : listenPeerUrls) {
+      checkPorts(settings, listenClientUrls, peerUrl);
     }
-    Endpoint listenPeerUrl = listenPeerUrls.isEmpty() ? NO_PEER_URL : listenPeerUrls.get(0);
-    checkPorts(settings, listenClientUrls, listenPeerUrl);
+    List<Endpoint> listening =
+        Stream.concat(listenClientUrls.stream(), listenPeerUrls.stream()).toList();
     List<String> advertisePeerUrls = advertisePeerUrls(settings);
     boolean byHazelcast = byHazelcast(settings);
     checkDiscovery(settings, byHazelcast, isManaged);
@@ -283,15 +290,13 @@ public record MemberConfig(
         settings.get(Flag.DATA_DIR).directory(),
         listenClientUrls,
         ListenUrls.areFixed(listenClientUrls)
-            ? advertised(settings, Flag.ADVERTISE_CLIENT_URLS, Flag.LISTEN_CLIENT_URLS)
+            ? AdvertiseUrls.ofClients(settings, advertisePeerUrls)
             : reachable(listenClientUrls),
-        metricsUrls(settings, Stream.concat(listenClientUrls.stream(), Stream.of(listenPeerUrl))),
-        listenPeerUrl,
+        metricsUrls(settings, listening),
+        listenPeerUrls,
         advertisePeerUrls,
         isManaged ? ManagedConfig.formerFounders(given) : founders(settings),
-        byHazelcast
-            ? Optional.of(hazelcast(settings, listenClientUrls, listenPeerUrl))
-            : Optional.empty(),
+        byHazelcast ? Optional.of(hazelcast(settings, listening)) : Optional.empty(),
         managed,
         settings.get(Flag.INITIAL_CLUSTER_STATE).oneOf(ClusterState.class) == ClusterState.NEW,
         isManaged ? managed.get().settings().voters() : votersMax(settings, byHazelcast),
@@ -304,7 +309,7 @@ public record MemberConfig(
         settings.get(Flag.EVENT_BUS).oneOf(EventBus.class),
         TlsSettings.ofClients(settings),
         peerTls,
-        PeerSecurity.of(settings, listenPeerUrl, peerTls, isManaged),
+        PeerSecurity.of(settings, main(listenPeerUrls), peerTls, isManaged),
         BackupConfig.of(settings),
         web(settings),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
@@ -318,9 +323,7 @@ public record MemberConfig(
 
   private static List<String> advertisePeerUrls(Settings settings) throws BadSettingException {
     List<Endpoint> listening = ListenUrls.of(settings, Flag.LISTEN_PEER_URLS);
-    return ListenUrls.areFixed(listening)
-        ? advertised(settings, Flag.INITIAL_ADVERTISE_PEER_URLS, Flag.LISTEN_PEER_URLS)
-        : reachable(listening);
+    return ListenUrls.areFixed(listening) ? AdvertiseUrls.ofPeers(settings) : reachable(listening);
   }
 
   static InitialCluster founders(Settings settings) throws BadSettingException {
@@ -348,11 +351,11 @@ public record MemberConfig(
     }
   }
 
-  private static List<Endpoint> metricsUrls(Settings settings, Stream<Endpoint> others)
+  private static List<Endpoint> metricsUrls(Settings settings, List<Endpoint> others)
       throws BadSettingException {
     Optional<Setting> setting = settings.find(Flag.LISTEN_METRICS_URLS);
     List<Integer> taken =
-        others.map(Endpoint::port).filter(port -> port != Endpoint.ANY_PORT).toList();
+        others.stream().map(Endpoint::port).filter(port -> port != Endpoint.ANY_PORT).toList();
     List<Endpoint> urls = setting.isEmpty() ? List.of() : setting.get().endpointsToListenOn();
     for (Endpoint url : urls) {
       if (url.tls()) {
@@ -362,20 +365,6 @@ public record MemberConfig(
       }
     }
     return urls;
-  }
-
-  static List<String> advertised(Settings settings, Flag flag, Flag listening)
-      throws BadSettingException {
-    Optional<Setting> own = settings.find(flag);
-    Setting setting = own.orElse(settings.get(listening));
-    List<Endpoint> urls = setting.endpoints();
-    for (Endpoint url : urls) {
-      if (own.isEmpty() && url.isWildcard()) {
-        throw setting.refused("needs " + flag.option() + ", because others cannot reach " + url);
-      }
-      setting.checkReachable(url, url);
-    }
-    return urls.stream().map(Endpoint::toString).toList();
   }
 
   /** Refuses settings that have no effect with this way of discovery. */
@@ -407,14 +396,12 @@ public record MemberConfig(
     }
   }
 
-  private static HazelcastOptions hazelcast(
-      Settings settings, List<Endpoint> listenClientUrls, Endpoint listenPeerUrl)
+  private static HazelcastOptions hazelcast(Settings settings, List<Endpoint> listening)
       throws BadSettingException {
     Setting port = settings.get(Flag.HAZELCAST_PORT);
     Optional<Setting> file = settings.find(Flag.HAZELCAST_CONFIG);
     int number = file.isPresent() && !port.given() ? HazelcastOptions.PORT_OF_FILE : port.port();
-    if (Stream.concat(listenClientUrls.stream(), Stream.of(listenPeerUrl))
-        .anyMatch(url -> url.port() == number)) {
+    if (listening.stream().anyMatch(url -> url.port() == number)) {
       throw port.refused("must differ from the client and peer ports");
     }
     Optional<Setting> address = settings.find(Flag.HAZELCAST_INTERFACE);
@@ -529,8 +516,10 @@ public record MemberConfig(
         Math.max(
             WATCH_PROGRESS_MILLIS_MIN,
             unlessZero(settings, Flag.WATCH_PROGRESS_NOTIFY_INTERVAL)
-                .millis(Duration.ofMillis(1), WATCH_PROGRESS_MAX)),
-        settings.get(Flag.WARNING_UNARY_REQUEST_DURATION).millis(Duration.ZERO, SLOW_REQUEST_MAX),
+                .etcdMillis(Duration.ofMillis(1), WATCH_PROGRESS_MAX)),
+        settings
+            .get(Flag.WARNING_UNARY_REQUEST_DURATION)
+            .etcdMillis(Duration.ZERO, SLOW_REQUEST_MAX),
         settings.get(Flag.MACHINE_TIMEOUT).millis(REQUEST_TIMEOUT_MIN, REQUEST_TIMEOUT_MAX));
   }
 

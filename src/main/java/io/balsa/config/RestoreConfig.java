@@ -49,9 +49,6 @@ public record RestoreConfig(String name, Path dataDir, InitialCluster initialClu
     if (names.isPresent() && names.get().origin().equals(Flag.FOUNDERS.option())) {
       throw names.get().refused("cannot be combined with " + urls.get().origin());
     }
-    return MemberConfig.initialCluster(
-        settings,
-        name,
-        MemberConfig.advertised(settings, Flag.INITIAL_ADVERTISE_PEER_URLS, Flag.LISTEN_PEER_URLS));
+    return MemberConfig.initialCluster(settings, name, AdvertiseUrls.ofPeers(settings));
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.DeniedAccess;
 import io.balsa.data.Endpoint;
 import io.balsa.data.LeaderPriority;
 import io.balsa.data.Names;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The text of one setting and its origin. Each method reads the text as one type, or refuses it
@@ -52,6 +54,7 @@ public record Setting(String origin, String value, boolean given) {
       Pattern.compile("(.*?)\\s*([KMG]iB?)?", Pattern.CASE_INSENSITIVE);
   private static final String BYTE_UNITS = "KMG";
   private static final long DURATION_NUMBER_MAX = 999_999_999;
+  private static final long NANOS_PER_MILLI = 1_000_000;
   private static final Pattern DURATION_PART =
       Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
   private static final Map<String, Long> TIME_UNITS =
@@ -128,6 +131,17 @@ public record Setting(String origin, String value, boolean given) {
               + " such as 7s or 500ms, or a whole number of milliseconds");
     }
     return millis;
+  }
+
+  /**
+   * As {@link #millis}, for a duration that etcd's files give in nanoseconds. A plain number counts
+   * as those only if it is too large for milliseconds.
+   */
+  long etcdMillis(Duration min, Duration max) throws BadSettingException {
+    long nanos = whole(value);
+    boolean isNanos =
+        nanos > max.toMillis() && nanos <= max.toNanos() && nanos % NANOS_PER_MILLI == 0;
+    return isNanos ? nanos / NANOS_PER_MILLI : millis(min, max);
   }
 
   /**
@@ -218,10 +232,17 @@ public record Setting(String origin, String value, boolean given) {
   /** The items between commas, at least one. */
   private <T> List<T> list(ItemReader<T> reader) throws BadSettingException {
     List<T> items = new ArrayList<>();
-    for (String part : value.split(",", -1)) {
-      items.add(reader.read(part.strip()));
+    for (String item : items()) {
+      items.add(reader.read(item));
     }
     return List.copyOf(items);
+  }
+
+  /** The texts between commas. Loops in templates leave a comma at either end, which is dropped. */
+  private List<String> items() {
+    return Stream.of(value.strip().replaceAll("^,|,$", "").split(",", -1))
+        .map(String::strip)
+        .toList();
   }
 
   /** The same, but refuses an item that occurs twice. */
@@ -398,7 +419,8 @@ public record Setting(String origin, String value, boolean given) {
   /** Members as {@code name=url}, separated by commas, each name and each URL once. */
   Map<String, Endpoint> members() throws BadSettingException {
     Map<String, Endpoint> members = new LinkedHashMap<>();
-    for (String item : list(item -> item)) {
+    List<String> items = items();
+    for (String item : items) {
       int split = item.indexOf('=');
       if (split < 0) {
         throw refused(
@@ -407,6 +429,9 @@ public record Setting(String origin, String value, boolean given) {
       }
       String name = memberName(item.substring(0, split));
       Endpoint url = endpoint(item.substring(split + 1));
+      if (items.size() == 1 && url.isWildcard()) { // Nobody else has to reach a sole founder.
+        url = new Endpoint(url.tls(), AdvertiseUrls.LOOPBACK, url.port());
+      }
       checkReachable(url, url);
       if (members.containsKey(name)) {
         throw refused("must name each member once: " + name);
@@ -426,8 +451,11 @@ public record Setting(String origin, String value, boolean given) {
     while (!Files.exists(existing) && existing.getParent() != null) {
       existing = existing.getParent();
     }
-    if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+    if (!Files.isDirectory(existing)) {
       throw refused("must be a writable directory: cannot write " + existing);
+    }
+    if (!Files.isWritable(existing)) {
+      throw refused("must be a writable directory: " + DeniedAccess.explain(existing, directory));
     }
     return directory;
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -32,14 +33,21 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class YamlFile {
   private static final int FILE_BYTES_MAX = 1 << 20;
   private static final int COMPLAINTS_MAX = 10;
+  // A line up to its value, and the space before its end or its comment.
+  private static final Pattern LAYOUT =
+      Pattern.compile("(?m)^\\h*+(?:-\\h++)?(?:[\\w-]++:\\h*+)?|(?<!\\h)\\h++(?:#|$)");
 
   /** The keys of etcd's sections, and the flags that they stand for. */
   private static final Map<String, Map<String, String>> SECTIONS =
       Map.of(
+          "socket-options",
+          Map.of("reuse-address", "socket-reuse-address", "reuse-port", "socket-reuse-port"),
           "client-transport-security",
           Map.of(
               "cert-file", "cert-file",
               "key-file", "key-file",
+              "client-cert-file", "client-cert-file",
+              "client-key-file", "client-key-file",
               "client-cert-auth", "client-cert-auth",
               "trusted-ca-file", "trusted-ca-file",
               "auto-tls", "auto-tls",
@@ -68,8 +76,24 @@ final class YamlFile {
 
   /** Reads the file that {@code file} names. */
   static YamlFile read(Setting file) throws BadSettingException {
+    String text = TextFile.read(file, FILE_BYTES_MAX);
+    try {
+      return read(file, text);
+    } catch (BadSettingException e) {
+      // Text from a web page has no-break spaces, which YAML takes for letters. A file that is
+      // valid with them keeps its meaning.
+      String plain =
+          LAYOUT.matcher(text).replaceAll(part -> part.group().replaceAll("[\\h&&[^\\t]]", " "));
+      if (plain.equals(text)) {
+        throw e;
+      }
+      return read(file, plain);
+    }
+  }
+
+  private static YamlFile read(Setting file, String text) throws BadSettingException {
     YamlFile yaml = new YamlFile(file);
-    yaml.take(yaml.compose(TextFile.read(file, FILE_BYTES_MAX)));
+    yaml.take(yaml.compose(text));
     return yaml;
   }
 

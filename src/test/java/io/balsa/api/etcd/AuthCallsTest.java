@@ -381,7 +381,7 @@ class AuthCallsTest {
             plain.listenClientUrls(),
             plain.advertiseClientUrls(),
             plain.listenMetricsUrls(),
-            plain.listenPeerUrl(),
+            plain.listenPeerUrls(),
             plain.advertisePeerUrls(),
             plain.initialCluster(),
             plain.hazelcast(),
