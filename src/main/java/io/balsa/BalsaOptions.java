@@ -144,7 +144,7 @@ public class BalsaOptions {
     return put(Flag.LISTEN_METRICS_URLS, listenMetricsUrls);
   }
 
-  /** Sets the URL to listen on for peers. The list must have exactly one element. */
+  /** Sets the URLs to listen on for peers: all http, or all https. */
   public BalsaOptions setListenPeerUrls(List<String> listenPeerUrls) {
     return put(Flag.LISTEN_PEER_URLS, listenPeerUrls);
   }

@@ -133,9 +133,8 @@ public final class Member {
 
   private ListenAddresses take(String owner) throws IOException {
     ListenAddresses taken = ListenAddresses.take(owner, config.listenUrls());
-    if (config.hasPeerUrl()) { // An empty founder must not take this member for absent.
-      taken.occupyLast();
-    }
+    // An empty founder must not take this member for absent.
+    taken.occupyLast(config.listenPeerUrls().size());
     return taken;
   }
 

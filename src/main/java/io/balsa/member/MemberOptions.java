@@ -55,6 +55,7 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
                 config.listenPeerUrl().port(),
                 Math.max(MESSAGE_BYTES_MIN, entryBytesMax) + entryBytesMax,
                 new SplittableRandom(new SecureRandom().nextLong()))
+            .withAlsoOn(config.listenPeerUrls().stream().skip(1).toList())
             .withPeerUrls(config.advertisePeerUrls())
             // Appends in flight, or one read from the disk, and forwarded proposals.
             .withQueueBytes(config.budget().logBytes() / 4);

@@ -23,7 +23,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The addresses on which one member listens, for itself alone. Vert.x lets all servers of one
@@ -33,6 +36,8 @@ import java.util.concurrent.TimeUnit;
  * <p>An address of one interface and the wildcard exclude each other on the same port, as on Linux.
  */
 public final class ListenAddresses implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenAddresses.class);
+  private static final String OWN_NAME_ON_DEBIAN = "127.0.1.1";
   private static final List<ListenAddresses> TAKEN = new ArrayList<>(); // Guarded by itself.
 
   // Peers retry during a long start, and a full backlog would look like a machine that is off.
@@ -77,6 +82,7 @@ public final class ListenAddresses implements AutoCloseable {
   private void add(Endpoint url) throws IOException {
     try {
       InetAddress ip = InetAddress.getByName(url.host());
+      warning(url, ip).ifPresent(line -> LOG.warn("{}", line));
       int port = url.port() == Endpoint.ANY_PORT ? reserve(ip) : url.port();
       urls.add(new Endpoint(url.tls(), url.host(), port));
       addresses.add(new InetSocketAddress(ip, port));
@@ -86,6 +92,16 @@ public final class ListenAddresses implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException(Text.format("cannot listen on %s: %s", url, reason(e)), e);
     }
+  }
+
+  /** Debian and Ubuntu map the host's own name to a loopback address. */
+  static Optional<String> warning(Endpoint url, InetAddress ip) {
+    return ip.getHostAddress().equals(OWN_NAME_ON_DEBIAN) && !url.host().equals(OWN_NAME_ON_DEBIAN)
+        ? Optional.of(
+            Text.format(
+                "other hosts cannot reach %s, because the name resolves to %s here: listen on an IP address or 0.0.0.0, or correct /etc/hosts",
+                url, OWN_NAME_ON_DEBIAN))
+        : Optional.empty();
   }
 
   private int reserve(InetAddress ip) throws IOException {
@@ -101,11 +117,14 @@ public final class ListenAddresses implements AutoCloseable {
   }
 
   /**
-   * Lets the operating system accept connections at the last address until its server listens. They
-   * get no answer, which tells callers that a process is starting here.
+   * Lets the operating system accept connections at the last addresses until their servers listen.
+   * They get no answer, which tells callers that a process is starting here.
    */
-  public void occupyLast() {
-    InetSocketAddress address = addresses.get(addresses.size() - 1);
+  public void occupyLast(int count) {
+    addresses.subList(addresses.size() - count, addresses.size()).forEach(this::occupy);
+  }
+
+  private void occupy(InetSocketAddress address) {
     synchronized (TAKEN) {
       if (reservations.containsKey(address)) {
         return; // Nobody knows a port that was just chosen.

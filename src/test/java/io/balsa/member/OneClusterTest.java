@@ -172,7 +172,7 @@ class OneClusterTest {
 
     try (ListenAddresses starting =
         ListenAddresses.take("n1", List.of(Endpoint.parse(url).orElseThrow()))) {
-      starting.occupyLast();
+      starting.occupyLast(1);
       assertThat(silence.get()).isEqualTo(PeerAnswer.Cause.SLOW);
     }
     assertThat(silence.get()).isEqualTo(PeerAnswer.Cause.ABSENT);
