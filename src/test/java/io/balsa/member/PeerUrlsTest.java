@@ -43,7 +43,7 @@ class PeerUrlsTest {
   void aFurtherUrlThatIsTakenFailsTheStartAndFreesTheFirst() throws Exception {
     String main = Ports.freeUrl();
     BalsaOptions options = TestMember.small(directory);
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       options.setListenPeerUrls(List.of(main, "http://127.0.0.1:" + taken.getLocalPort()));
 
       assertThatThrownBy(() -> TestMember.start(vertx, options))
