@@ -30,7 +30,7 @@ class BalsaCommandTest {
         "server hush567890123456789012345678901234567890123=|\"(a secret)\": unexpected word, see"
             + " balsa server --help",
         "server --config x|--config: unknown flag, did you mean --config-file?",
-        "server -name n1|-name: unknown flag, did you mean --name?",
+        "server -nam n1|-nam: unknown flag, did you mean --name?",
         "server --xyzzy|--xyzzy: unknown flag, see balsa server --help",
         "server --xyzzy 1 --quux=2 3|--xyzzy: unknown flag, see balsa server --help; also unknown:"
             + " \"--quux\"",
