@@ -21,6 +21,10 @@ public record Endpoint(boolean tls, String host, int port) {
   public static final String RULE =
       "http://host:port or https://host:port with nothing after the port";
 
+  /** The rule of {@link #ofServer}, in the same form. */
+  public static final String SERVER_RULE =
+      "a host or an http or https URL, with an optional port and no path";
+
   /** The port of a server that takes any free one. */
   public static final int ANY_PORT = 0;
 
@@ -29,6 +33,9 @@ public record Endpoint(boolean tls, String host, int port) {
           "(https?)://([a-z0-9._-]{1,253}|\\[[0-9a-f:.]{2,45}\\]):([0-9]{1,5})",
           Pattern.CASE_INSENSITIVE);
   private static final int PORT_MAX = 65_535;
+  private static final int HTTP_PORT = 80;
+  private static final int HTTPS_PORT = 443;
+  private static final int CLIENT_PORT = 2379;
 
   /** Reads {@code http://host:port}; empty where {@code text} is anything else. */
   public static Optional<Endpoint> parse(String text) {
@@ -52,15 +59,27 @@ public record Endpoint(boolean tls, String host, int port) {
             tls, host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port));
   }
 
+  /** As {@link #parse}, but a missing port is that of the scheme: 80 or 443. */
+  public static Optional<Endpoint> ofUrl(String text) {
+    boolean tls = text.toLowerCase(Locale.ROOT).startsWith("https:");
+    return parse(text, tls ? HTTPS_PORT : HTTP_PORT);
+  }
+
+  private static Optional<Endpoint> parse(String text, int defaultPort) {
+    return parse(text).or(() -> parse(text + ":" + defaultPort));
+  }
+
   /**
-   * Reads the address of a server as people type it: {@code host:port} alone too, and with a slash
-   * behind.
+   * Reads the address of a server as people type it: as {@link #ofUrl}, with a slash behind, or
+   * without a scheme. A host alone names a member, so its port is the default client port, 2379.
    *
    * @param tls whether an address without a scheme is https
    */
   public static Optional<Endpoint> ofServer(String text, boolean tls) {
     String url = text.strip().replaceFirst("/$", "");
-    return parse(url.contains("://") ? url : (tls ? "https://" : "http://") + url);
+    return url.contains("://")
+        ? ofUrl(url)
+        : parse((tls ? "https://" : "http://") + url, CLIENT_PORT);
   }
 
   /** Whether it stands for all addresses of the machine: good to listen on, not to be called. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EndpointTest {
@@ -13,8 +14,26 @@ class EndpointTest {
     assertThat(Endpoint.ofServer("host:2379", true)).hasToString("Optional[https://host:2379]");
     assertThat(Endpoint.ofServer(" http://[::1]:2379/ ", true))
         .hasToString("Optional[http://[::1]:2379]");
-    assertThat(Endpoint.ofServer("host", false)).isEmpty();
     assertThat(Endpoint.ofServer("http://host:2379/v1", false)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://host, true, http://host:80",
+    "HTTPS://Host/, false, https://host:443",
+    "https://[::1], false, https://[::1]:443",
+    "host, false, http://host:2379",
+    "10.0.0.1/, true, https://10.0.0.1:2379",
+    "[::1], false, http://[::1]:2379"
+  })
+  void aServerNeedsNoPort(String text, boolean tls, String url) {
+    assertThat(Endpoint.ofServer(text, tls).orElseThrow()).hasToString(url);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "2379", ":2379", "host:", "host:0", "::1", "http://", "http://h/v1"})
+  void aDefaultPortMendsNothingElse(String text) {
+    assertThat(Endpoint.ofServer(text, false)).isEmpty();
   }
 
   @Test

@@ -30,7 +30,7 @@ public final class Endpoints {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "endpoints: found '" + text + "', expected " + Endpoint.RULE));
+                    "endpoints: found '" + text + "', expected " + Endpoint.SERVER_RULE));
   }
 
   public int count() {

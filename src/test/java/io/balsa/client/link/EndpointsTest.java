@@ -45,18 +45,19 @@ class EndpointsTest {
   void takesThemAsPeopleTypeThem() {
     assertThat(Endpoints.of(List.of(" http://a:1/", "a:1"), false).count()).isEqualTo(1);
     assertThat(Endpoints.of(List.of("b:2"), true).current()).isEqualTo(B);
+    assertThat(Endpoints.of(List.of("https://b", "https://b:443"), false).count()).isEqualTo(1);
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "ftp://a:1", "http://a", "http://a:1/v1", "http://a:0", "http://a:65536"})
+      strings = {"", "ftp://a:1", "http://a:", "http://a:1/v1", "http://a:0", "http://a:65536"})
   void refusesWhatIsNoEndpoint(String text) {
     assertThatThrownBy(() -> Endpoints.of(List.of("http://a:1", text), false))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "endpoints: found '"
                 + text
-                + "', expected http://host:port or https://host:port with nothing after the port");
+                + "', expected a host or an http or https URL, with an optional port and no path");
   }
 
   @Test

@@ -262,9 +262,9 @@ class HttpLinkFaultsTest {
 
   @Test
   void refusesOptionsThatBreakARule() {
-    assertThatThrownBy(() -> link("127.0.0.1"))
+    assertThatThrownBy(() -> link("127.0.0.1:x"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("'127.0.0.1'");
+        .hasMessageContaining("'127.0.0.1:x'");
     assertThatThrownBy(() -> new HttpLink(vertx, options(0, "http://a:1")))
         .hasMessage("requestTimeoutMillis: found 0, expected 1 or more");
     assertThatThrownBy(
