@@ -71,7 +71,8 @@ public class BalsaClientOptions {
 
   /**
    * Sets the members' client URLs, {@code http} or {@code https}, in the order in which they are
-   * tried. At least one is required.
+   * tried. At least one is required. A URL without a port has port 80 or 443; a host without a
+   * scheme and a port has port 2379.
    *
    * @throws NullPointerException if the list or an element is null
    */

@@ -405,8 +405,9 @@ public record Setting(String origin, String value, boolean given) {
                 .orElseThrow(
                     () ->
                         refused(
-                            "must be host:port, http://host:port or https://host:port, separated by"
-                                + " commas: "
+                            "must be "
+                                + Endpoint.SERVER_RULE
+                                + ", separated by commas: "
                                 + BadSettingException.quoted(part))));
       }
     }

@@ -27,7 +27,10 @@ public final class ClientSettings {
     options = new BalsaClientOptions();
   }
 
-  /** Sets the members' client URLs, {@code http} or {@code https}; tried in this order. */
+  /**
+   * Sets the members' client URLs, {@code http} or {@code https}; tried in this order. A URL
+   * without a port has port 80 or 443; a host without a scheme and a port has port 2379.
+   */
   public ClientSettings endpoints(String... urls) {
     options.setEndpoints(List.of(urls));
     return this;

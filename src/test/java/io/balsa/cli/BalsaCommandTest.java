@@ -62,8 +62,8 @@ class BalsaCommandTest {
             + " commas, no two of them adjacent",
         "dev --data-dir=|--data-dir \"\": must be a path",
         "dev --log-level loud|--log-level \"loud\": must be one of debug, info, warn, error",
-        "status --endpoints here|--endpoints \"here\": must be host:port, http://host:port or"
-            + " https://host:port, separated by commas: \"here\"",
+        "status --endpoints a:b|--endpoints \"a:b\": must be a host or an http or https URL, with"
+            + " an optional port and no path, separated by commas: \"a:b\"",
         "import|--from: is missing, see balsa import --help",
         "import --from|--from: needs a value",
         "snapshot status /no/such|FILE \"/no/such\": there is no such file",
