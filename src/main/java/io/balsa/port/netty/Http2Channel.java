@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpClientConnection;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.impl.UnpooledHttpClientConnection;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -39,6 +40,31 @@ public final class Http2Channel {
   public static boolean isOpen(HttpConnection connection) {
     return connection instanceof ConnectionBase base
         && base.channelHandlerContext().channel().isOpen();
+  }
+
+  /**
+   * Whether the peer has said with a GOAWAY that it does not process a request (RFC 9113 §8.7).
+   * Call this after the request has failed. Vert.x reports only the first GOAWAY of a connection,
+   * be it its own, and a graceful shutdown names the last stream in the second.
+   */
+  public static boolean isAboveLastStream(HttpClientRequest request) {
+    // Not by the pipeline, which is empty once the connection is closed.
+    if (!(request.connection() instanceof ConnectionBase base
+        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler handler
+        && handler.connection().goAwayReceived())) {
+      return false;
+    }
+    long stream = streamId(request); // Not positive if it was too late to open a stream.
+    return stream <= 0 || stream > handler.connection().local().lastStreamKnownByPeer();
+  }
+
+  /** By reflection, because it is an int in Vert.x 5.0 and a long later. */
+  private static long streamId(HttpClientRequest request) {
+    try {
+      return ((Number) HttpClientRequest.class.getMethod("streamId").invoke(request)).longValue();
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this Vert.x tells no stream ID", e);
+    }
   }
 
   /** Runs an action on the event loop whenever bytes arrive, be it part of a frame. */

@@ -21,6 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 final class EtcdWatch extends PumpedWatch {
   private static final long HEAP_BYTES = 256; // With its source, without its keys.
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
+  // An event cancels the next notice, so twice this must be less than a proxy's 50 or 60 s.
+  private static final long QUIET_MILLIS_MAX = 20_000;
   private static final int REVISIONS_MAX = 1_000; // In one response. As etcd.
   // Of a response with several revisions. As much as a stream buffers; too short for fragments.
   private static final int BATCH_BYTES_MAX = 64 << 10;
@@ -222,7 +224,8 @@ final class EtcdWatch extends PumpedWatch {
   void sendNotices(boolean isWanted) {
     ApiOptions.Timeouts timeouts = call.loop().options().timeouts();
     long wanted = isWanted ? timeouts.watchProgressMillis() : Long.MAX_VALUE;
-    long millis = call.canPing() ? wanted : Math.min(wanted, timeouts.idleMillis() / 2);
+    long quietMillis = Math.min(timeouts.idleMillis() / 2, QUIET_MILLIS_MAX);
+    long millis = call.canPing() ? wanted : Math.min(wanted, quietMillis);
     if (millis < Long.MAX_VALUE) {
       // As in etcd, clients that come back together after a failure need not be notified together.
       long delay = millis + ThreadLocalRandom.current().nextLong(millis / 10 + 1);
