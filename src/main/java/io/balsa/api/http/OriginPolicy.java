@@ -31,6 +31,8 @@ final class OriginPolicy implements Handler<RoutingContext> {
       HttpHeaders.createOptimized("Access-Control-Request-Private-Network");
   private static final CharSequence ALLOW_PRIVATE =
       HttpHeaders.createOptimized("Access-Control-Allow-Private-Network");
+  private static final CharSequence PAGE = HttpHeaders.createOptimized("Balsa-Page");
+  private static final Pattern SCRIPT = Pattern.compile("/page/[a-z]+\\.js");
   private static final String METHODS = "GET, HEAD, PUT, POST, DELETE";
   private static final String PREFLIGHT_SECONDS = "600";
   // RFC 3986 without escapes: no client sends any, and Vert.x cannot read them.
@@ -71,7 +73,7 @@ final class OriginPolicy implements Handler<RoutingContext> {
       checkSite(request);
     } else if (isAllowed(origin)) {
       share(request, origin);
-    } else if (!isOwn(origin, host(request))) {
+    } else if (!isOwn(origin, request) && !isScript(request)) {
       throw foreign("Origin: found " + Problem.quote(origin));
     }
   }
@@ -117,16 +119,30 @@ final class OriginPolicy implements Handler<RoutingContext> {
   /**
    * Whether a page is this member's own: it was loaded from where the request goes to. That is not
    * enough where a name stands for the address, for its owner can let it stand for ours once the
-   * page is loaded (DNS rebinding); so it must be one that is known to be this member's.
+   * page is loaded (DNS rebinding); so it must be one that is known to be this member's, or one
+   * whose certificate the browser has checked.
+   *
+   * <p>A proxy may rewrite {@code Host}. The live page proves its origin by a custom header
+   * instead: a browser sends that to another origin only after a preflight, which is refused here.
    */
-  private boolean isOwn(String origin, String host) {
-    Optional<Endpoint> from = endpoint(origin);
-    if (from.isEmpty()) {
+  private boolean isOwn(String origin, HttpServerRequest request) {
+    Endpoint from = Endpoint.ofUrl(origin).orElse(null);
+    if (from == null) {
       return false;
     }
-    String scheme = from.get().tls() ? "https://" : "http://";
-    return web.urls().contains(from.get())
-        || from.equals(endpoint(scheme + host)) && isKnown(from.get().host());
+    if (web.urls().contains(from)) {
+      return true;
+    }
+    if (request.headers().contains(PAGE)) {
+      return from.tls() || isKnown(from.host());
+    }
+    String scheme = from.tls() ? "https://" : "http://";
+    return Endpoint.ofUrl(scheme + host(request)).equals(Optional.of(from)) && isKnown(from.host());
+  }
+
+  /** Browsers load the page's modules with an origin and no custom header. They hold no data. */
+  private static boolean isScript(HttpServerRequest request) {
+    return request.method() == HttpMethod.GET && SCRIPT.matcher(request.path()).matches();
   }
 
   private boolean isKnown(String host) {
@@ -135,12 +151,6 @@ final class OriginPolicy implements Handler<RoutingContext> {
         || host.equals("localhost")
         || host.endsWith(".localhost")
         || names.contains(host);
-  }
-
-  /** Browsers leave out the port that a scheme has by default. */
-  private static Optional<Endpoint> endpoint(String url) {
-    return Endpoint.parse(url)
-        .or(() -> Endpoint.parse(url + (url.startsWith("https:") ? ":443" : ":80")));
   }
 
   private void share(HttpServerRequest request, String origin) {

@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import io.balsa.bus.ReplicaClient;
 import io.balsa.bus.WatchHandle;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
@@ -9,6 +10,7 @@ import io.balsa.port.EncodedEvents;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.ResponseStream;
+import io.balsa.port.Unbuffered;
 import io.balsa.port.WatchPump;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.ItemJson;
@@ -62,6 +64,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   private final ResponseStream out;
   private final WatchPump pump = new WatchPump(this);
   private final Promise<Void> over = Promise.promise();
+  private ReplicaClient.Watch source;
   private long aliveTimer = NO_TIMER;
   private long unwrittenBytes; // The credit of the changes that are sent and not yet written.
   private boolean isPinging;
@@ -96,8 +99,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   }
 
   private void begin() {
-    exchange
-        .response()
+    Unbuffered.mark(exchange.response())
         .setChunked(true)
         .putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream")
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
@@ -109,16 +111,18 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   @Override
   protected WatchHandle open(long revision, Handler<WatchEvent> handler) {
     long window = loop.options().inFlight().watchWindowBytes();
-    return loop.replica()
-        .watch(
-            keys,
-            revision,
-            previous,
-            window,
-            PREVIOUS_ITEMS,
-            true,
-            exchange.credentials(),
-            handler);
+    source =
+        loop.replica()
+            .watch(
+                keys,
+                revision,
+                previous,
+                window,
+                PREVIOUS_ITEMS,
+                true,
+                exchange.credentials(),
+                handler);
+    return source;
   }
 
   /**
@@ -146,6 +150,9 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     if (aliveMillis > 0 && aliveTimer == NO_TIMER) {
       aliveTimer = loop.vertx().setPeriodic(aliveMillis, none -> ping());
       alive(); // The first tells the client that this member sends them.
+      if (event instanceof WatchEvent.Progress first && !isUpToDate(first)) {
+        source.progress(); // A client that resumes learns without delay when it has caught up.
+      }
     }
     if (event instanceof WatchEvent.Changes changes) {
       changes(changes);

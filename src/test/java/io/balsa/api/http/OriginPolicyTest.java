@@ -124,6 +124,42 @@ class OriginPolicyTest {
         send("PUT", "/v1/kv/a", host, "Origin: " + origin, "Content-Length: 0"), 403, null);
   }
 
+  /** The proxy has put the member's address into Host. */
+  @ParameterizedTest
+  @CsvSource({
+    "http://10.0.0.1:8080, 200",
+    "http://localhost, 200",
+    "http://db1.example:8080, 200",
+    "https://ingress.example, 200",
+    "http://rebound.example, 403",
+    "null, 403"
+  })
+  void theLivePageProvesItsOriginBehindAProxy(String origin, int status) {
+    start(WebAccess.OWN_PAGES.advertisedAs(List.of("http://db1.example:2379")));
+    String from = "Origin: " + origin;
+
+    assertThat(client.send("POST", "/v3/kv/put", PUT, from, "Balsa-Page: 1").status())
+        .isEqualTo(status);
+    assertThat(client.send("POST", "/v3/kv/put", PUT, from).status()).isEqualTo(403);
+    assertThat(
+            client
+                .send("OPTIONS", "/v3/kv/put", from, "Access-Control-Request-Headers: balsa-page")
+                .status())
+        .isEqualTo(403);
+  }
+
+  @Test
+  void onlyThePagesScriptsAreServedToAnyOrigin() {
+    start(WebAccess.OWN_PAGES);
+    String from = "Origin: http://proxy.example";
+
+    RawHttp.Answer script = client.send("GET", "/page/main.js", from);
+
+    assertThat(script.status()).isEqualTo(200);
+    assertThat(script.header("access-control-allow-origin")).isNull();
+    assertThat(client.send("GET", "/page/../v1/kv/main.js", from).status()).isEqualTo(403);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"https://console.example:8443", "*"})
   void letsAnAllowedPageSendAndRead(String allowed) {

@@ -3,6 +3,7 @@ package io.balsa.api.etcd.transport;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.Unbuffered;
 import io.balsa.protocol.GrpcCode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
@@ -68,6 +69,9 @@ final class JsonCall extends UnaryCall {
   void head() {
     if (!response.headWritten()) {
       response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, JSON);
+      if (route.isStreaming()) {
+        Unbuffered.mark(response);
+      }
     }
   }
 

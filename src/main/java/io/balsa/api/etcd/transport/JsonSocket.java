@@ -73,6 +73,13 @@ final class JsonSocket extends JsonStream {
   }
 
   @Override
+  protected void keepAlive() {
+    if (canAnswer() && !socket.writeQueueFull()) {
+      socket.writePing(Buffer.buffer());
+    }
+  }
+
+  @Override
   void ignoreInput() {
     // There is none after the end.
   }

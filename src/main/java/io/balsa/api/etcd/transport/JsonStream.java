@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Text;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.Unbuffered;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -17,7 +18,11 @@ import java.nio.charset.StandardCharsets;
  * response has one line for each message.
  */
 class JsonStream extends StreamCall {
+  // 30 to 45 s by default. Debian's HAProxy closes a silent connection after 50 s.
+  private static final int QUIET_CHECKS_MAX = 3;
+
   private final JsonGateway.Route route;
+  private int quietChecks; // Since the last message or padding.
   // The position in the current object, which may arrive in several parts.
   private int scanned;
   private int depth;
@@ -108,7 +113,20 @@ class JsonStream extends StreamCall {
 
   @Override
   void append(Buffer out, ProtoWriter message) {
+    quietChecks = 0;
     out.appendString(JsonCall.part(route, message));
+  }
+
+  /**
+   * An election has nothing to say while its leader stays. The other streams have messages of their
+   * own, and get no padding: some of their clients parse each chunk by itself.
+   */
+  @Override
+  protected void keepAlive() {
+    if (request.path().endsWith("/election/observe") && ++quietChecks >= QUIET_CHECKS_MAX) {
+      quietChecks = 0;
+      pad(" "); // Not a line break: each line is a message.
+    }
   }
 
   /** Each piece is written as a message, whose only array stays open until the last. */
@@ -122,7 +140,7 @@ class JsonStream extends StreamCall {
   @Override
   void head() {
     if (!response.headWritten()) {
-      response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, JsonCall.JSON);
+      Unbuffered.mark(response).setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, JsonCall.JSON);
     }
   }
 

@@ -93,6 +93,13 @@ public abstract class StreamCall extends EtcdCall
     response.exceptionHandler(failure -> step.run());
   }
 
+  /** Sends text that means nothing between two messages, if there is room. */
+  final void pad(String text) {
+    if (!isWithinMessage && hasRoom()) {
+      output.send(out -> out.appendString(text));
+    }
+  }
+
   /** Drops what the client still sends. */
   void ignoreInput() {
     request.handler(null).resume();

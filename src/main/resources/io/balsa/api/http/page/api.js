@@ -3,6 +3,8 @@ const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const CONTROL = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/; // All control characters but tab and line ends.
 const ANSWER_MILLIS = 20_000;
 const ALIVE_MILLIS = 2000;
+const OWN_PAGE = { "Balsa-Page": "1" }; // Proves the origin to a member behind a proxy that rewrites Host.
+const PROXY_FAILURES = [502, 503, 504];
 
 export const NO_ANSWER = "no-answer";
 
@@ -26,12 +28,17 @@ function within(millis, signal) {
   return AbortSignal.any([AbortSignal.timeout(millis), ...(signal ? [signal] : [])]);
 }
 
+/** The document of an error response. A proxy that reaches no member sends a page of its own. */
+function problemOf(response) {
+  return response.json().catch((failure) => (PROXY_FAILURES.includes(response.status) ? lost(failure) : {}));
+}
+
 async function send(path, options) {
   const token = sessionStorage.getItem(TOKEN);
-  const headers = { ...options.headers, ...(token ? { Authorization: token } : {}) };
+  const headers = { ...OWN_PAGE, ...options.headers, ...(token ? { Authorization: token } : {}) };
   const response = await fetch(path, { ...options, headers, cache: "no-store" }).catch(lost);
   if (!response.ok) {
-    const problem = await response.json().catch(() => ({}));
+    const problem = await problemOf(response);
     const kind = String(problem.type ?? "").split(":").pop();
     const detail = problem.detail ?? problem.message ?? `status ${response.status}`;
     throw new Problem(response.status, kind, detail, problem.outcome === "refused");
@@ -110,15 +117,15 @@ function ifUnchanged(item) {
 export async function logIn(name, password) {
   const response = await fetch("/v3/auth/authenticate", {
     method: "POST",
-    headers: { "Content-Type": "application/json" },
+    headers: { ...OWN_PAGE, "Content-Type": "application/json" },
     body: JSON.stringify({ name, password }),
     signal: within(ANSWER_MILLIS),
   }).catch(lost);
-  const answer = await response.json();
   if (!response.ok) {
-    throw new Problem(response.status, "login", answer.message ?? answer.error);
+    const problem = await problemOf(response);
+    throw new Problem(response.status, "login", problem.message ?? problem.detail ?? `status ${response.status}`);
   }
-  sessionStorage.setItem(TOKEN, answer.token);
+  sessionStorage.setItem(TOKEN, (await response.json()).token);
 }
 
 export function logOut() {
