@@ -25,6 +25,7 @@ public record Fault(
   private static final int FORBIDDEN = 403;
   private static final int UNAUTHENTICATED = 401;
   private static final int CONFLICT = 409;
+  private static final int TOO_LARGE = 413;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
   private static final int BAD_GATEWAY = 502;
@@ -154,7 +155,9 @@ public record Fault(
   public static Fault of(int status, String contentType, Buffer body) {
     String what = "a response with status " + status + " and type " + contentType;
     if (contentType == null || !contentType.startsWith(Problem.CONTENT_TYPE)) {
-      return badAnswer(what);
+      return status == TOO_LARGE
+          ? of(Problem.tooLarge("a proxy has refused the request as too large: raise its limit"))
+          : badAnswer(what);
     }
     try {
       Problem problem = Problem.read(new JsonObject(body));

@@ -5,6 +5,7 @@ import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.data.Endpoint;
+import io.balsa.port.netty.Http2Channel;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -105,7 +106,7 @@ abstract class Attempt<T> implements HttpAttempt<T> {
         .onComplete(
             answer -> {
               if (answer.failed()) {
-                fail(broken(answer.cause()));
+                fail(unanswered(answer.cause()));
               } else if (!settled) {
                 answered(request, answer.result());
               }
@@ -118,7 +119,12 @@ abstract class Attempt<T> implements HttpAttempt<T> {
       timer = VertxScheduler.current(vertx).after(limitMillis, this::late);
       return;
     }
-    fail(late(endpoint, limitMillis, request != null));
+    fail(request == null ? late(endpoint, limitMillis, false) : unheard());
+  }
+
+  /** The fault if the request was sent, and the time is over. */
+  Fault unheard() {
+    return late(endpoint, limitMillis, true);
   }
 
   /** The fault of an attempt whose time is over. */
@@ -136,6 +142,12 @@ abstract class Attempt<T> implements HttpAttempt<T> {
     return cause instanceof FaultException told
         ? told.fault()
         : Fault.notSent(endpoint + ": " + Fault.reason(cause)).because(cause);
+  }
+
+  private Fault unanswered(Throwable cause) {
+    return Http2Channel.isAboveLastStream(request)
+        ? Fault.notSent(endpoint + ": the server closed the connection before this request")
+        : broken(cause);
   }
 
   private Fault broken(Throwable cause) {

@@ -25,6 +25,7 @@ import javax.net.ssl.TrustManagerFactory;
  */
 public final class CommandLink extends HttpLink {
   private static final int CONNECT_MILLIS_MAX = 5_000;
+  private static final int TOO_LARGE = 413;
 
   /**
    * Uses HTTP/1.1: a command has nothing to multiplex, and loads fewer classes that way. It uses no
@@ -60,6 +61,7 @@ public final class CommandLink extends HttpLink {
     return reply -> {
       int status = reply.status();
       if (status / 100 == 4
+          && status != TOO_LARGE // As from a proxy.
           && !String.valueOf(reply.headers().get(HttpHeaders.CONTENT_TYPE)).contains("json")) {
         throw new FaultException(
             Fault.refused(status, ErrorKinds.FOREIGN_SERVER, member + " answers " + status));

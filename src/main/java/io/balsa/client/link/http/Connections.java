@@ -29,7 +29,6 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -73,7 +72,7 @@ final class Connections {
   private final HttpClientOptions http;
   private final Map<PoolKey, EndpointPool> pools = new ConcurrentHashMap<>();
   private final HttpClientAgent http1;
-  private final Set<Endpoint> withoutHttp2 = ConcurrentHashMap.newKeySet();
+  private final CleartextVersions versions; // Null if HTTP/2 is not wanted.
   private final ClientCertificates certificates; // Null if the options name none.
   private final KeyProofs proofs; // Null if a user logs in.
   private final HostLookup hosts;
@@ -125,6 +124,10 @@ final class Connections {
             new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1).setUseAlpn(false),
             1,
             connection -> {});
+    versions =
+        base.getProtocolVersion() == HttpVersion.HTTP_2
+            ? new CleartextVersions(vertx, connectMillis)
+            : null;
     if (certificates != null) {
       certificates.start();
     }
@@ -273,23 +276,35 @@ final class Connections {
 
   private Future<HttpClientRequest> connect(
       Traffic traffic, Endpoint endpoint, RequestOptions request) {
-    if (traffic == Traffic.BACKUP || withoutHttp2.contains(endpoint)) {
+    if (traffic == Traffic.BACKUP) {
       return http1.request(request);
     }
     PoolKey key = new PoolKey(traffic, endpoint);
-    EndpointPool pool = pools.get(key);
-    return (pool != null ? pool : newPool(key))
+    if (versions == null || endpoint.tls()) {
+      return pool(key).request(request);
+    }
+    return versions
+        .speaksHttp2(endpoint, (SocketAddress) request.getServer())
+        .compose(speaks -> speaks ? tryHttp2(key, request) : http1.request(request));
+  }
+
+  /** A proxy may have taken the place of a member since the endpoint was asked. */
+  private Future<HttpClientRequest> tryHttp2(PoolKey key, RequestOptions request) {
+    return pool(key)
         .request(request)
         .recover(
             failure -> {
-              if (endpoint.tls() || !(failure instanceof Http2Exception)) {
+              if (!(failure instanceof Http2Exception)) {
                 return Future.failedFuture(failure);
               }
-              if (withoutHttp2.add(endpoint)) {
-                LOG.info("endpoint does not speak HTTP/2, using HTTP/1.1 endpoint={}", endpoint);
-              }
+              versions.useHttp1(key.endpoint);
               return http1.request(request);
             });
+  }
+
+  private EndpointPool pool(PoolKey key) {
+    EndpointPool pool = pools.get(key);
+    return pool != null ? pool : newPool(key);
   }
 
   /**
@@ -313,6 +328,7 @@ final class Connections {
     return Future.join(
             Future.join(pools.values().stream().map(EndpointPool::close).toList()),
             http1.close(),
+            versions == null ? Future.succeededFuture() : versions.close(),
             hosts.close())
         .timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .<Void>mapEmpty()

@@ -104,21 +104,36 @@ public final class HttpInquiry implements Inquiry {
   }
 
   /**
-   * Sends a GET request once, to any member. Any status is a success.
+   * Sends a GET request to any member. Any status is a success. It is repeated only if the
+   * connection was just being retired, and did not take it.
    *
    * @param token null for none
    */
   public Future<HttpAnswer> get(Endpoint member, String path, String token) {
-    long limitMillis = member.tls() ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
     Ask ask = new Ask(HttpMethod.GET, path);
     if (token != null) {
       ask.header(HttpHeaders.AUTHORIZATION, token);
     }
+    Attempt<HttpAnswer> first = start(member, ask);
     return explained(
         member,
-        new AnswerAttempt<>(link.vertx, member, limitMillis, false, reply -> reply)
-            .start(link.connections.request(Traffic.REQUEST, member, ask, path, limitMillis), null)
-            .outcome());
+        first
+            .outcome()
+            .recover(
+                cause ->
+                    first.connection() != null
+                            && ((FaultException) cause).fault().certainty()
+                                == Fault.Certainty.NOT_SENT
+                        ? start(member, ask).outcome()
+                        : Future.failedFuture(cause)));
+  }
+
+  private Attempt<HttpAnswer> start(Endpoint member, Ask ask) {
+    long limitMillis = member.tls() ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
+    return new AnswerAttempt<>(link.vertx, member, limitMillis, false, reply -> reply)
+        .start(
+            link.connections.request(Traffic.REQUEST, member, ask, ask.target(), limitMillis),
+            null);
   }
 
   /**

@@ -37,6 +37,13 @@ final class WatchAttempt extends Attempt<Link.OpenWatch> {
   }
 
   @Override
+  Fault unheard() {
+    Fault late = super.unheard();
+    return Fault.timeout(late.detail() + "; if a proxy is in between, turn off its buffering")
+        .because(late.cause());
+  }
+
+  @Override
   void answered(HttpClientRequest sent, HttpClientResponse response) {
     String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
     if (response.statusCode() != OK || type == null || !type.startsWith(EVENT_STREAM)) {

@@ -21,6 +21,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client with one endpoint reaches another member only through a new connection. */
 @Tag("extended")
@@ -51,12 +53,17 @@ class LoadBalancerTest {
     await(client.close());
   }
 
-  @Test
-  void aBusyClientGivesUpAConnectionWhoseHandshakeNeverEnds() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBusyClientGivesUpAConnectionWhoseHandshakeNeverEnds(boolean knowsHttpVersion) {
     await(member.client().put("handshake", "done"));
     FaultyProxy balancer = FaultyProxy.start(vertx, member.port());
-    balancer.freeze();
     BalsaClient client = client(balancer.url());
+    if (knowsHttpVersion) {
+      await(client.get("handshake"));
+    }
+    balancer.freeze();
+    balancer.cut();
     List<String> values = new CopyOnWriteArrayList<>();
     // Vert.x would drop the attempt at a moment when no call waits for it.
     long calls =
