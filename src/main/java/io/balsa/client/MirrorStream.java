@@ -35,6 +35,20 @@ public interface MirrorStream extends ReadStream<WatchEvent> {
    */
   Future<Void> synced();
 
+  /**
+   * Sets a handler that learns whether the mirror is current; at first it is not. It gets true when
+   * a member serves the mirror, and all changes up to its loading or reconnection have been
+   * delivered. It gets false when the member is lost, is silent for about a request timeout or is
+   * cut off from its cluster, while the range is reread, and when the stream fails or its client is
+   * closed. A current mirror still lags by the events that are in transit or buffered.
+   *
+   * <p>The default implementation never calls the handler.
+   */
+  @Fluent
+  default MirrorStream currentHandler(@Nullable Handler<Boolean> handler) {
+    return this;
+  }
+
   /** Closes the stream. No handler is called afterwards. */
   Future<Void> close();
 

@@ -15,19 +15,33 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * An in-memory copy of all keys with a prefix, which follows the store across failovers,
- * compactions and restores. Reads are local and never wait for the cluster, so they may be stale. A
- * transaction appears atomically, except while the copy is reloaded after a compaction or restore.
+ * compactions and restores. Reads are local and never wait for the cluster, so they may be stale:
+ * see {@link #isCurrent}. A transaction appears atomically, except while the copy is reloaded after
+ * a compaction or restore.
  */
 public class Mirror extends Subscription {
   private final NavigableMap<byte[], Item> items; // Guarded by itself.
+  // Completes when the backlog is applied. Replaced by each change of the stream's state.
+  private volatile CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+  private volatile boolean isEnded;
 
-  private Mirror(Delivery<?> delivery, NavigableMap<byte[], Item> items) {
+  private Mirror(Delivery<?> delivery, NavigableMap<byte[], Item> items, MirrorStream stream) {
     super(delivery);
     this.items = items;
+    delivery.ended().whenComplete((none, failure) -> isEnded = true);
+    stream.currentHandler(
+        isCurrent -> {
+          CompletableFuture<Void> next = new CompletableFuture<>();
+          caughtUp = next;
+          if (isCurrent) {
+            delivery.enqueue(() -> next.complete(null));
+          }
+        });
   }
 
   static Call<Mirror> open(Loop loop, BalsaClient client, String prefix, Consumer<Event> listener) {
@@ -49,10 +63,11 @@ public class Mirror extends Subscription {
     NavigableMap<byte[], Item> items = new TreeMap<>(Arrays::compareUnsigned);
     Delivery<WatchEvent> delivery =
         Delivery.start(loop, stream, event -> listener.accept(apply(Event.of(event), items)));
+    Mirror mirror = new Mirror(delivery, items, stream);
     Promise<Mirror> loaded = Promise.promise();
     stream
         .synced()
-        .onSuccess(none -> delivery.enqueue(() -> loaded.complete(new Mirror(delivery, items))))
+        .onSuccess(none -> delivery.enqueue(() -> loaded.complete(mirror)))
         .onFailure(loaded::fail);
     abandoned.onComplete(
         none -> {
@@ -74,6 +89,24 @@ public class Mirror extends Subscription {
       }
     }
     return event;
+  }
+
+  /**
+   * Returns whether the copy follows the store: a member sends it the changes, and it has applied
+   * those that it had missed. This becomes true shortly after the mirror is loaded or has
+   * reconnected. It is false once the member is lost, is silent for about a request timeout or is
+   * cut off from its cluster, while the copy is reloaded, and after the end.
+   *
+   * <p>A current copy still lags by the changes that are in transit or wait for the listener.
+   */
+  public boolean isCurrent() {
+    return !isEnded && caughtUp.isDone();
+  }
+
+  @Override
+  public void close() {
+    isEnded = true;
+    super.close();
   }
 
   /** Looks up a key by its full name, including the prefix; the result is empty if it is absent. */

@@ -16,9 +16,12 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCalls;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads a range, then watches it, and reads it again when the watch has lost changes. Each step
@@ -27,6 +30,8 @@ import java.util.List;
  */
 final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     implements MirrorStream {
+  private static final Logger LOG = LoggerFactory.getLogger(RangeMirror.class);
+
   private final Watches watches;
   private final Channel channel;
   private final WatchOptions options;
@@ -35,6 +40,10 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private Runnable nextStep; // Null unless it waits for the reader.
   private PageReader pages;
   private ResumingWatch watch; // Null while there is none.
+  private boolean isUnwatched; // An attempt to watch what was read has failed.
+  private boolean isCurrent; // As the handler was told.
+  private Handler<Boolean> currentHandler;
+  private volatile boolean isClosed;
 
   RangeMirror(Watches watches, WatchOptions options) {
     super(watches.channel().context().schedulerOfCaller());
@@ -129,9 +138,21 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private void watch(long from) {
     synced.tryComplete();
     WatchOptions rest = new WatchOptions(options).setFrom(from).setOutageMillis(outageMillis());
-    Outage.retry(channel, outageMillis(), () -> watches.resuming(rest, reason -> {}), () -> !isOver)
+    isUnwatched = false;
+    Outage.retry(
+            channel,
+            outageMillis(),
+            () -> watches.resuming(rest, reason -> {}).onFailure(this::notOpened),
+            () -> !isOver)
         .onSuccess(this::opened)
         .onFailure(this::failed);
+  }
+
+  private void notOpened(Throwable failure) {
+    if (!isUnwatched && ClientErrors.isTemporary(failure)) {
+      isUnwatched = true;
+      LOG.warn("no member serves a mirror, trying again reason=\"{}\"", failure.getMessage());
+    }
   }
 
   private void opened(ResumingWatch opened) {
@@ -149,6 +170,13 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
               }
             })
         .handler(guarded(this::changed, this::finish));
+    if (isUnwatched) {
+      LOG.info("mirror resumed");
+    } else {
+      opened.assumeNoBacklog();
+    }
+    opened.onState(this::tellCurrent);
+    tellCurrent();
   }
 
   private void changed(WatchEvent event) {
@@ -157,8 +185,33 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     add(event);
     if (!isEmpty()) {
       source.pause();
-      whenTaken(source::resume);
+      whenTaken(
+          () -> {
+            source.resume();
+            tellCurrent();
+          });
     }
+    tellCurrent();
+  }
+
+  /** Once current, it stays so while further events wait: a busy mirror must not flicker. */
+  private void tellCurrent() {
+    boolean is = !isOver && watch != null && watch.isCurrent() && (isCurrent || isEmpty());
+    if (is != isCurrent && currentHandler != null && !isClosed) {
+      isCurrent = is;
+      scheduler.dispatch(is, currentHandler);
+    }
+  }
+
+  @Override
+  public MirrorStream currentHandler(Handler<Boolean> handler) {
+    scheduler.later(
+        () -> {
+          currentHandler = handler;
+          isCurrent = false;
+          tellCurrent();
+        });
+    return this;
   }
 
   /** A revision that is too large for an event is made up for by reading the range. */
@@ -185,6 +238,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     if (watch != null) {
       watch.close();
       watch = null;
+      tellCurrent();
     }
     if (!isOver) {
       whenTaken(this::read);
@@ -201,9 +255,10 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     if (watch != null) {
       watch.close();
     }
-    boolean isClosed = channel.context().isClosed();
-    synced.tryFail(failure == null || isClosed ? channel.context().closedError() : failure);
-    end(isClosed ? channel.context().failure() : failure);
+    tellCurrent();
+    boolean isCut = channel.context().isClosed();
+    synced.tryFail(failure == null || isCut ? channel.context().closedError() : failure);
+    end(isCut ? channel.context().failure() : failure);
   }
 
   @Override
@@ -213,6 +268,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   @Override
   public Future<Void> close() {
+    isClosed = true;
     detach();
     Promise<Void> closed = ClientContext.promise();
     scheduler.later(

@@ -52,6 +52,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   private long next; // The first revision not received yet.
   private String whyLost; // The last reason why no member serves it; null while one does.
   private Scheduler.Pending outageTimer = Scheduler.Pending.NONE;
+  private Runnable onState = () -> {};
   private boolean isOutageLogged;
   private boolean reopensWhenRead;
   private boolean isRestored;
@@ -123,6 +124,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
       current = null;
     }
     over.accept(this);
+    onState.run();
   }
 
   private void fail(Throwable failure) {
@@ -145,6 +147,23 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     return isRestored;
   }
 
+  /** Whether a member serves it, and the reader has taken the changes that it had missed. */
+  boolean isCurrent() {
+    return current != null && resumeFrom > current.backlogEnd;
+  }
+
+  /** The reader has just read the keys, so the watch that is open now has missed nothing. */
+  void assumeNoBacklog() {
+    if (current != null && current.watch != null) {
+      current.backlogEnd = 0;
+    }
+  }
+
+  /** Runs an action whenever {@link #isCurrent} may have changed other than by a delivery. */
+  void onState(Runnable action) {
+    onState = action;
+  }
+
   private void reopen() {
     current = new LinkWatch();
     current.open();
@@ -160,6 +179,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     if (isEmpty()) {
       reopenSoon();
     }
+    onState.run();
   }
 
   private void beginOutage() {
@@ -258,6 +278,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   final class LinkWatch implements Link.WatchSink {
     private Link.OpenWatch watch;
     private long readBytes;
+    private long backlogEnd = Long.MAX_VALUE; // The revision of the first progress.
     private boolean isCaughtUp; // The member has all revisions before the first requested one.
 
     void open() {
@@ -343,6 +364,8 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
       if (current == this) {
         backoff.reset();
         moveTo(revision + 1);
+        backlogEnd = Math.min(backlogEnd, revision);
+        onState.run();
       }
     }
 
