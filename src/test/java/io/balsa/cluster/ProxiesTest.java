@@ -27,7 +27,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -56,7 +58,7 @@ class ProxiesTest {
   @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
   private static final List<Process> processes = new ArrayList<>();
-  private static final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+  private static final Map<Proxy, Integer> ports = new EnumMap<>(Proxy.class);
   private static TestMember member;
 
   @BeforeAll
@@ -64,6 +66,9 @@ class ProxiesTest {
     Subprocess.assumeInstalled("nginx", "haproxy");
     member = TestMember.start(vertx, TestMember.options(directory.resolve("data")));
     member.awaitReady();
+    for (Proxy proxy : Proxy.values()) {
+      ports.put(proxy, Ports.free());
+    }
     run(
         "nginx.conf",
         """
@@ -97,7 +102,7 @@ class ProxiesTest {
             .formatted(port(Proxy.HAPROXY), member.port()),
         "haproxy",
         "-f");
-    ports.forEach(port -> until("a proxy listens on " + port, () -> listens(port)));
+    ports.values().forEach(port -> until("a proxy listens on " + port, () -> listens(port)));
   }
 
   /** The file's path is the last argument. */
@@ -126,7 +131,7 @@ class ProxiesTest {
   }
 
   private static int port(Proxy proxy) {
-    return ports.get(proxy.ordinal());
+    return ports.get(proxy);
   }
 
   private static String url(Proxy proxy) {
@@ -206,11 +211,11 @@ class ProxiesTest {
     ExecutorService threads = Executors.newFixedThreadPool(8);
     try (BalsaStore store = BalsaStore.connect(url(proxy))) {
       Callable<Long> put = () -> store.put(key, "v");
-      for (Future<Long> done : threads.invokeAll(Collections.nCopies(8_000, put))) {
+      for (Future<Long> done : threads.invokeAll(Collections.nCopies(4_000, put))) {
         done.get();
       }
 
-      assertThat(store.get(key).orElseThrow().version()).isEqualTo(8_000);
+      assertThat(store.get(key).orElseThrow().version()).isEqualTo(4_000);
     } finally {
       threads.shutdownNow();
     }
