@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -71,8 +72,15 @@ public final class ClientContext {
     return entered(
         () -> {
           Promise<T> promise = promise();
-          scheduler.run(
-              () -> Future.succeededFuture().compose(none -> work.get()).onComplete(promise));
+          try {
+            scheduler.run(
+                () -> Future.succeededFuture().compose(none -> work.get()).onComplete(promise));
+          } catch (RejectedExecutionException loopHasEnded) {
+            if (failure == null) {
+              throw loopHasEnded;
+            }
+            promise.fail(failure);
+          }
           return promise.future();
         });
   }

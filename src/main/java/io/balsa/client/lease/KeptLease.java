@@ -1,11 +1,13 @@
 package io.balsa.client.lease;
 
+import io.balsa.client.BalsaException;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Retry;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Effect;
@@ -31,7 +33,7 @@ import java.util.function.Consumer;
  *
  * <p>Confined to the client's scheduler, except for the methods of {@link Lease}.
  */
-public final class KeptLease implements Lease {
+public final class KeptLease implements Lease, Expiring {
   /** What a lease is for, which decides when it is given up. */
   public enum Use {
     /** Keys and sessions: given up after its time to live without a renewal. */
@@ -128,7 +130,8 @@ public final class KeptLease implements Lease {
     return (nanos - (scheduler.nanos() - askedNanos)) / NANOS_PER_MILLI;
   }
 
-  private long remainingMillis() {
+  @Override
+  public long remainingMillis() {
     return millisUntil(ttlNanos) - marginMillis();
   }
 
@@ -244,9 +247,13 @@ public final class KeptLease implements Lease {
 
   private void expire() {
     if (use != Use.STANDING || !usable.future().isComplete()) {
-      abandon(
-          ClientErrors.leaseLost(info.id(), (scheduler.nanos() - askedNanos) / NANOS_PER_MILLI));
+      abandon(expiry());
     }
+  }
+
+  @Override
+  public BalsaException expiry() {
+    return ClientErrors.leaseLost(info.id(), (scheduler.nanos() - askedNanos) / NANOS_PER_MILLI);
   }
 
   /** After a pause, the timer of the expiry may not have fired yet. */

@@ -1,5 +1,6 @@
 package io.balsa.client.lock;
 
+import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Condition;
 import io.balsa.client.Leadership;
@@ -7,6 +8,7 @@ import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCalls;
@@ -14,7 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
 /** A lock, permit or leadership from its grant on. Any thread. */
-final class HeldLock implements BalsaLock, Leadership {
+final class HeldLock implements BalsaLock, Leadership, Expiring {
   private static final Buffer MARK = Buffer.buffer("mark of a downgraded writer");
 
   private final Channel channel;
@@ -47,6 +49,16 @@ final class HeldLock implements BalsaLock, Leadership {
   @Override
   public Future<Void> ended() {
     return ClientContext.toCaller(key.ended());
+  }
+
+  @Override
+  public long remainingMillis() {
+    return key.lease().remainingMillis();
+  }
+
+  @Override
+  public BalsaException expiry() {
+    return key.lease().expiry();
   }
 
   @Override

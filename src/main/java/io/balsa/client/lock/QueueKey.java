@@ -7,6 +7,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
@@ -78,6 +79,11 @@ final class QueueKey {
   /** Null until its creation begins. */
   String name() {
     return name;
+  }
+
+  /** Null until it is granted. */
+  Expiring lease() {
+    return lease;
   }
 
   String leaseId() {

@@ -22,6 +22,11 @@ final class HandOver implements Executor {
     return context == other;
   }
 
+  /** Whether its event loop has ended. */
+  boolean isDead() {
+    return context.nettyEventLoop().isShutdown();
+  }
+
   @Override
   public synchronized void execute(Runnable action) {
     if (!context.isEventLoopContext()) {

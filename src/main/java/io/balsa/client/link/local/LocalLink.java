@@ -101,6 +101,11 @@ public final class LocalLink implements Link {
     return opened.future();
   }
 
+  /** The context of its state. */
+  public Context context() {
+    return home;
+  }
+
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
     Function<Fields, Requests.Asked> reader =
@@ -257,12 +262,17 @@ public final class LocalLink implements Link {
   @Override
   public Future<Void> close() {
     Promise<Void> closed = Promise.promise();
-    toHome.execute(
+    Runnable close =
         () -> {
           isClosed = true;
           collector.close();
           replica.close().onComplete(closed);
-        });
+        };
+    if (toHome.isDead()) {
+      close.run(); // No other thread uses the state, and callers on other event loops are waiting.
+    } else {
+      toHome.execute(close);
+    }
     return closed.future();
   }
 
