@@ -7,6 +7,7 @@ import io.balsa.client.Leadership;
 import io.balsa.client.Scope;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -16,10 +17,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /** A hold that is released when the work under it has ended. Create it on the scheduler. */
-final class HeldScope implements Scope {
+final class HeldScope implements Scope, Expiring {
   private final ClientContext clientContext;
   private final long fencingToken;
   private final Condition held;
+  private final Expiring hold;
   private final Future<Void> ended;
   private final Supplier<Future<Void>> release;
   private final Promise<Void> cancelled = Promise.promise();
@@ -28,11 +30,13 @@ final class HeldScope implements Scope {
       ClientContext clientContext,
       long fencingToken,
       Condition held,
+      Expiring hold,
       Future<Void> ended,
       Supplier<Future<Void>> release) {
     this.clientContext = clientContext;
     this.fencingToken = fencingToken;
     this.held = held;
+    this.hold = hold;
     this.ended = ended;
     this.release = release;
     cancelAt(ended);
@@ -40,11 +44,17 @@ final class HeldScope implements Scope {
 
   static HeldScope of(ClientContext clientContext, BalsaLock lock) {
     return new HeldScope(
-        clientContext, lock.fencingToken(), lock.held(), lock.ended(), lock::unlock);
+        clientContext,
+        lock.fencingToken(),
+        lock.held(),
+        (Expiring) lock,
+        lock.ended(),
+        lock::unlock);
   }
 
   static HeldScope of(ClientContext clientContext, Leadership won) {
-    return new HeldScope(clientContext, won.fencingToken(), won.held(), won.ended(), won::resign);
+    return new HeldScope(
+        clientContext, won.fencingToken(), won.held(), (Expiring) won, won.ended(), won::resign);
   }
 
   HeldScope cancelAt(Future<?> stop) {
@@ -70,6 +80,16 @@ final class HeldScope implements Scope {
   @Override
   public boolean isCancelled() {
     return cancelled.future().isComplete();
+  }
+
+  @Override
+  public long remainingMillis() {
+    return hold.remainingMillis();
+  }
+
+  @Override
+  public BalsaException expiry() {
+    return hold.expiry();
   }
 
   boolean hasEnded() {

@@ -13,6 +13,7 @@ import io.balsa.client.Routine;
 import io.balsa.client.Txn;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
@@ -50,7 +51,17 @@ final class PeriodicJob implements Job {
   private final Periods periods;
   private final LockOptions options;
 
-  private record Run(HeldScope scope, long periodStartMillis) implements JobRun {
+  private record Run(HeldScope scope, long periodStartMillis) implements JobRun, Expiring {
+    @Override
+    public long remainingMillis() {
+      return scope.remainingMillis();
+    }
+
+    @Override
+    public BalsaException expiry() {
+      return scope.expiry();
+    }
+
     @Override
     public long fencingToken() {
       return scope.fencingToken();

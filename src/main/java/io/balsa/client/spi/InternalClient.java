@@ -58,6 +58,9 @@ public interface InternalClient extends BalsaClient {
   /** A transaction that may be applied any number of times: it fails over as a read does. */
   Future<TxnResult> idempotentTxn(Txn txn);
 
+  /** The request timeout. */
+  long timeoutMillis();
+
   /** Calls of this client that share a deadline. */
   TimedKeys until(Deadline deadline);
 

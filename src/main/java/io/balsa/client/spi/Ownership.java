@@ -1,9 +1,11 @@
 package io.balsa.client.spi;
 
+import io.balsa.bus.ErrorTrap;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
@@ -27,6 +29,7 @@ final class Ownership implements Closeable {
   private final CloseFuture owner;
   private final CloseFuture resources = new CloseFuture();
   private final ContextInternal home;
+  private final ErrorTrap trap;
   // Weak: a client that was dropped without leases and watches is garbage, as Vert.x's own are.
   private volatile WeakReference<StandardClient> client;
 
@@ -34,6 +37,8 @@ final class Ownership implements Closeable {
     ContextInternal caller = vertx.getContext();
     this.owner = caller == null ? vertx.closeFuture() : caller.closeFuture();
     this.home = vertx.contextBuilder().withCloseFuture(resources).build();
+    this.trap = new ErrorTrap(vertx, this::abort);
+    trap.guardShared(home);
   }
 
   /** Creates a client that the caller owns. Any thread. */
@@ -41,13 +46,16 @@ final class Ownership implements Closeable {
     Ownership ownership = new Ownership((VertxInternal) vertx);
     try {
       Link link = on(ownership.home, opener);
+      Context own = ((VertxInternal) vertx).createEventLoopContext();
+      ownership.trap.guardShared(own);
       StandardClient client =
           StandardClient.create(
-              VertxScheduler.create(vertx),
-              link,
-              () -> link.close().eventually(ownership::release));
+              new VertxScheduler(own), link, () -> link.close().eventually(ownership::release));
       ownership.client = new WeakReference<>(client);
-      ownership.owner.add(ownership);
+      ownership.trap.openWithLoops();
+      if (!ownership.owner.add(ownership)) {
+        ownership.trap.close();
+      }
       return client;
     } catch (RuntimeException e) { // Wrong options, or the owner has ended.
       ownership.release();
@@ -65,7 +73,15 @@ final class Ownership implements Closeable {
     }
   }
 
+  private void abort(Throwable error) {
+    StandardClient open = client.get();
+    if (open != null) {
+      open.abort("it had to stop: " + error);
+    }
+  }
+
   private Future<Void> release() {
+    trap.close();
     owner.remove(this);
     return resources.close();
   }

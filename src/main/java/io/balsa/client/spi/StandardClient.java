@@ -65,6 +65,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -205,6 +206,11 @@ final class StandardClient implements InternalClient {
   @Override
   public Future<Lease> lease(long ttlSeconds) {
     return leases.grant(ttlSeconds, KeptLease.Use.PLAIN).map(lease -> lease);
+  }
+
+  @Override
+  public long timeoutMillis() {
+    return link.timeoutMillis();
   }
 
   @Override
@@ -372,16 +378,21 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<Void> abort(String reason) {
-    clientContext
-        .scheduler()
-        .run(
-            () -> {
-              if (closed == null) {
-                RefusedException why = ClientErrors.closed(reason);
-                fail(why);
-                lose(why);
-              }
-            });
+    RefusedException why = ClientErrors.closed(reason);
+    Runnable abort =
+        () -> {
+          if (closed == null) {
+            fail(why);
+            lose(why);
+          }
+        };
+    try {
+      clientContext.scheduler().run(abort);
+    } catch (RejectedExecutionException loopHasDied) { // So no other thread uses the state.
+      abort.run();
+      watches.cut();
+      return release();
+    }
     return close();
   }
 
