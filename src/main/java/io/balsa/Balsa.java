@@ -52,7 +52,8 @@ public interface Balsa {
   /**
    * Returns a future that completes when the member stops on its own. It succeeds if the member was
    * removed from its cluster, and fails with the cause after a fatal error such as a disk failure.
-   * {@link #stop} does not complete it.
+   * That includes an {@link Error} that has cost it a task or an event loop, unless a managed
+   * member can restart from its disk. {@link #stop} does not complete it.
    *
    * <p>By then the member has stopped and left Hazelcast, and its client's requests, streams, locks
    * and leases have failed with the kind {@code client-closed} and the cause. The application keeps

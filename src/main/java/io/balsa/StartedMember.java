@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.config.BadSettingException;
@@ -10,6 +11,7 @@ import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.member.Member;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -104,8 +106,12 @@ final class StartedMember implements Balsa {
                     config.limits().requestBytesMax()))
         .<Balsa>map(
             link -> {
+              Context own = vertx.createEventLoopContext();
+              member.trap().guardShared(own);
+              member.trap().guardShared(link.context());
               StartedMember started =
-                  new StartedMember(vertx, member, InternalClient.over(vertx, link), afterStop);
+                  new StartedMember(
+                      vertx, member, InternalClient.over(new VertxScheduler(own), link), afterStop);
               if (!vertx.closeFuture().add(started.hook)) {
                 throw Member.vertxClosed(config);
               }
@@ -125,7 +131,8 @@ final class StartedMember implements Balsa {
         how.succeeded()
             ? "was removed from its cluster"
             : "had to stop: " + Objects.toString(how.cause().getMessage(), how.cause().toString());
-    inTime(client.abort("member " + name + " " + reason))
+    Future.succeededFuture()
+        .compose(none -> inTime(client.abort("member " + name + " " + reason)))
         .eventually(afterStop)
         .onComplete(
             done -> {
@@ -163,11 +170,24 @@ final class StartedMember implements Balsa {
     if (MachineThreads.isCurrent()) {
       return Future.failedFuture(MachineThreads.callRefused());
     }
-    return member
-        .announceStop()
-        .compose(none -> inTime(client.close()))
-        .compose(none -> member.stop())
-        .eventually(afterStop)
-        .onComplete(none -> vertx.removeCloseHook(hook));
+    // A member that has lost a task or an event loop cannot stop in order, but it ends.
+    Promise<Void> stopped = Promise.promise();
+    ended.future().onComplete(how -> stopped.tryComplete());
+    if (!stopped.future().isComplete()) {
+      Future.succeededFuture()
+          .compose(none -> member.announceStop())
+          .compose(none -> inTime(client.close()))
+          .compose(none -> member.stop())
+          .eventually(afterStop)
+          .onComplete(none -> vertx.removeCloseHook(hook))
+          .onComplete(
+              none -> stopped.tryComplete(),
+              failure -> {
+                if (!member.trap().hasDeadLoop()) {
+                  stopped.tryFail(failure);
+                }
+              });
+    }
+    return stopped.future();
   }
 }

@@ -48,7 +48,7 @@ public final class ReplicaClient {
   private final StandIn standIn; // Null unless the member is managed.
   private final String peerStatus;
   private final String answers;
-  private final MessageConsumer<Answers> consumer;
+  private final MessageConsumer<Object> consumer;
   private final Map<Long, Promise<Reply>> waiting = new HashMap<>();
   private final Map<Long, Handler<WatchEvent>> watches = new HashMap<>();
   private List<Call> turn = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class ReplicaClient {
     this.standIn = addresses.standIn();
     this.peerStatus = addresses.peerStatus();
     this.answers = addresses.answers(NUMBERS.incrementAndGet());
-    this.consumer = QuietConsumer.of(vertx, answers, this::take);
+    this.consumer = QuietConsumer.of(vertx, answers, this::receive);
   }
 
   /**
@@ -232,6 +232,27 @@ public final class ReplicaClient {
     } else {
       standIn.take(input);
     }
+  }
+
+  private void receive(Object message) {
+    take(message instanceof StandIn.ReplicaLost lost ? inPlaceOf(lost) : (Answers) message);
+  }
+
+  /** The answers that a failed replica owes. */
+  private Answers inPlaceOf(StandIn.ReplicaLost lost) {
+    unannounced = probes;
+    String reason = "the member has failed: " + lost.reason();
+    Reply unknown = new Reply.Refused(Refusal.STOPPING, true, reason);
+    return new Answers(
+        header == null ? StandIn.NO_MEMBER : header,
+        waiting.keySet().stream()
+            .filter(number -> number <= lost.lastNumber())
+            .map(number -> new Answers.Answer(number, unknown))
+            .toList(),
+        watches.keySet().stream()
+            .filter(number -> number <= lost.lastNumber() && number != WatchEvent.Probe.WATCH)
+            .<WatchEvent>map(number -> new WatchEvent.Ended(number, reason))
+            .toList());
   }
 
   private void take(Answers batch) {

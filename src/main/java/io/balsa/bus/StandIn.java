@@ -8,7 +8,9 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.WatchEvent;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -23,15 +25,19 @@ import java.util.function.LongSupplier;
  */
 public final class StandIn {
   // The revision and the term are unknown as well.
-  private static final Answers.Header NO_MEMBER = new Answers.Header(0, 0, 0, 0);
+  static final Answers.Header NO_MEMBER = new Answers.Header(0, 0, 0, 0);
 
   private final String replica;
   private final BiConsumer<String, Object> bus;
   private final LongSupplier nanoClock;
   private final Function<String, Reply.MemberStatus> status;
   private final HeldCalls held;
+  private final Map<String, Long> lastSent = new HashMap<>(); // Call numbers, by their client.
   private State state = State.WAITING;
   private String reason = "the member is starting";
+
+  /** Tells a client that its calls and watches up to this number will get no more answers. */
+  record ReplicaLost(long lastNumber, String reason) {}
 
   private enum State {
     WAITING,
@@ -62,8 +68,11 @@ public final class StandIn {
 
   /** Takes the calls of a client, or its end. */
   synchronized void take(ReplicaInput input) {
+    if (input instanceof ReplicaInput.ClientGone gone) {
+      lastSent.remove(gone.answerTo());
+    }
     if (state == State.SERVING) {
-      bus.accept(replica, input);
+      forward(input);
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       held.drop(gone.answerTo());
     } else if (input instanceof ReplicaInput.Calls calls) {
@@ -74,6 +83,23 @@ public final class StandIn {
         }
       }
     }
+  }
+
+  private void forward(ReplicaInput input) {
+    if (input instanceof ReplicaInput.Calls calls) {
+      long last = 0;
+      for (Call call : calls.calls()) {
+        last = Math.max(last, call.number());
+      }
+      lastSent.merge(calls.answerTo(), last, Math::max);
+    }
+    bus.accept(replica, input);
+  }
+
+  /** The last replica has failed and stopped: ends the calls and watches that it left open. */
+  public synchronized void replicaLost(String reason) {
+    lastSent.forEach((client, number) -> bus.accept(client, new ReplicaLost(number, reason)));
+    lastSent.clear();
   }
 
   /** Null for a call that is held, or has no reply. */
@@ -130,6 +156,9 @@ public final class StandIn {
 
   /** Refuses the calls whose deadline has passed. */
   public synchronized void tick() {
+    if (state == State.SERVING) {
+      return; // Without allocating, so that a full heap does not end the member here.
+    }
     held.takeExpired(nanoClock.getAsLong())
         .forEach(expired -> answer(expired.address(), expired.call(), waiting()));
   }
@@ -139,7 +168,7 @@ public final class StandIn {
     if (state == State.WAITING) {
       tick();
       state = State.SERVING;
-      held.handOver(nanoClock.getAsLong()).forEach(calls -> bus.accept(replica, calls));
+      held.handOver(nanoClock.getAsLong()).forEach(this::forward);
     }
   }
 

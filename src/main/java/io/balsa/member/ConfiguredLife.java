@@ -231,6 +231,13 @@ final class ConfiguredLife implements Life, Incarnation.Events {
   }
 
   @Override
+  public void abandon() throws InterruptedException, StorageException {
+    if (incarnation != null) {
+      incarnation.abandon();
+    }
+  }
+
+  @Override
   public Future<Void> vertxCloses() {
     if (incarnation != null) {
       incarnation.vertxCloses();

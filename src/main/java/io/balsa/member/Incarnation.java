@@ -9,6 +9,7 @@ import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.Lookout;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.DiscoveryVerticle;
 import io.balsa.verticle.MemberVerticles;
 import io.balsa.verticle.SurroundingsVerticle;
@@ -181,8 +182,19 @@ final class Incarnation {
   /** Hands leadership over, makes everything durable and gives the data directory back. */
   Future<Void> stop() {
     endRenewal.run();
-    return verticles
-        .undeploy()
-        .eventually(() -> verticles.closesStore() ? Future.succeededFuture() : member.close(store));
+    return verticles.undeploy().eventually(this::closeStore);
+  }
+
+  /** If no verticle has: it was never deployed, or could not stop. */
+  private Future<Void> closeStore() {
+    return verticles.isStoreClosed()
+        ? Future.succeededFuture()
+        : member.close(() -> verticles.closeStore(store));
+  }
+
+  /** Gives the data directory back without an event loop. Blocks. */
+  void abandon() throws InterruptedException, StorageException {
+    verticles.abandon();
+    verticles.closeStore(store);
   }
 }

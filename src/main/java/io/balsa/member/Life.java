@@ -1,6 +1,7 @@
 package io.balsa.member;
 
 import io.balsa.bus.Addresses;
+import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Future;
 import java.util.List;
@@ -40,6 +41,11 @@ interface Life {
 
   /** Gives back all that it has taken. */
   Future<Void> stop();
+
+  /**
+   * Gives back what it can without an event loop, after a stop that has failed or hangs. Blocks.
+   */
+  void abandon() throws InterruptedException, StorageException;
 
   /** Vert.x is closing. Completes when no step is under way that would need it afterwards. */
   Future<Void> vertxCloses();

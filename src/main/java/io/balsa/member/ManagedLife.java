@@ -1,6 +1,7 @@
 package io.balsa.member;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.ErrorTrap;
 import io.balsa.bus.StandIn;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The life of a member with {@code membership=managed}: a sequence of runs behind one {@link
  * StandIn}. Each run finds the member's place in its cluster, and then serves as one {@link
- * Incarnation}. Another run follows if the cluster has forgotten the member, or for a {@link
- * Rebirth}.
+ * Incarnation}. Another run follows if the cluster has forgotten the member, for a {@link Rebirth},
+ * or after an {@link Error} in the incarnation, whose state is then read from disk again.
  *
  * <p>All its steps run on the member's context.
  */
@@ -34,6 +35,10 @@ final class ManagedLife implements Life {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedLife.class);
   // Long enough to join a running cluster, so that such a start ends with a serving member.
   private static final long START_WAIT_MILLIS_MAX = 3_000;
+  private static final long RESTART_MILLIS_MIN = 250;
+  private static final long RESTART_MILLIS_MAX = 32_000;
+  // A run that has lasted so long resets the backoff.
+  private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final MemberContext member;
   private final ContextInternal context;
@@ -47,7 +52,8 @@ final class ManagedLife implements Life {
   private long tickTimer = -1;
   private boolean hasWaited;
   private boolean isAnnounced;
-  private boolean isStopping;
+  private volatile boolean isStopping;
+  private long restartMillis = RESTART_MILLIS_MIN;
 
   ManagedLife(MemberContext member, End end) {
     Vertx vertx = member.vertx();
@@ -99,6 +105,13 @@ final class ManagedLife implements Life {
       rejoin(new Rebirth.Replaced(replaced.successor));
       return;
     }
+    // Verticles that have not stopped would share the addresses of the next ones.
+    if (ErrorTrap.stemsFromError(failure)
+        && started.future().isComplete()
+        && last.released.future().isComplete()) {
+      restartLater(last, failure);
+      return;
+    }
     // A healing that fails before it serves would fail again.
     boolean mayHeal =
         !member.managed().isAlone()
@@ -112,6 +125,16 @@ final class ManagedLife implements Life {
         .executeBlocking(() -> last.damageBehind(storage))
         .otherwise(Optional.empty())
         .onSuccess(damage -> damage.ifPresentOrElse(this::rejoin, () -> fail(failure)));
+  }
+
+  private void restartLater(Run last, Throwable error) {
+    if (System.nanoTime() - last.begunNanos > STABLE_NANOS) {
+      restartMillis = RESTART_MILLIS_MIN;
+    }
+    LOG.warn("restarting the member after an error millis={}", restartMillis, error);
+    standIn.hold("the member is restarting after " + error);
+    member.vertx().setTimer(restartMillis, timer -> begin(Optional.empty()));
+    restartMillis = Math.min(2 * restartMillis, RESTART_MILLIS_MAX);
   }
 
   private void rejoin(Rebirth rebirth) {
@@ -225,6 +248,15 @@ final class ManagedLife implements Life {
   }
 
   @Override
+  public void abandon() throws InterruptedException, StorageException {
+    isStopping = true;
+    Run last = run;
+    if (last != null && last.incarnation != null) {
+      last.incarnation.abandon();
+    }
+  }
+
+  @Override
   public Future<Void> vertxCloses() {
     return onContext(
         () -> {
@@ -245,6 +277,7 @@ final class ManagedLife implements Life {
   /** From taking the data directory until it is given back. */
   private final class Run implements Incarnation.Events {
     private final Optional<Rebirth> rebirth;
+    private final long begunNanos = System.nanoTime();
     private final Promise<Void> aborted = context.promise(); // Fails to end all questions to peers.
     private final Promise<Void> over = context.promise(); // The incarnation must stop.
     private final Promise<Void> released = context.promise(); // Fails if its stop has failed.
@@ -357,6 +390,9 @@ final class ManagedLife implements Life {
       return released
           .future()
           .timeout(Incarnation.FAILED_STOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+          .andThen(
+              done ->
+                  standIn.replicaLost(Objects.toString(failure.getMessage(), failure.toString())))
           .transform(done -> Future.failedFuture(failure));
     }
 

@@ -2,7 +2,9 @@ package io.balsa.member;
 
 import io.balsa.backup.ScheduledBackups;
 import io.balsa.bus.Addresses;
+import io.balsa.bus.ErrorTrap;
 import io.balsa.bus.PassThroughCodec;
+import io.balsa.bus.Watchdog;
 import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
@@ -31,6 +33,8 @@ import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -45,6 +49,9 @@ import org.slf4j.LoggerFactory;
 public final class Member {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
+  // For a disk that hangs.
+  private static final long ABANDON_MILLIS_MAX = 2_000;
+
   private final Vertx vertx;
   private volatile MemberConfig config; // Gets its ports when the addresses are taken.
   private final Discovery discovery; // Null if the configuration lists the members.
@@ -53,7 +60,9 @@ public final class Member {
   private final Promise<Void> started = Promise.promise(); // Succeeds after a failed start too.
   private final Promise<Void> aborted = Promise.promise(); // Fails if a start must not go on.
   private final Promise<Void> ended = Promise.promise();
-  private ListenAddresses listening;
+  private final ErrorTrap trap;
+  private final AtomicBoolean isAbandoned = new AtomicBoolean();
+  private volatile ListenAddresses listening;
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
   private SeedDiscovery seeds; // Null without seeds.
@@ -68,6 +77,7 @@ public final class Member {
     this.config = config;
     this.discovery = discovery;
     this.context = vertx.getOrCreateContext();
+    this.trap = new ErrorTrap(vertx, new Ending()::failed);
     this.backups = new ScheduledBackups(vertx, config.backups(), config.dataDir());
   }
 
@@ -139,6 +149,8 @@ public final class Member {
   }
 
   private void listenOn(ListenAddresses taken) {
+    trap.guardShared(context);
+    trap.openWithLoops();
     listening = taken;
     config = config.listeningOn(taken.urls());
   }
@@ -151,6 +163,7 @@ public final class Member {
     Future.join(started.future(), quiet)
         .onComplete(
             over -> {
+              trap.close();
               if (listening != null) { // Even if nobody stops this member.
                 listening.close();
               }
@@ -215,7 +228,7 @@ public final class Member {
   }
 
   private Future<Void> deployClients(MemberOptions options) {
-    clients = new ClientVerticles(vertx, life.addresses());
+    clients = new ClientVerticles(vertx, life.addresses(), trap);
     return (config.eventBus() == MemberConfig.EventBus.OFF
             ? ((ContextInternal) context).<Void>succeededFuture()
             : clients.deployEventBusApi(options.eventBus(), bookings))
@@ -251,6 +264,11 @@ public final class Member {
   /** The event bus addresses of its verticles in this Vert.x. */
   public Addresses addresses() {
     return life.addresses();
+  }
+
+  /** Ends the member after an error; also for the contexts of a client in its process. */
+  public ErrorTrap trap() {
+    return trap;
   }
 
   /** Where a client in its process books memory. */
@@ -300,8 +318,51 @@ public final class Member {
   }
 
   private void leaveAddresses() {
+    trap.close();
     listening.close();
     ((VertxInternal) vertx).removeCloseHook(vertxCloses);
+  }
+
+  /** Ends the member although it cannot stop in order. Needs no event loop. */
+  private void abandon(Throwable cause) {
+    if (!isAbandoned.get()) {
+      Watchdog.Check limit = Watchdog.after(ABANDON_MILLIS_MAX, () -> ended.tryFail(cause));
+      Thread thread =
+          new Thread(
+              () -> {
+                giveBack();
+                Watchdog.remove(limit);
+                ended.tryFail(cause);
+              },
+              "balsa-abandon");
+      thread.setDaemon(true);
+      if (isAbandoned.compareAndSet(false, true)) {
+        thread.start();
+      }
+    }
+  }
+
+  /** Any step may meet a dead event loop. */
+  private void giveBack() {
+    List<AutoCloseable> steps =
+        List.of(
+            () -> Optional.ofNullable(clients).ifPresent(ClientVerticles::abandon),
+            () -> {
+              if (life != null) {
+                life.abandon();
+              }
+            },
+            backups::stop,
+            () -> Optional.ofNullable(tls).ifPresent(MemberTls::close),
+            () -> Optional.ofNullable(seeds).ifPresent(SeedDiscovery::close),
+            this::leaveAddresses);
+    for (AutoCloseable step : steps) {
+      try {
+        step.close();
+      } catch (Exception | Error e) {
+        LOG.debug("could not release a resource name={}", config.name(), e);
+      }
+    }
   }
 
   /** Stops the member when its life has ended. */
@@ -319,10 +380,16 @@ public final class Member {
       } else { // A bug: log where it is.
         LOG.error("must stop name={} reason={}", config.name(), cause.toString(), cause);
       }
+      if (trap.hasDeadLoop()) {
+        abandon(cause);
+        return;
+      }
       // Without memory, a stop may neither succeed nor fail.
-      vertx.setTimer(Incarnation.FAILED_STOP_MILLIS_MAX, none -> ended.tryFail(cause));
+      Watchdog.Check limit =
+          Watchdog.after(Incarnation.FAILED_STOP_MILLIS_MAX, () -> abandon(cause));
+      ended.future().onComplete(how -> Watchdog.remove(limit));
       context.runOnContext(none -> aborted.tryFail(cause));
-      stopByItself().onComplete(done -> ended.tryFail(cause));
+      stopByItself().onComplete(done -> ended.tryFail(cause), failure -> abandon(cause));
     }
 
     /** Not before the start is over, which would go on to deploy verticles that nobody stops. */
@@ -330,7 +397,10 @@ public final class Member {
       Promise<Void> done = Promise.promise();
       started
           .future()
-          .onComplete(over -> context.runOnContext(none -> stopAtOnce().onComplete(done)));
+          .onComplete(
+              over ->
+                  context.runOnContext(
+                      none -> failingOnThrow(Member.this::stopAtOnce).onComplete(done)));
       return done.future();
     }
   }

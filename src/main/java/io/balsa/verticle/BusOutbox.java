@@ -12,16 +12,18 @@ import io.balsa.engine.request.Leadership;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.List;
 
 /** Sends the engine's messages to the verticles of the same member. */
 final class BusOutbox implements Outbox {
   private final Vertx vertx;
   private final Addresses addresses;
-  // Those of every batch, so that they are not put together and hashed each time.
-  private final String raft;
-  private final String disk;
-  private final String peer;
-  private final String replica;
+  final Mailbox raft;
+  final Mailbox disk;
+  final Mailbox values;
+  final Mailbox peer;
+  final Mailbox replica;
+  private final List<Mailbox> mailboxes;
   private final Runnable dismissed;
   private final Runnable removed;
   private final Promise<Void> firstLeader = Promise.promise();
@@ -31,10 +33,12 @@ final class BusOutbox implements Outbox {
   BusOutbox(Vertx vertx, Addresses addresses, Runnable dismissed, Runnable removed) {
     this.vertx = vertx;
     this.addresses = addresses;
-    this.raft = addresses.raft();
-    this.disk = addresses.disk();
-    this.peer = addresses.peer();
-    this.replica = addresses.replica();
+    this.raft = new Mailbox(addresses.raft());
+    this.disk = new Mailbox(addresses.disk());
+    this.values = new Mailbox(addresses.values());
+    this.peer = new Mailbox(addresses.peer());
+    this.replica = new Mailbox(addresses.replica());
+    this.mailboxes = List.of(raft, disk, values, peer, replica);
     this.dismissed = dismissed;
     this.removed = removed;
   }
@@ -44,6 +48,10 @@ final class BusOutbox implements Outbox {
     return firstLeader.future();
   }
 
+  List<Mailbox> mailboxes() {
+    return mailboxes;
+  }
+
   /** Nobody tells of a leader any more. */
   void vertxCloses() {
     firstLeader.tryFail("Vert.x was closed");
@@ -51,27 +59,27 @@ final class BusOutbox implements Outbox {
 
   @Override
   public void toRaft(RaftInput input) {
-    Addresses.send(vertx, raft, input);
+    raft.send(vertx, input);
   }
 
   @Override
   public void toDisk(DiskInput input) {
-    Addresses.send(vertx, disk, input);
+    disk.send(vertx, input);
   }
 
   @Override
   public void toValues(ValueInput input) {
-    Addresses.send(vertx, addresses.values(), input);
+    values.send(vertx, input);
   }
 
   @Override
   public void toPeers(PeerInput input) {
-    Addresses.send(vertx, peer, input);
+    peer.send(vertx, input);
   }
 
   @Override
   public void toReplica(ReplicaInput input) {
-    Addresses.send(vertx, replica, input);
+    replica.send(vertx, input);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
+import io.balsa.bus.ErrorTrap;
 import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
@@ -22,10 +23,10 @@ public final class ClientVerticles {
   private final Deployments deployments;
   private final List<ApiVerticle> apis = new ArrayList<>();
 
-  public ClientVerticles(Vertx vertx, Addresses addresses) {
+  public ClientVerticles(Vertx vertx, Addresses addresses, ErrorTrap trap) {
     this.vertx = vertx;
     this.addresses = addresses;
-    this.deployments = new Deployments(vertx);
+    this.deployments = new Deployments(vertx, trap::guardShared);
   }
 
   public Future<Void> deployEventBusApi(EventBusOptions options, Bookings bookings) {
@@ -69,5 +70,10 @@ public final class ClientVerticles {
   /** Undeploys all, the last deployed first. */
   public Future<Void> undeploy() {
     return deployments.undeploy();
+  }
+
+  /** Undeploys those that still respond, and does not wait. */
+  public void abandon() {
+    deployments.abandon();
   }
 }

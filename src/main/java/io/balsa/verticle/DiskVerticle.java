@@ -1,7 +1,6 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.storage.file.StorageException;
@@ -20,6 +19,8 @@ final class DiskVerticle extends VerticleBase {
 
   private final DiskWriter disk;
   private final Addresses addresses;
+  private final Mailbox mailbox;
+  private final StoreGate gate;
   private final Handler<Throwable> failed;
   private WorkerExecutor preparer;
   private MessageConsumer<DiskInput> consumer;
@@ -27,28 +28,37 @@ final class DiskVerticle extends VerticleBase {
   private Future<Void> preparation = Future.succeededFuture();
   private boolean over;
 
-  DiskVerticle(DiskWriter disk, Addresses addresses, Handler<Throwable> failed) {
+  DiskVerticle(
+      DiskWriter disk,
+      Addresses addresses,
+      Mailbox mailbox,
+      StoreGate gate,
+      Handler<Throwable> failed) {
     this.disk = disk;
     this.addresses = addresses;
+    this.mailbox = mailbox;
+    this.gate = gate;
     this.failed = failed;
   }
 
   @Override
   public Future<?> start() {
     preparer = vertx.createSharedWorkerExecutor(addresses.prefix() + ".prepare", 1);
-    consumer = QuietConsumer.of(vertx, addresses.disk(), this::handle);
+    consumer = mailbox.consume(vertx, this::handle);
     timer = vertx.setPeriodic(LOOK_MILLIS, none -> prepare());
     return Future.succeededFuture();
   }
 
   private void handle(DiskInput input) {
-    if (over) {
+    if (over || !gate.enter()) {
       return;
     }
     try {
       disk.handle(input);
     } catch (StorageException | RuntimeException | Error e) {
       fail(e);
+    } finally {
+      gate.leave();
     }
   }
 
@@ -70,7 +80,7 @@ final class DiskVerticle extends VerticleBase {
     }
     preparation =
         preparer
-            .executeBlocking(disk::prepare)
+            .executeBlocking(this::prepareStep)
             .map(
                 step -> {
                   handle(step);
@@ -81,6 +91,17 @@ final class DiskVerticle extends VerticleBase {
                 })
             .onFailure(this::fail)
             .mapEmpty();
+  }
+
+  private DiskInput.Prepared prepareStep() throws StorageException {
+    if (!gate.enter()) {
+      throw new StorageException("storage: closed");
+    }
+    try {
+      return disk.prepare();
+    } finally {
+      gate.leave();
+    }
   }
 
   /** First stops messages and finishes those received, then closes the thread and the disk. */
@@ -99,11 +120,18 @@ final class DiskVerticle extends VerticleBase {
   }
 
   private Future<Void> close() {
+    if (!gate.enter()) {
+      return Future.succeededFuture();
+    }
     try {
-      disk.close();
+      if (gate.claimClose()) {
+        disk.close();
+      }
       return Future.succeededFuture();
     } catch (StorageException | RuntimeException | Error e) {
       return Future.failedFuture(e);
+    } finally {
+      gate.leave();
     }
   }
 }

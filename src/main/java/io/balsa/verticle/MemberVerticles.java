@@ -1,6 +1,8 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.ErrorTrap;
+import io.balsa.bus.Watchdog;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
@@ -13,6 +15,7 @@ import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.trace.TracedOutbox;
 import io.balsa.verticle.trace.Traces;
@@ -41,6 +44,9 @@ public final class MemberVerticles {
   private final Addresses addresses;
   private final long tickMillis;
   private final Handler<Throwable> failed;
+  private final ErrorTrap trap;
+  private final Watchdog.Check mailCheck = this::checkMail;
+  private final StoreGate storeGate = new StoreGate();
   private final Traces traces; // Null if this Vert.x has no tracer.
   private final BusOutbox bus;
   private final Outbox out;
@@ -50,7 +56,6 @@ public final class MemberVerticles {
   private final SharedLoop sharedLoop = new SharedLoop();
   private volatile PeerVerticle peers;
   private volatile ReplicaVerticle replicaVerticle; // Null before the engine is deployed.
-  private volatile boolean closesStore;
 
   /**
    * The verticles of a member.
@@ -69,12 +74,34 @@ public final class MemberVerticles {
       Handler<Throwable> failed) {
     this.vertx = vertx;
     this.addresses = addresses;
-    this.deployments = new Deployments(vertx);
+    this.trap = new ErrorTrap(vertx, failed);
+    this.deployments = new Deployments(vertx, trap::guard);
     this.tickMillis = tickMillis;
-    this.failed = failed;
+    this.failed = cause -> fail(cause, failed);
     this.traces = Traces.of(vertx, member);
     this.bus = new BusOutbox(vertx, addresses, dismissed, removed);
     this.out = traces == null ? bus : new TracedOutbox(bus, traces, member);
+  }
+
+  /** After an error, there may be no memory to stop with: the trap waits for it. */
+  private void fail(Throwable cause, Handler<Throwable> owner) {
+    if (ErrorTrap.stemsFromError(cause)) {
+      trap.report(cause);
+    } else {
+      owner.handle(cause);
+    }
+  }
+
+  private long checkMail() {
+    if (bus.mailboxes().stream().anyMatch(Mailbox::hasLostMessage)) {
+      trap.report(new OutOfMemoryError("the event bus lost a message while the heap was full"));
+    }
+    return Watchdog.ROUND_NANOS;
+  }
+
+  private void endChecks() {
+    Watchdog.remove(mailCheck);
+    trap.close();
   }
 
   /** Sends to the verticles. */
@@ -84,19 +111,27 @@ public final class MemberVerticles {
 
   /** Deploys the writers of log and values, each on a thread that may wait for the disk. */
   public Future<Void> deployStore(MemberStore store) {
-    DiskVerticle disk = new DiskVerticle(new DiskWriter(store, out), addresses, failed);
-    ValueVerticle values = new ValueVerticle(new ValueKeeper(store, out), addresses, failed);
+    trap.open();
+    Watchdog.add(mailCheck);
+    DiskVerticle disk =
+        new DiskVerticle(new DiskWriter(store, out), addresses, bus.disk, storeGate, failed);
+    ValueVerticle values =
+        new ValueVerticle(new ValueKeeper(store, out), bus.values, storeGate, failed);
     return deployWorker(disk, addresses.disk())
-        .compose(
-            done -> {
-              closesStore = true;
-              return deployWorker(values, addresses.values());
-            });
+        .compose(done -> deployWorker(values, addresses.values()));
   }
 
-  /** Whether {@link #undeploy} closes the store. */
-  public boolean closesStore() {
-    return closesStore;
+  /** Whether the store is closed, or is being closed. */
+  public boolean isStoreClosed() {
+    return storeGate.isClaimed();
+  }
+
+  /** Closes the store as soon as no thread uses it, unless a verticle has. Blocks. */
+  public void closeStore(MemberStore store) throws InterruptedException, StorageException {
+    storeGate.shut();
+    if (storeGate.claimClose()) {
+      store.close();
+    }
   }
 
   private Future<Void> deployWorker(Deployable verticle, String thread) {
@@ -115,7 +150,7 @@ public final class MemberVerticles {
    * @param grants present if members are discovered
    */
   public Future<Void> deployPeers(PeerOptions options, PeerGate gate, Optional<KeptGrants> grants) {
-    peers = new PeerVerticle(options, addresses, gate, grants, traces);
+    peers = new PeerVerticle(options, addresses, bus.peer, gate, grants, traces);
     return deploy(sharedLoop).compose(done -> deployShared(peers));
   }
 
@@ -128,6 +163,7 @@ public final class MemberVerticles {
         new ReplicaVerticle(
             new Replica(replica, recovery, firstNumber, random.split(), out, System.nanoTime()),
             addresses,
+            bus.replica,
             tickMillis,
             failed);
     boolean isSeparate = Runtime.getRuntime().availableProcessors() >= PROCESSORS_OF_SEPARATE_LOOPS;
@@ -138,7 +174,7 @@ public final class MemberVerticles {
                     new RaftVerticle(
                         new RaftLoop(
                             raft, recovery.recovered(), recovery.replayed(), random.split(), out),
-                        addresses,
+                        bus.raft,
                         tickMillis,
                         failed)));
   }
@@ -156,6 +192,7 @@ public final class MemberVerticles {
 
   /** Vert.x closes, and with it the timer of {@link #awaitLeader}, which fails now. */
   public void vertxCloses() {
+    endChecks();
     bus.vertxCloses();
   }
 
@@ -177,13 +214,21 @@ public final class MemberVerticles {
   /** Must precede {@link #undeploy}, and the draining of the APIs, which the raft loop outlasts. */
   public void beginStop() {
     out.toRaft(new RaftInput.Stopping());
-    if (replicaVerticle != null) {
+    if (replicaVerticle != null && !trap.hasCaught()) {
       replicaVerticle.stopsInOrder();
     }
   }
 
   /** Undeploys all, one after the other, the last deployed first. */
   public Future<Void> undeploy() {
-    return deployments.undeploy().andThen(done -> bus.engineStopped());
+    Watchdog.remove(mailCheck); // A message to a verticle that has stopped is not lost.
+    return deployments.undeploy().andThen(done -> endChecks()).andThen(done -> bus.engineStopped());
+  }
+
+  /** Cuts the verticles off from each other, and undeploys those that still respond. */
+  public void abandon() {
+    endChecks();
+    bus.mailboxes().forEach(Mailbox::close);
+    deployments.abandon();
   }
 }

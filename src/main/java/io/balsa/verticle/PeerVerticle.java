@@ -2,7 +2,6 @@ package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.membership.PeerGate;
@@ -24,6 +23,7 @@ import java.util.Optional;
 public final class PeerVerticle extends VerticleBase {
   private final PeerOptions options;
   private final Addresses addresses;
+  private final Mailbox mailbox;
   private final PeerGate gate;
   private final Optional<KeptGrants> grants;
   private final Traces traces;
@@ -41,6 +41,17 @@ public final class PeerVerticle extends VerticleBase {
       PeerGate gate,
       Optional<KeptGrants> grants,
       Traces traces) {
+    this(options, addresses, new Mailbox(addresses.peer()), gate, grants, traces);
+  }
+
+  PeerVerticle(
+      PeerOptions options,
+      Addresses addresses,
+      Mailbox mailbox,
+      PeerGate gate,
+      Optional<KeptGrants> grants,
+      Traces traces) {
+    this.mailbox = mailbox;
     this.gate = gate;
     this.options = options;
     this.addresses = addresses;
@@ -52,7 +63,7 @@ public final class PeerVerticle extends VerticleBase {
   public Future<?> start() {
     PassThroughCodec.register(vertx);
     transport = new PeerTransport(vertx, options, addresses, gate, grants, traces);
-    QuietConsumer.<PeerInput>of(vertx, addresses.peer(), transport::handle);
+    mailbox.<PeerInput>consume(vertx, transport::handle);
     vertx
         .eventBus()
         .<String>localConsumer(

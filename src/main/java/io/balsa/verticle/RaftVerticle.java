@@ -1,7 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.bus.Addresses;
-import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.raft.message.Message;
@@ -16,15 +14,15 @@ final class RaftVerticle extends VerticleBase {
   private static final long HAND_OVER_LOOK_MILLIS = 10;
 
   private final RaftLoop raft;
-  private final Addresses addresses;
+  private final Mailbox mailbox;
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
   private ScheduledFuture<?> holdEnd; // Null unless the loop holds messages back.
 
-  RaftVerticle(RaftLoop raft, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
+  RaftVerticle(RaftLoop raft, Mailbox mailbox, long tickMillis, Handler<Throwable> failed) {
     this.raft = raft;
-    this.addresses = addresses;
+    this.mailbox = mailbox;
     this.tickMillis = tickMillis;
     this.failed = failed;
   }
@@ -32,8 +30,7 @@ final class RaftVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     turns = new Turns(context, this::flush, failed, System::nanoTime);
-    QuietConsumer.<RaftInput>of(
-        vertx, addresses.raft(), input -> turns.take(() -> raft.handle(input)));
+    mailbox.<RaftInput>consume(vertx, input -> turns.take(() -> raft.handle(input)));
     turns.again();
     tickLater();
     return Future.succeededFuture();

@@ -1,7 +1,6 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.Replica;
 import io.vertx.core.Future;
@@ -21,6 +20,7 @@ final class ReplicaVerticle extends VerticleBase {
 
   private final Replica replica;
   private final Addresses addresses;
+  private final Mailbox mailbox;
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
@@ -29,9 +29,14 @@ final class ReplicaVerticle extends VerticleBase {
   private Promise<Void> stopping; // Null before a stop in order.
 
   ReplicaVerticle(
-      Replica replica, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
+      Replica replica,
+      Addresses addresses,
+      Mailbox mailbox,
+      long tickMillis,
+      Handler<Throwable> failed) {
     this.replica = replica;
     this.addresses = addresses;
+    this.mailbox = mailbox;
     this.tickMillis = tickMillis;
     this.failed = failed;
   }
@@ -45,7 +50,7 @@ final class ReplicaVerticle extends VerticleBase {
             replica,
             () -> context.runOnContext(none -> turns.again()),
             this::fail);
-    QuietConsumer.of(vertx, addresses.replica(), this::take);
+    mailbox.consume(vertx, this::take);
     vertx.setPeriodic(tickMillis, timer -> take(new ReplicaInput.Tick()));
     turns.again();
     return Future.succeededFuture();
@@ -76,8 +81,12 @@ final class ReplicaVerticle extends VerticleBase {
 
   /** Any thread. */
   private void fail(Throwable cause) {
-    closeThreads();
-    failed.handle(cause);
+    turns.abandon(); // A machine's thread may have left the replica half changed.
+    try {
+      closeThreads();
+    } finally {
+      failed.handle(cause);
+    }
   }
 
   private void closeThreads() {

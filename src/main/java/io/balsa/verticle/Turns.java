@@ -29,7 +29,7 @@ final class Turns {
   private long workedNanos; // Since the last pause.
   private boolean paused;
   private boolean scheduled; // A flush is due.
-  private boolean over;
+  private volatile boolean over;
 
   Turns(Context context, Runnable flush, Handler<Throwable> failed, LongSupplier nanoClock) {
     this.context = (ContextInternal) context;
@@ -114,6 +114,11 @@ final class Turns {
     if (scheduled) {
       guard(flush);
     }
+    over = true;
+  }
+
+  /** Ignores all inputs that have not run yet. Any thread. */
+  void abandon() {
     over = true;
   }
 

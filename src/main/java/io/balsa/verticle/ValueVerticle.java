@@ -1,7 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.bus.Addresses;
-import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.storage.file.StorageException;
@@ -18,7 +16,8 @@ final class ValueVerticle extends VerticleBase {
   private static final long TRY_AGAIN_MILLIS = 1_000;
 
   private final ValueKeeper keeper;
-  private final Addresses addresses;
+  private final Mailbox mailbox;
+  private final StoreGate gate;
   private final Handler<Throwable> failed;
   private MessageConsumer<ValueInput> consumer;
   private long timer;
@@ -29,16 +28,16 @@ final class ValueVerticle extends VerticleBase {
     void run() throws StorageException;
   }
 
-  ValueVerticle(ValueKeeper keeper, Addresses addresses, Handler<Throwable> failed) {
+  ValueVerticle(ValueKeeper keeper, Mailbox mailbox, StoreGate gate, Handler<Throwable> failed) {
     this.keeper = keeper;
-    this.addresses = addresses;
+    this.mailbox = mailbox;
+    this.gate = gate;
     this.failed = failed;
   }
 
   @Override
   public Future<?> start() {
-    consumer =
-        QuietConsumer.of(vertx, addresses.values(), input -> attempt(() -> keeper.handle(input)));
+    consumer = mailbox.consume(vertx, input -> attempt(() -> keeper.handle(input)));
     timer = vertx.setPeriodic(TRY_AGAIN_MILLIS, none -> attempt(keeper::tryAgain));
     return Future.succeededFuture();
   }
@@ -48,7 +47,7 @@ final class ValueVerticle extends VerticleBase {
    * nothing.
    */
   private void attempt(Step step) {
-    if (over) {
+    if (over || !gate.enter()) {
       return;
     }
     try {
@@ -56,6 +55,8 @@ final class ValueVerticle extends VerticleBase {
     } catch (StorageException | RuntimeException | Error e) {
       over = true;
       failed.handle(e);
+    } finally {
+      gate.leave();
     }
   }
 
