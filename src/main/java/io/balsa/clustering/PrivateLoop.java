@@ -1,18 +1,20 @@
 package io.balsa.clustering;
 
+import io.balsa.bus.OwnVertx;
+import io.balsa.client.BalsaException;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The manager's own Vert.x instance, and the context to which the node's state is confined. The
@@ -20,11 +22,14 @@ import java.util.function.Supplier;
  * clients are closed before the node leaves. Any thread.
  */
 final class PrivateLoop implements Caller {
+  private static final Logger LOG = LoggerFactory.getLogger(PrivateLoop.class);
+
   private final Promise<Void> started = Promise.promise();
   private final Promise<Void> closed = Promise.promise();
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final Set<Promise<?>> pending = ConcurrentHashMap.newKeySet();
-  private volatile Context context;
+  private volatile OwnVertx own;
+  private volatile Throwable loss; // Null unless an error has ended the loop.
 
   /** Starts Vert.x, on another thread: that blocks, and warns if it is done on a context. */
   Future<Void> start() {
@@ -34,10 +39,8 @@ final class PrivateLoop implements Caller {
 
   private void create() {
     try {
-      // Otherwise Vert.x creates a cache directory and a shutdown hook.
-      FileSystemOptions files =
-          new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
-      context = Vertx.vertx(new VertxOptions().setFileSystemOptions(files)).getOrCreateContext();
+      own = new OwnVertx(new VertxOptions(), this::lose);
+      own.trap().guardShared(own.context());
     } catch (RuntimeException | LinkageError e) {
       started.fail(e);
       return;
@@ -45,12 +48,28 @@ final class PrivateLoop implements Caller {
     started.complete();
   }
 
+  /** The node's state may be half changed, so it does not leave: its lease expires. */
+  private void lose(Throwable error) {
+    loss = error;
+    LOG.error("the node must leave the cluster reason={}", error.toString(), error);
+    close(Future::succeededFuture);
+    failPending();
+  }
+
+  private void failPending() {
+    pending.forEach(promise -> end(promise, null, explained(ClusterErrors.leftMeanwhile())));
+  }
+
+  private BalsaException explained(BalsaException left) {
+    return loss == null ? left : ClientErrors.copy(left, left.getMessage() + ": " + loss);
+  }
+
   Vertx vertx() {
-    return context.owner();
+    return own.context().owner();
   }
 
   Scheduler scheduler() {
-    return new VertxScheduler(context);
+    return new VertxScheduler(own.context());
   }
 
   /** Completes on the loop, so a caller may block for it. */
@@ -59,7 +78,7 @@ final class PrivateLoop implements Caller {
     Promise<T> promise = Promise.promise();
     pending.add(promise);
     if (isClosing.get() || !run(() -> begin(work, promise))) {
-      end(promise, null, ClusterErrors.left());
+      end(promise, null, explained(ClusterErrors.left()));
     }
     return promise.future();
   }
@@ -85,12 +104,7 @@ final class PrivateLoop implements Caller {
 
   /** Runs an action in a later turn of the loop; false if that has stopped. */
   boolean run(Runnable action) {
-    try {
-      context.runOnContext(none -> action.run());
-      return true;
-    } catch (RejectedExecutionException e) {
-      return false;
-    }
+    return own.run(action);
   }
 
   /** True from the beginning of {@link #close}. */
@@ -103,19 +117,13 @@ final class PrivateLoop implements Caller {
     if (isClosing.compareAndSet(false, true)) {
       started
           .future()
-          .onSuccess(none -> run(() -> stop(last)))
+          .onSuccess(none -> own.close(() -> finish(last)).onComplete(closed))
           .onFailure(failure -> closed.complete());
     }
     return closed.future();
   }
 
-  private void stop(Supplier<Future<Void>> last) {
-    Future.succeededFuture()
-        .compose(none -> last.get())
-        .onComplete(
-            outcome -> {
-              pending.forEach(promise -> end(promise, null, ClusterErrors.leftMeanwhile()));
-              vertx().close().onComplete(done -> closed.handle(outcome));
-            });
+  private Future<Void> finish(Supplier<Future<Void>> last) {
+    return Future.succeededFuture().compose(none -> last.get()).andThen(outcome -> failPending());
   }
 }

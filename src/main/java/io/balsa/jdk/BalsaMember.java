@@ -136,17 +136,19 @@ public class BalsaMember extends BalsaStore {
 
   private static BalsaMember of(Loop loop, Balsa balsa) {
     BalsaMember member = new BalsaMember(loop, balsa);
-    balsa.ended().onComplete(how -> member.end(how.cause()));
+    loop.serve(balsa.client());
+    loop.onLoss(error -> member.end(error, balsa::stop));
+    balsa.ended().onComplete(how -> member.end(how.cause(), Future::succeededFuture));
     return member;
   }
 
-  private void end(Throwable failure) {
+  private void end(Throwable failure, Supplier<Future<Void>> last) {
     String reason =
         failure == null
             ? "the member was removed from its cluster"
             : "the member had to stop: "
                 + Objects.toString(failure.getMessage(), failure.toString());
-    loop.close(CLOSE_REASON + ": " + reason, Future::succeededFuture)
+    loop.close(CLOSE_REASON + ": " + reason, last)
         .thenRun(
             () -> {
               if (failure == null) {
@@ -177,9 +179,10 @@ public class BalsaMember extends BalsaStore {
 
   /**
    * Returns a stage that completes when the member has stopped on its own: normally if it was
-   * removed from its cluster, and exceptionally after a fatal error such as a disk failure. It is
-   * closed then, and calls are refused with the reason. {@link #close} does not complete this
-   * stage.
+   * removed from its cluster, and exceptionally after a fatal error such as a disk failure. That
+   * includes an {@link Error} that has cost it a task or a thread, unless a managed member can
+   * restart from its disk. It is closed then, and calls are refused with the reason. {@link #close}
+   * does not complete this stage.
    */
   public CompletionStage<Void> ended() {
     return loop.threads().stage(ended);

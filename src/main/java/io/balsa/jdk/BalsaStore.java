@@ -12,6 +12,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -99,11 +100,16 @@ public class BalsaStore implements AutoCloseable {
     Loop loop = Loop.ofClient();
     try {
       BalsaClient client = loop.newClient(options);
+      loop.serve(client);
       return new BalsaStore(loop, client, () -> loop.close(CLOSE_REASON, client::close));
     } catch (RuntimeException | Error e) {
       loop.close(CLOSE_REASON, Future::succeededFuture);
       throw e;
     }
+  }
+
+  Loop loop() {
+    return loop;
   }
 
   // ---- Keys
@@ -348,7 +354,10 @@ public class BalsaStore implements AutoCloseable {
                 .lease(ttlSeconds)
                 .map(
                     lease ->
-                        new Lease(lease, new Tenure(loop, client.givenUp(lease), lease::revoke))),
+                        new Lease(
+                            lease,
+                            new Tenure(
+                                loop, (Expiring) lease, client.givenUp(lease), lease::revoke))),
         lease -> lease.tenure()::releaseAsync);
   }
 

@@ -1,6 +1,9 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.ErrorTrap;
+import io.balsa.bus.Heap;
 import io.balsa.bus.MachineThreads;
+import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.CallSite;
@@ -15,17 +18,23 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A call of the Vert.x client that is not sent yet, and the ways to send it and to wait for it. */
 final class Call<T> {
   private static final int CLIENT_CLOSED_REQUEST = 499;
+  private static final int TIMEOUT = 504;
+  private static final long OVERDUE_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  // The event loop gets this long to report the deadline itself, with a better reason.
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Loop loop;
   private final boolean isWrite;
   private final Function<Future<?>, Future<T>> work;
   private final Function<T, Runnable> releaser; // Null if the result needs no release.
+  private long waitNanos; // Beyond the request timeout.
 
   Call(
       Loop loop,
@@ -36,6 +45,17 @@ final class Call<T> {
     this.isWrite = isWrite;
     this.work = work;
     this.releaser = releaser;
+  }
+
+  /** Declares that the call may wait so long for others, before it is sent. */
+  Call<T> waiting(long nanos) {
+    waitNanos = Math.max(0, nanos);
+    return this;
+  }
+
+  /** Declares that the call has no deadline, before it is sent. */
+  Call<T> endless() {
+    return waiting(Long.MAX_VALUE);
   }
 
   /** Blocks; an interrupt is a {@link BalsaException}, and its status is kept. */
@@ -148,11 +168,8 @@ final class Call<T> {
       fail.accept(loop.closedError());
       return outcome;
     }
-    Runnable onClose =
-        () ->
-            fail.accept(
-                givenUp(isWrite, ErrorKinds.CLIENT_CLOSED, loop.closedError().getMessage()));
-    loop.addCloseHook(onClose);
+    Sent sent = new Sent(fail);
+    loop.addCloseHook(sent);
     Promise<Void> abandoned = Promise.promise();
     outcome.whenComplete((result, failure) -> abandoned.tryComplete());
     loop.run(
@@ -161,14 +178,62 @@ final class Call<T> {
                 .compose(none -> work.apply(abandoned.future()))
                 .onComplete(
                     answer -> {
-                      loop.removeCloseHook(onClose);
-                      if (answer.succeeded()) {
-                        completer.execute(() -> succeed(outcome, answer.result()));
-                      } else {
-                        fail.accept(answer.cause());
+                      try {
+                        if (answer.succeeded()) {
+                          completer.execute(() -> succeed(outcome, answer.result()));
+                        } else if (ErrorTrap.isOutOfHeap(answer.cause())) {
+                          loop.report(answer.cause()); // The close fails the call.
+                          return;
+                        } else {
+                          fail.accept(answer.cause());
+                        }
+                        loop.removeCloseHook(sent);
+                      } catch (OutOfMemoryError e) { // Vert.x would swallow it.
+                        loop.report(e);
                       }
                     }));
     return outcome;
+  }
+
+  /**
+   * Ends a call that the event loop cannot end. A healthy loop keeps the exact deadline, which for
+   * a session or a long list is later than the request timeout.
+   */
+  private final class Sent implements Loop.Timed {
+    private final Consumer<Throwable> fail;
+    private final long sentNanos = System.nanoTime();
+    private final int shortages = Heap.shortages();
+
+    Sent(Consumer<Throwable> fail) {
+      this.fail = fail;
+    }
+
+    @Override
+    public void run() {
+      fail.accept(givenUp(isWrite, ErrorKinds.CLIENT_CLOSED, loop.closedError().getMessage()));
+    }
+
+    @Override
+    public long check() {
+      long nanos = System.nanoTime() - sentNanos;
+      if (nanos < waitNanos || nanos - waitNanos < loop.timeoutNanos()) {
+        return Watchdog.ROUND_NANOS;
+      }
+      if (loop.isStalled()) {
+        timeOut(nanos, "an event loop does not respond");
+      } else if (shortages != Heap.shortages()
+          && nanos - waitNanos - GRACE_NANOS > loop.timeoutNanos()) {
+        timeOut(nanos, "the heap was full meanwhile");
+      }
+      return OVERDUE_LOOK_NANOS;
+    }
+
+    private void timeOut(long nanos, String reason) {
+      String detail =
+          "no response after " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms: " + reason;
+      fail.accept(givenUp(isWrite, TIMEOUT, ErrorKinds.TIMEOUT, detail));
+      loop.removeCloseHook(this);
+    }
   }
 
   /** Releases a result that the application can never receive. */
@@ -180,10 +245,13 @@ final class Call<T> {
   }
 
   private static BalsaException givenUp(boolean mayApply, String kind, String reason) {
+    return givenUp(mayApply, CLIENT_CLOSED_REQUEST, kind, reason);
+  }
+
+  private static BalsaException givenUp(boolean mayApply, int status, String kind, String reason) {
     return mayApply
-        ? ClientErrors.unknown(
-            CLIENT_CLOSED_REQUEST, kind, reason + "; the write may still be applied")
-        : ClientErrors.refused(CLIENT_CLOSED_REQUEST, kind, reason);
+        ? ClientErrors.unknown(status, kind, reason + "; the write may still be applied")
+        : ClientErrors.refused(status, kind, reason);
   }
 
   /** A failure as the application gets it: unchecked, and with the stack trace of the site. */

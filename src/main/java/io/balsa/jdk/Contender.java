@@ -25,8 +25,9 @@ final class Contender<T extends Hold> {
   Call<T> acquire() {
     Throwable site = site();
     return loop.open(
-        abandoned -> attempt(abandoned).map(hold -> guarded(hold, site)),
-        hold -> hold.tenure()::releaseAsync);
+            abandoned -> attempt(abandoned).map(hold -> guarded(hold, site)),
+            (T hold) -> hold.tenure()::releaseAsync)
+        .endless();
   }
 
   private static Throwable site() {
@@ -42,15 +43,16 @@ final class Contender<T extends Hold> {
   Call<Optional<T>> tryAcquire(long waitNanos) {
     Throwable site = site();
     return loop.open(
-        abandoned ->
-            loop.within(waitNanos, abandoned, this::attempt)
-                .map(hold -> Optional.of(guarded(hold, site)))
-                .recover(
-                    failure ->
-                        ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-                            ? Future.succeededFuture(Optional.empty())
-                            : Future.failedFuture(failure)),
-        hold -> hold.orElseThrow().tenure()::releaseAsync);
+            abandoned ->
+                loop.within(waitNanos, abandoned, this::attempt)
+                    .map(hold -> Optional.of(guarded(hold, site)))
+                    .recover(
+                        failure ->
+                            ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
+                                ? Future.succeededFuture(Optional.empty())
+                                : Future.failedFuture(failure)),
+            (Optional<T> hold) -> hold.orElseThrow().tenure()::releaseAsync)
+        .waiting(waitNanos);
   }
 
   private Future<T> attempt(Future<?> giveUp) {

@@ -20,7 +20,7 @@ final class Delivery<T> {
   private final ReadStream<T> stream;
   private final Consumer<T> listener;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final Runnable closeHook = () -> end(null);
+  private final Runnable closeHook = this::clientClosed;
   private final Deque<Runnable> steps = new ArrayDeque<>();
   private boolean isRunning; // Guarded by steps.
   private volatile boolean isClosed;
@@ -79,6 +79,10 @@ final class Delivery<T> {
       LOG.warn("listener failed, continuing with the next event", e);
     }
     loop.run(() -> stream.fetch(1));
+  }
+
+  private void clientClosed() {
+    end(loop.isLost() ? loop.closedError() : null);
   }
 
   private void end(Throwable failure) {

@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Expiring;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -36,7 +37,7 @@ public class Hold implements AutoCloseable {
     return new Hold(
         lock.fencingToken(),
         new Condition(lock.held()),
-        new Tenure(loop, lock.ended(), lock::unlock),
+        new Tenure(loop, (Expiring) lock, lock.ended(), lock::unlock),
         loop.write(lock::downgrade));
   }
 
@@ -54,7 +55,10 @@ public class Hold implements AutoCloseable {
     return held;
   }
 
-  /** Returns whether this hold is neither released nor known to be lost. Sends no request. */
+  /**
+   * Returns whether this hold is neither released nor known to be lost. Sends no request, and is
+   * false as soon as the lease is overdue by this process's clock.
+   */
   public boolean isHeld() {
     return tenure.isActive();
   }

@@ -95,6 +95,7 @@ public class Job {
                           begun.complete(new JobRun(loop, run));
                           return done.future();
                         }))
+            .endless()
             .send();
     outcome.whenComplete((ran, failure) -> begun.complete(null));
     JobRun run = Call.join(begun);

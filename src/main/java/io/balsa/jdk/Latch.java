@@ -60,7 +60,7 @@ public class Latch {
   }
 
   private Call<Void> opening() {
-    return loop.open(abandoned -> latch.await(abandoned).mapEmpty(), null);
+    return loop.<Void>open(abandoned -> latch.await(abandoned).mapEmpty(), null).endless();
   }
 
   /** Waits until the latch is open; returns false if it is still closed after this time. */
@@ -75,6 +75,7 @@ public class Latch {
 
   private Call<Boolean> opening(Duration wait) {
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
-    return loop.open(abandoned -> loop.within(nanos, abandoned, latch::await), null);
+    return loop.<Boolean>open(abandoned -> loop.within(nanos, abandoned, latch::await), null)
+        .waiting(nanos);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.client.core.Expiring;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletionStage;
 
@@ -12,7 +13,7 @@ public class Leadership extends Hold {
     super(
         leadership.fencingToken(),
         new Condition(leadership.held()),
-        new Tenure(loop, leadership.ended(), leadership::resign),
+        new Tenure(loop, (Expiring) leadership, leadership.ended(), leadership::resign),
         null);
     this.loop = loop;
     this.leadership = leadership;

@@ -1,5 +1,8 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.Heap;
+import io.balsa.bus.OwnVertx;
+import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.ErrorKinds;
@@ -7,45 +10,56 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
-import io.vertx.core.Context;
+import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * The private Vert.x instance of a member or client, and the context on which its client is called.
  * On the caller's own context, a blocked worker would wait for a result that is queued behind it.
+ *
+ * <p>An event loop may stall or die, so the {@link Watchdog} keeps deadlines and TTLs too.
  */
 final class Loop {
   private static final int CONFLICT = 409;
+  // Beyond the request timeout: a managed member may first have to notice its failure, and stop.
+  private static final long PROBE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final Vertx vertx;
-  private final Context context;
+  private final OwnVertx own;
   private final Runnable afterStop;
   private final CallbackThreads threads = new CallbackThreads();
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
   private final AtomicReference<String> closeReason = new AtomicReference<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final Watchdog.Check check = this::check;
+  private volatile InternalClient client; // Null during the start.
+  private volatile Consumer<Throwable> onLoss =
+      error -> close(BalsaStore.CLOSE_REASON, Future::succeededFuture);
+  private volatile String lossReason; // Null unless an error has ended it.
+  private volatile boolean isProbing;
+  private int shortages = Heap.look(); // This and the next are the watchdog's.
+  private long probeNanos;
+
+  /** A close hook that the watchdog also checks. */
+  interface Timed extends Runnable, Watchdog.Check {}
 
   private Loop(VertxOptions options, Runnable afterStop) {
     this.afterStop = afterStop;
-    // Otherwise Vert.x creates a cache directory and a shutdown hook.
-    FileSystemOptions files =
-        new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
-    context = aside(() -> Vertx.vertx(options.setFileSystemOptions(files)).getOrCreateContext());
-    vertx = context.owner();
+    own = aside(() -> new OwnVertx(options, this::lose));
+    own.trap().guard(own.context());
+    Watchdog.add(check);
     OpenLoops.add();
   }
 
@@ -95,15 +109,79 @@ final class Loop {
   }
 
   BalsaClient newClient(BalsaClientOptions options) {
-    return aside(() -> BalsaClient.create(vertx, options));
+    return aside(() -> BalsaClient.create(vertx(), options));
+  }
+
+  /** From now on calls have the request timeout of this client. */
+  void serve(BalsaClient served) {
+    client = InternalClient.of(served);
+  }
+
+  /** Sets what follows a lost task or event loop. It must {@link #close} this. */
+  void onLoss(Consumer<Throwable> action) {
+    onLoss = action;
+  }
+
+  /** Ends the member or client, because an error may have left its state half changed. */
+  void report(Throwable error) {
+    own.trap().report(error);
+  }
+
+  private void lose(Throwable error) {
+    lossReason = BalsaStore.CLOSE_REASON + ": it had to stop: " + error;
+    onLoss.accept(error);
+    runCloseHooks();
+  }
+
+  /** Whether it was closed by an error. */
+  boolean isLost() {
+    return lossReason != null;
+  }
+
+  /** The request timeout; practically endless during the start. */
+  long timeoutNanos() {
+    InternalClient served = client;
+    return served == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(served.timeoutMillis());
+  }
+
+  /** On the watchdog. */
+  boolean isStalled() {
+    return own.isStalled();
+  }
+
+  private long check() {
+    long nanos = Watchdog.ROUND_NANOS;
+    for (Runnable hook : closeHooks) {
+      if (hook instanceof Timed timed) {
+        nanos = Math.min(nanos, timed.check());
+      }
+    }
+    probeAfterShortage();
+    return nanos;
+  }
+
+  /** A task may be lost without a trace. A working client ends each call, with whatever outcome. */
+  private void probeAfterShortage() {
+    if (client == null || isClosed()) {
+      return;
+    }
+    if (shortages != Heap.shortages()) {
+      isProbing = true;
+      probeNanos = Watchdog.awakeNanos();
+      run(() -> client.admin().status().onComplete(any -> isProbing = false));
+      shortages = Heap.shortages();
+    } else if (isProbing
+        && Watchdog.awakeNanos() - probeNanos - PROBE_GRACE_NANOS > timeoutNanos()) {
+      report(new OutOfMemoryError("no call has ended since the heap was full"));
+    }
   }
 
   Vertx vertx() {
-    return vertx;
+    return own.context().owner();
   }
 
   Scheduler scheduler() {
-    return new VertxScheduler(context);
+    return new VertxScheduler(own.context());
   }
 
   CallbackThreads threads() {
@@ -158,18 +236,13 @@ final class Loop {
 
   /** Runs an action on the context; false if Vert.x has stopped. */
   boolean run(Runnable action) {
-    try {
-      context.runOnContext(none -> action.run());
-      return true;
-    } catch (RejectedExecutionException e) {
-      return false;
-    }
+    return own.run(action);
   }
 
   /** Runs a hook when Vert.x has stopped, for its pending futures never complete. */
   void addCloseHook(Runnable hook) {
     closeHooks.add(hook);
-    if (closed.isDone() && closeHooks.remove(hook)) {
+    if ((closed.isDone() || isLost()) && closeHooks.remove(hook)) {
       hook.run();
     }
   }
@@ -180,29 +253,26 @@ final class Loop {
 
   /** True from the beginning of {@link #close}. */
   boolean isClosed() {
-    return closeReason.get() != null;
+    return closeReason.get() != null || isLost();
   }
 
   RefusedException closedError() {
     return ClientErrors.refused(
         CONFLICT,
         ErrorKinds.CLIENT_CLOSED,
-        Objects.toString(closeReason.get(), BalsaStore.CLOSE_REASON));
+        isLost() ? lossReason : Objects.toString(closeReason.get(), BalsaStore.CLOSE_REASON));
   }
 
   /** Refuses further calls, runs the last work, and stops Vert.x. Only the first call counts. */
   CompletableFuture<Void> close(String reason, Supplier<Future<Void>> last) {
     if (closeReason.compareAndSet(null, reason)) {
-      run(
-          () ->
-              Future.succeededFuture()
-                  .compose(none -> last.get())
-                  .onComplete(outcome -> vertx.close().onComplete(done -> end(outcome.cause()))));
+      own.close(last).onComplete(outcome -> end(outcome.cause()));
     }
     return closed;
   }
 
   private void end(Throwable failure) {
+    Watchdog.remove(check);
     OpenLoops.remove();
     try {
       afterStop.run();
@@ -214,11 +284,15 @@ final class Loop {
     } else {
       closed.completeExceptionally(failure);
     }
-    for (Runnable hook : closeHooks) {
-      if (closeHooks.remove(hook)) {
-        hook.run();
-      }
-    }
+    runCloseHooks();
     threads.shutdown();
+  }
+
+  /** A hook may run twice, but is not lost if it throws for lack of memory. */
+  private void runCloseHooks() {
+    for (Runnable hook : closeHooks) {
+      hook.run();
+      closeHooks.remove(hook);
+    }
   }
 }

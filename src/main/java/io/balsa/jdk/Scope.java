@@ -1,8 +1,11 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.Watchdog;
+import io.balsa.client.core.Expiring;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The leadership or lock under which work runs. The client releases it when the work has ended.
@@ -20,11 +23,7 @@ public class Scope {
   Scope(Loop loop, io.balsa.client.Scope scope) {
     this.loop = loop;
     this.scope = scope;
-    Runnable cancel =
-        () -> {
-          latch.countDown();
-          cancelled.complete(null);
-        };
+    Runnable cancel = new Cancellation();
     loop.addCloseHook(cancel);
     scope
         .cancelled()
@@ -33,6 +32,29 @@ public class Scope {
               loop.removeCloseHook(cancel);
               cancel.run();
             });
+  }
+
+  /** Follows the close of the client, and an expiry that the event loop has not reported. */
+  private final class Cancellation implements Loop.Timed {
+    @Override
+    public void run() {
+      latch.countDown();
+      cancelled.complete(null);
+    }
+
+    @Override
+    public long check() {
+      long millis = remainingMillis();
+      if (millis > 0) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+      }
+      run();
+      return Watchdog.ROUND_NANOS;
+    }
+  }
+
+  private long remainingMillis() {
+    return ((Expiring) scope).remainingMillis();
   }
 
   /** Returns the fencing token, which is larger for each later holder. */
@@ -50,7 +72,7 @@ public class Scope {
    * client is being closed. Sends no request.
    */
   public boolean isCancelled() {
-    return scope.isCancelled() || loop.isClosed();
+    return scope.isCancelled() || loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0;
   }
 
   /** Returns a stage that completes when the work should stop, or has ended. */

@@ -1,8 +1,10 @@
 package io.balsa.jdk;
 
 import io.balsa.bus.MachineThreads;
+import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import java.lang.ref.Reference;
@@ -10,12 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The lifetime of a lease, lock or leadership: it ends by a release or by a loss. */
-final class Tenure {
+/**
+ * The lifetime of a lease, lock or leadership: it ends by a release or by a loss. An expiry is read
+ * from the clock, because the event loop may be stalled or dead.
+ */
+final class Tenure implements Loop.Timed {
   private static final Logger LOG = LoggerFactory.getLogger(Tenure.class);
 
   // A release may be the first to notice these.
@@ -25,29 +31,42 @@ final class Tenure {
   private final Loop loop;
   private final Supplier<Future<Void>> revoke;
   private final CompletableFuture<BalsaException> lost = new CompletableFuture<>();
-  private final Runnable closeHook = () -> end(null);
+  private final Expiring lease;
   private volatile boolean isReleased;
   private volatile Owner owner; // Null unless it belongs to a thread.
-  private Scheduler.Pending guard = Scheduler.Pending.NONE; // On the loop.
+  private volatile Scheduler.Pending guard = Scheduler.Pending.NONE;
 
   private record Owner(Thread thread, Runnable forget) {}
 
   /** Must be called on the loop. */
-  Tenure(Loop loop, Future<Void> ended, Supplier<Future<Void>> revoke) {
+  Tenure(Loop loop, Expiring lease, Future<Void> ended, Supplier<Future<Void>> revoke) {
     this.loop = loop;
+    this.lease = lease;
     this.revoke = revoke;
-    loop.addCloseHook(closeHook);
+    loop.addCloseHook(this);
     ended.onComplete(how -> end(how.cause()));
   }
 
   /** An end without a failure and without a release means that the client was closed. */
   private void end(Throwable failure) {
-    loop.removeCloseHook(closeHook);
-    guard.cancel();
     BalsaException cause = failure instanceof BalsaException known ? known : loop.closedError();
     if (!isReleased || LOSSES.contains(cause.kind())) {
       lost.complete(cause);
     }
+    loop.removeCloseHook(this);
+    guard.cancel();
+  }
+
+  @Override
+  public void run() {
+    end(null);
+  }
+
+  @Override
+  public long check() {
+    return isActive()
+        ? TimeUnit.MILLISECONDS.toNanos(lease.remainingMillis())
+        : Watchdog.ROUND_NANOS;
   }
 
   /**
@@ -93,6 +112,13 @@ final class Tenure {
 
   /** Why it was lost before its release, if it was. */
   Optional<BalsaException> loss() {
+    if (!isReleased
+        && !loop.isClosed()
+        && !lost.isDone()
+        && lease.remainingMillis() <= 0
+        && lost.complete(lease.expiry())) {
+      loop.run(revoke::get); // A renewal may have arrived at this moment, and nobody else would.
+    }
     BalsaException cause = lost.getNow(null);
     return Optional.ofNullable(
         cause == null && !isReleased && loop.isClosed() ? loop.closedError() : cause);

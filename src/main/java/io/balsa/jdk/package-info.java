@@ -38,6 +38,11 @@
  * directly instead. Exceptions carry the caller's stack trace, unless the call was made on an event
  * loop.
  *
+ * <p>Deadlines and TTLs do not depend on Balsa's event loops. If one stalls, a call fails as {@code
+ * timeout} within about two seconds of its request timeout, and a hold is lost on time. A member or
+ * client that loses a task or a thread to an {@link java.lang.Error} closes itself, and its calls
+ * fail as {@code client-closed} with the reason.
+ *
  * <h2>Batching and failover</h2>
  *
  * <p>A remote client may combine concurrent key operations, commands and queries into one request.
