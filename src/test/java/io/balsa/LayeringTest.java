@@ -60,7 +60,13 @@ class LayeringTest {
           entry("Main", List.of("cli..")),
           entry(
               "StartedMember",
-              List.of("bus.MachineThreads", "client..", "config", "discovery", "member")),
+              List.of(
+                  "bus.ErrorTrap",
+                  "bus.MachineThreads",
+                  "client..",
+                  "config",
+                  "discovery",
+                  "member")),
           entry("Balsa", List.of("client", "data.Libraries")),
           entry("BalsaOptions", List.of("config", "machine", "net.TlsSource")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),
@@ -78,7 +84,11 @@ class LayeringTest {
               "jdk",
               List.of(
                   "data.Libraries",
+                  "bus.ErrorTrap",
+                  "bus.Heap",
                   "bus.MachineThreads",
+                  "bus.OwnVertx",
+                  "bus.Watchdog",
                   "machine",
                   "client",
                   "client.core",
@@ -106,6 +116,8 @@ class LayeringTest {
               "clustering",
               List.of(
                   "data",
+                  "bus.ErrorTrap",
+                  "bus.OwnVertx",
                   "net.ForeignText",
                   "protocol.NodeListing",
                   "client",
