@@ -2,6 +2,7 @@ package io.balsa.storage.file;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -40,6 +41,15 @@ public interface FileSystem {
 
   /** As {@link #open}, for reading only: works in a directory that must not be changed. */
   StoreFile openForRead(Path file) throws IOException;
+
+  /**
+   * A buffer to keep, whose bytes files take without waiting for memory.
+   *
+   * @throws IOException if there is not enough direct memory
+   */
+  default ByteBuffer reserveBuffer(int bytes) throws IOException {
+    return ByteBuffer.allocate(bytes);
+  }
 
   /** The length of a file, in bytes. */
   default long size(Path file) throws IOException {

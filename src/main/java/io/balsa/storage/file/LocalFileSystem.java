@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The files of this machine. */
+/** The files of this machine. Each instance has {@link TransferBuffers} of its own. */
 public final class LocalFileSystem implements FileSystem {
   private static final boolean POSIX =
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
@@ -33,6 +33,8 @@ public final class LocalFileSystem implements FileSystem {
   private static final String HELD = "io.balsa.held:";
   private static final String DELETED = ".balsa-deleted";
   private static final Path DEVICE = Path.of("/dev/null");
+
+  private final TransferBuffers transfers = new TransferBuffers();
 
   /** For their owner alone where the file system knows owners: values may be secrets. */
   @Override
@@ -101,6 +103,11 @@ public final class LocalFileSystem implements FileSystem {
   @Override
   public StoreFile openForRead(Path file) throws IOException {
     return new ChannelFile(open(file, StandardOpenOption.READ));
+  }
+
+  @Override
+  public ByteBuffer reserveBuffer(int bytes) throws IOException {
+    return TransferBuffers.reserve(bytes);
   }
 
   /** Without a descriptor. */
@@ -288,7 +295,7 @@ public final class LocalFileSystem implements FileSystem {
     return isKnown ? usable : Long.MAX_VALUE;
   }
 
-  private static final class ChannelFile implements StoreFile {
+  private final class ChannelFile implements StoreFile {
     private final FileChannel channel;
 
     ChannelFile(FileChannel channel) {
@@ -297,6 +304,24 @@ public final class LocalFileSystem implements FileSystem {
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
+      if (source.isDirect()) {
+        writeDirect(source, position);
+        return;
+      }
+      for (long at = position; source.hasRemaining(); ) {
+        int count = Math.min(source.remaining(), TransferBuffers.BUFFER_BYTES);
+        ByteBuffer piece = transfers.take();
+        try {
+          writeDirect(piece.put(0, source, source.position(), count).limit(count), at);
+        } finally {
+          transfers.giveBack(piece);
+        }
+        source.position(source.position() + count);
+        at += count;
+      }
+    }
+
+    private void writeDirect(ByteBuffer source, long position) throws IOException {
       long at = position;
       while (source.hasRemaining()) {
         at += channel.write(source, at);
@@ -307,13 +332,25 @@ public final class LocalFileSystem implements FileSystem {
     public int read(ByteBuffer target, long position) throws IOException {
       int total = 0;
       while (target.hasRemaining()) {
-        int count = channel.read(target, position + total);
+        int count = readPiece(target, position + total);
         if (count < 0) {
           break;
         }
         total += count;
       }
       return total;
+    }
+
+    private int readPiece(ByteBuffer target, long position) throws IOException {
+      ByteBuffer piece = transfers.take();
+      try {
+        piece.limit(Math.min(target.remaining(), TransferBuffers.BUFFER_BYTES));
+        int count = channel.read(piece, position);
+        target.put(piece.flip());
+        return count;
+      } finally {
+        transfers.giveBack(piece);
+      }
     }
 
     @Override

@@ -8,18 +8,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/**
- * Takes checked values out of segments. One thread at a time.
- *
- * <p>It reads through a direct buffer of its own: for any other the JVM keeps one for each thread,
- * as large as the largest read.
- */
+/** Takes checked values out of segments. One thread at a time. */
 final class RecordReader {
   /** The most that one call of the file system reads. */
-  static final int BUFFER_BYTES = 1 << 20;
+  static final int BUFFER_BYTES = 256 << 10;
 
   private final ByteBuffer buffer =
-      ByteBuffer.allocateDirect(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+      ByteBuffer.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
   private StoreFile file;
   private long start; // The place of the first byte in the buffer.
 

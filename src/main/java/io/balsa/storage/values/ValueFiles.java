@@ -11,7 +11,6 @@ import io.balsa.storage.file.SpaceReserve;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -42,8 +41,6 @@ public final class ValueFiles implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("0{8}[0-7][0-9a-f]{7}\\.values");
   // What lies between two values is read with them if it is not more: it costs less than a call.
   private static final int GAP_BYTES_MAX = 4 << 10;
-  // The JVM keeps a buffer as large as the largest write for each thread that writes.
-  private static final int WRITE_BYTES_MAX = 256 << 10;
   // Each of them is open: one more, and the oldest is forced.
   private static final int UNFORCED_MAX = 16;
 
@@ -182,21 +179,11 @@ public final class ValueFiles implements AutoCloseable {
                 "values: write at %d of %s refused: it ends at %d",
                 offset, nameOf(segment), file.size()));
       }
-      write(file, offset, records);
+      file.write(records.unsafeBuffer(), offset);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException | RuntimeException | Error e) {
       throw fail("writing " + nameOf(segment), e);
-    }
-  }
-
-  private static void write(StoreFile file, long offset, Bytes records) throws IOException {
-    for (int done = 0; done < records.length(); ) {
-      int count = Math.min(records.length() - done, WRITE_BYTES_MAX);
-      ByteBuffer part = records.unsafeBuffer();
-      part.position(part.position() + done).limit(part.position() + count);
-      file.write(part, offset + done);
-      done += count;
     }
   }
 
@@ -443,7 +430,7 @@ public final class ValueFiles implements AutoCloseable {
     refuseAfterFailure();
     long segment = ValueRecord.segment(place);
     try {
-      write(goOn(segment), ValueRecord.offset(place), ValueRecord.of(place, value));
+      goOn(segment).write(ValueRecord.of(place, value).unsafeBuffer(), ValueRecord.offset(place));
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException | RuntimeException | Error e) {

@@ -23,12 +23,12 @@ import java.util.zip.CRC32C;
 record Frame(int bodyBytes, int kind, int previousCrc, int forcedBytes, int headerCrc, int crc) {
   static final int HEADER_BYTES = 24;
   static final int ALIGNMENT_BYTES = 8;
+  static final int CRC = 20;
 
   private static final int KIND = 4;
   private static final int PREVIOUS_CRC = 8;
   private static final int FORCED_BYTES = 12;
   private static final int HEADER_CRC = 16;
-  private static final int CRC = 20;
 
   /** The bytes that a body of this length takes with header and padding. */
   static long sizeOf(long bodyBytes) {
@@ -110,6 +110,11 @@ record Frame(int bodyBytes, int kind, int previousCrc, int forcedBytes, int head
       return update(buffer, offset + HEADER_BYTES, paddedBodyBytes);
     }
 
+    /** Goes on with the last checksum, over the first bytes of {@code buffer}. */
+    int continued(ByteBuffer buffer, int length) {
+      return update(buffer, 0, length);
+    }
+
     private int update(ByteBuffer buffer, int offset, int length) {
       int limit = buffer.limit();
       int position = buffer.position();
@@ -140,13 +145,28 @@ record Frame(int bodyBytes, int kind, int previousCrc, int forcedBytes, int head
     for (int i = bodyBytes; i < paddedBytes; i++) {
       buffer.put((byte) 0);
     }
+    putHeader(
+        buffer, offset, bodyBytes, kind, segment, position, previousCrc, forcedBytes, checksums);
+    int crc = checksums.ofFrame(buffer, offset, paddedBytes);
+    buffer.putInt(offset + CRC, crc);
+    return crc;
+  }
+
+  /** Fills in the header at {@code offset}, but for the frame's checksum. */
+  static void putHeader(
+      ByteBuffer buffer,
+      int offset,
+      int bodyBytes,
+      int kind,
+      SegmentId segment,
+      long position,
+      int previousCrc,
+      int forcedBytes,
+      Checksums checksums) {
     buffer.putInt(offset, bodyBytes);
     buffer.putInt(offset + KIND, segment.hidden(kind));
     buffer.putInt(offset + PREVIOUS_CRC, previousCrc);
     buffer.putInt(offset + FORCED_BYTES, forcedBytes);
     buffer.putInt(offset + HEADER_CRC, checksums.ofHeader(segment, position, buffer, offset));
-    int crc = checksums.ofFrame(buffer, offset, paddedBytes);
-    buffer.putInt(offset + CRC, crc);
-    return crc;
   }
 }

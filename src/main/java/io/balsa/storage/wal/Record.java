@@ -34,6 +34,9 @@ sealed interface Record {
   /** How many snapshots are remembered: the newest, and the one to fall back to. */
   int MARKS_MAX = 2;
 
+  /** The most that precedes the entries of a batch, or the data of an entry. */
+  int PREFIX_BYTES_MAX = 64;
+
   /**
    * The first record of a segment: all that the segments before it would say, but for entries.
    *
@@ -84,15 +87,37 @@ sealed interface Record {
 
   /** An upper bound of the bytes that {@link #put(ByteBuffer, StorageAppend)} writes. */
   static long bytesMax(StorageAppend batch) {
-    long bytes = 64;
+    long bytes = PREFIX_BYTES_MAX;
     for (Entry entry : batch.entries()) {
       bytes += entry.encodedBytes();
     }
     return bytes;
   }
 
+  /** The bytes that {@link #put(ByteBuffer, StorageAppend)} writes. */
+  static long bytes(StorageAppend batch) {
+    ByteBuffer scratch = ByteBuffer.allocate(PREFIX_BYTES_MAX);
+    putPrefix(scratch, batch);
+    long bytes = scratch.position();
+    for (Entry entry : batch.entries()) {
+      putPrefix(scratch.clear(), entry);
+      bytes += scratch.position() + entry.data().length();
+    }
+    return bytes;
+  }
+
   /** Writes the body of a batch. */
   static void put(ByteBuffer out, StorageAppend batch) {
+    putPrefix(out, batch);
+    List<Entry> entries = batch.entries();
+    for (int i = 0; i < entries.size(); i++) {
+      putPrefix(out, entries.get(i));
+      out.put(entries.get(i).data().unsafeBuffer());
+    }
+  }
+
+  /** Writes what precedes the entries of a batch. */
+  static void putPrefix(ByteBuffer out, StorageAppend batch) {
     boolean hasHardState = !batch.hardState().isEmpty();
     boolean hasSnapshot = !batch.snapshot().isEmpty();
     out.put((byte) ((hasHardState ? 1 : 0) | (hasSnapshot ? 2 : 0)));
@@ -106,14 +131,14 @@ sealed interface Record {
     putVarint(out, entries.size());
     if (!entries.isEmpty()) {
       putVarint(out, entries.get(0).index());
-      for (int i = 0; i < entries.size(); i++) {
-        Entry entry = entries.get(i);
-        putVarint(out, entry.term());
-        out.put((byte) entry.type().ordinal());
-        putVarint(out, entry.data().length());
-        out.put(entry.data().unsafeBuffer());
-      }
     }
+  }
+
+  /** Writes what precedes the data of an entry. */
+  static void putPrefix(ByteBuffer out, Entry entry) {
+    putVarint(out, entry.term());
+    out.put((byte) entry.type().ordinal());
+    putVarint(out, entry.data().length());
   }
 
   /** Writes the body of a head. */

@@ -36,7 +36,7 @@ final class SpareSegments {
   private final long segmentBytes;
   private final int keptMax;
 
-  private final ByteBuffer zeros = ByteBuffer.allocateDirect(WRITE_BYTES);
+  private final ByteBuffer zeros;
   // All of the length of a segment; the next one first.
   private final Deque<Path> ready = new ArrayDeque<>();
   private boolean hasUnsyncedNames;
@@ -46,11 +46,13 @@ final class SpareSegments {
   // Of the ready segments and the one being filled. Read without waiting for a step.
   private volatile long bytes;
 
-  SpareSegments(FileSystem files, Path directory, long segmentBytes, int keptMax) {
+  SpareSegments(FileSystem files, Path directory, long segmentBytes, int keptMax)
+      throws IOException {
     this.files = files;
     this.directory = directory;
     this.segmentBytes = segmentBytes;
     this.keptMax = keptMax;
+    this.zeros = files.reserveBuffer(WRITE_BYTES);
   }
 
   /** Takes over the spare segments of an earlier process. */

@@ -24,17 +24,19 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The write-ahead log: {@link #append} makes batches durable with one write and one sync. One
- * thread only, but for {@link #prepare} and {@link #stats}.
+ * The write-ahead log: {@link #append} makes batches durable with one sync. It writes through one
+ * buffer, which is reserved when the log is opened. One thread only, but for {@link #prepare} and
+ * {@link #stats}.
  *
  * <p>A failed write or sync is final: every later call is refused with the reason, because after a
  * failed sync the page cache may claim to be clean while the data is lost. A full disk is not a
  * failure: see {@link DiskFullException}.
  */
 public final class Wal implements AutoCloseable {
-  private static final int BUFFER_BYTES = 16 << 10;
-  // Writes of more go out in pieces, so that one large append does not keep its memory for ever.
-  private static final int BUFFER_BYTES_MAX = 4 << 20;
+  /** An append of up to this size takes one write; a larger one goes out in pieces. */
+  static final int BUFFER_BYTES = 256 << 10;
+
+  private static final int REPAIR_BYTES = 16 << 10; // Of each write while the log is opened.
   // Keeps every position in a segment below 2 GiB.
   private static final long APPEND_BYTES_MAX = (1L << 30) - (1 << 20);
   private static final long END_BYTES = Frame.sizeOf(1);
@@ -47,6 +49,7 @@ public final class Wal implements AutoCloseable {
   private final SpaceReserve lastReserve;
   private volatile SpaceReserve reserve;
   private final SpareSegments spares;
+  private final ByteBuffer buffer;
   private final WalStats stats = new WalStats();
   private final Frame.Checksums checksums = new Frame.Checksums();
   // Older segments, oldest first, each with the highest index written in it.
@@ -54,7 +57,6 @@ public final class Wal implements AutoCloseable {
   // Released segments whose deletion a crash undid.
   private final List<Path> leftovers = new ArrayList<>();
 
-  private ByteBuffer buffer = buffer(BUFFER_BYTES);
   private StorageException failure;
 
   // The segment being written. Invariant: forced <= position.
@@ -82,7 +84,9 @@ public final class Wal implements AutoCloseable {
       Path directory,
       LogOwner owner,
       WalOptions options,
-      LongSupplier nanoClock) {
+      LongSupplier nanoClock,
+      int bufferBytes)
+      throws IOException {
     this.files = files;
     this.directory = directory;
     this.owner = owner;
@@ -91,6 +95,7 @@ public final class Wal implements AutoCloseable {
     this.lastReserve = new SpaceReserve(files, directory, options.reserveBytes());
     this.reserve = lastReserve;
     this.spares = new SpareSegments(files, directory, options.segmentBytes(), options.sparesMax());
+    this.buffer = files.reserveBuffer(bufferBytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /**
@@ -101,8 +106,9 @@ public final class Wal implements AutoCloseable {
    */
   public static void create(FileSystem files, Path directory, LogOwner owner, WalOptions options)
       throws StorageException {
-    Wal wal = new Wal(files, directory, owner, options, () -> 0);
     try {
+      int headBytes = (int) Frame.sizeOf(Record.Head.BYTES_MAX);
+      Wal wal = new Wal(files, directory, owner, options, () -> 0, headBytes);
       wal.startSegment(wal.reserve);
       wal.file.close();
     } catch (IOException e) {
@@ -135,7 +141,7 @@ public final class Wal implements AutoCloseable {
                 "wal: log of another member in %s: expected %s, found %s",
                 directory, owner, contents.owner().get()));
       }
-      Wal wal = new Wal(files, directory, owner, options, nanoClock);
+      Wal wal = new Wal(files, directory, owner, options, nanoClock, BUFFER_BYTES);
       try {
         wal.resume(contents);
       } catch (IOException | RuntimeException e) {
@@ -249,7 +255,7 @@ public final class Wal implements AutoCloseable {
    * durable.
    */
   private void writeAgain(long from, long to) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, to - from));
+    ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(REPAIR_BYTES, to - from));
     for (long at = from; at < to; at += bytes.limit()) {
       bytes.clear().limit((int) Math.min(bytes.capacity(), to - at));
       file.read(bytes, at);
@@ -258,7 +264,7 @@ public final class Wal implements AutoCloseable {
   }
 
   private void writeZeros(long from, long to) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocate(BUFFER_BYTES);
+    ByteBuffer zeros = ByteBuffer.allocate(REPAIR_BYTES);
     for (long at = from; at < to; at += zeros.limit()) {
       zeros.clear().limit((int) Math.min(zeros.capacity(), to - at));
       file.write(zeros, at);
@@ -334,9 +340,14 @@ public final class Wal implements AutoCloseable {
   }
 
   private void put(StorageAppend batch) throws IOException {
-    int offset = beginFrame(Record.bytesMax(batch));
-    Record.put(buffer, batch);
-    endFrame(offset, Record.BATCH);
+    long bodyBytesMax = Record.bytesMax(batch);
+    if (Frame.sizeOf(bodyBytesMax) <= buffer.capacity()) {
+      int offset = beginFrame(bodyBytesMax);
+      Record.put(buffer, batch);
+      endFrame(offset, Record.BATCH);
+    } else {
+      putInPieces(batch);
+    }
     if (!batch.hardState().isEmpty()) {
       hardState = batch.hardState();
     }
@@ -349,6 +360,48 @@ public final class Wal implements AutoCloseable {
       last = batch.entries().get(batch.entries().size() - 1).id();
       highestIndex = Math.max(highestIndex, last.index());
     }
+  }
+
+  /**
+   * Writes a frame that is larger than the buffer. Its checksum is written last: until then it is a
+   * torn tail, like any other write that was cut short.
+   */
+  private void putInPieces(StorageAppend batch) throws IOException {
+    flush();
+    long start = position;
+    int bodyBytes = Math.toIntExact(Record.bytes(batch));
+    Frame.putHeader(
+        buffer, 0, bodyBytes, Record.BATCH, segment, start, chain, (int) forced, checksums);
+    chain = checksums.ofFrame(buffer, 0, 0);
+    buffer.putInt(Frame.CRC, 0).position(Frame.HEADER_BYTES);
+    flush();
+    Record.putPrefix(buffer, batch);
+    for (Entry entry : batch.entries()) {
+      if (buffer.remaining() < Record.PREFIX_BYTES_MAX) {
+        flushPiece();
+      }
+      Record.putPrefix(buffer, entry);
+      putPieces(entry.data().unsafeBuffer());
+    }
+    putPieces(ByteBuffer.allocate((int) Frame.aligned(bodyBytes) - bodyBytes));
+    flushPiece();
+    file.write(buffer.putInt(chain).flip(), start + Frame.CRC);
+    buffer.clear();
+  }
+
+  private void putPieces(ByteBuffer bytes) throws IOException {
+    while (bytes.remaining() > buffer.remaining()) {
+      int count = buffer.remaining();
+      buffer.put(bytes.slice(bytes.position(), count));
+      bytes.position(bytes.position() + count);
+      flushPiece();
+    }
+    buffer.put(bytes);
+  }
+
+  private void flushPiece() throws IOException {
+    chain = checksums.continued(buffer, buffer.position());
+    flush();
   }
 
   /**
@@ -610,18 +663,8 @@ public final class Wal implements AutoCloseable {
 
   /** Where a frame with a body of up to {@code bodyBytesMax} begins in the buffer. */
   private int beginFrame(long bodyBytesMax) throws IOException {
-    int needed = Math.toIntExact(Frame.sizeOf(bodyBytesMax));
-    if (buffer.remaining() < needed) {
-      if (buffer.position() + (long) needed <= BUFFER_BYTES_MAX) {
-        ByteBuffer larger = buffer(roundUp(buffer.position() + needed));
-        larger.put(buffer.flip());
-        buffer = larger;
-      } else {
-        flush();
-        if (buffer.capacity() < needed) {
-          buffer = buffer(needed);
-        }
-      }
+    if (buffer.remaining() < Frame.sizeOf(bodyBytesMax)) {
+      flush();
     }
     int offset = buffer.position();
     buffer.position(offset + Frame.HEADER_BYTES);
@@ -635,13 +678,11 @@ public final class Wal implements AutoCloseable {
 
   /** Writes what is in the buffer. */
   private void flush() throws IOException {
-    buffer.flip();
-    int bytes = buffer.limit();
-    file.write(buffer, position);
-    moveTo(position + bytes);
-    buffer.clear();
-    if (buffer.capacity() > BUFFER_BYTES_MAX) {
-      buffer = buffer(BUFFER_BYTES);
+    int bytes = buffer.position();
+    if (bytes > 0) {
+      file.write(buffer.flip(), position);
+      moveTo(position + bytes);
+      buffer.clear();
     }
   }
 
@@ -667,13 +708,5 @@ public final class Wal implements AutoCloseable {
     failure =
         new StorageException("wal: " + what + " failed, the log is closed permanently", cause);
     return failure;
-  }
-
-  private static int roundUp(int bytes) {
-    return Integer.highestOneBit(bytes - 1) << 1;
-  }
-
-  private static ByteBuffer buffer(int capacity) {
-    return ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN);
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.kit.Subprocess;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
@@ -15,6 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -32,6 +41,40 @@ class LocalFileSystemTest {
     new LocalFileSystem().createDirectories(made);
     assertThat(Files.getPosixFilePermissions(made))
         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Test
+  void threadsThatMoveLargeHeapBuffersKeepNoDirectMemory() throws Exception {
+    BufferPoolMXBean direct =
+        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct"))
+            .findAny()
+            .orElseThrow();
+    List<Callable<Boolean>> copies = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      Path path = directory.resolve("f" + i);
+      byte[] bytes = new byte[1_000_000 + i];
+      new Random(i).nextBytes(bytes);
+      copies.add(
+          () -> {
+            try (StoreFile file = files.create(path)) {
+              ByteBuffer written = ByteBuffer.wrap(bytes, 3, bytes.length - 3);
+              file.write(written.duplicate(), 5);
+              ByteBuffer read = ByteBuffer.allocate(2_000_000);
+              return file.read(read, 5) == bytes.length - 3 && read.flip().equals(written);
+            }
+          });
+    }
+    ExecutorService threads = Executors.newFixedThreadPool(copies.size());
+    try {
+      long before = direct.getTotalCapacity();
+      for (Future<Boolean> isSame : threads.invokeAll(copies)) {
+        assertThat(isSame.get()).isTrue();
+      }
+      assertThat(direct.getTotalCapacity() - before).isLessThan(900_000);
+    } finally {
+      threads.shutdown();
+    }
   }
 
   @Test

@@ -161,10 +161,10 @@ class ValueFilesTest {
     List<Written> all =
         written.write(Collections.nCopies(3000, random(new SplittableRandom(1), 1000)));
 
-    assertThat(callsToRead(all.subList(0, 1000))).isEqualTo(1);
+    assertThat(callsToRead(all.subList(0, 260))).isEqualTo(1);
     assertThat(callsToRead(List.of(all.get(9), all.get(5), all.get(1)))).isEqualTo(1);
     assertThat(callsToRead(List.of(all.get(0), all.get(6)))).isEqualTo(2);
-    assertThat(callsToRead(all)).isEqualTo(3);
+    assertThat(callsToRead(all)).isEqualTo(12);
   }
 
   private long callsToRead(List<Written> values) throws StorageException {
