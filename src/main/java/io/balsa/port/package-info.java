@@ -73,6 +73,8 @@
  *   <tr><td>HTTP/2 streams, also those of ended calls: the request bytes and 8 MiB</td>
  *       <td>{@code OpenStreams}</td><td>the heap</td>
  *       <td>the connection with the most is closed</td></tr>
+ *   <tr><td>with little direct memory, 60 KiB for each write to a socket</td>
+ *       <td>{@code HeapSockets}</td><td>direct memory</td><td>nothing</td></tr>
  *   <tr><td>60 s to complete a request or to take a part of an answer</td>
  *       <td>{@code ClientConnections}</td><td>all shares</td><td>408, or the call ends</td></tr>
  *   <tr><td>60 s without a call or an answered ping; 20 s for a ping beside a long call</td>

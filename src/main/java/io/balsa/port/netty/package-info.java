@@ -9,6 +9,8 @@
  *       AcceptedConnections}), {@code ReadShare}, {@code WriteBacklog}, {@code OpenStreams}.
  *   <li>Fixes for clients that Vert.x would fail: {@code AuthorityRepair}, {@code UpgradeOffers},
  *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}.
+ *   <li>Little direct memory, on all ports and in clients: {@code HeapSockets}, {@code
+ *       PiecewiseWrites}.
  *   <li>Speed: {@code ShortAnswers}.
  *   <li>Not for the client port: {@code PeerRequest}, {@code OptionalTlsServer}, {@code
  *       ConnectedGrpcClient}, {@code DefaultDiscovery}.

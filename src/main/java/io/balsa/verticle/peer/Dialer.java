@@ -5,6 +5,7 @@ import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.net.HostLookup;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
+import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.Http2Channel;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
@@ -77,7 +78,7 @@ final class Dialer {
       http.setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL))
           .setSslHandshakeTimeout(HANDSHAKE_SECONDS_MAX);
     }
-    this.client = vertx.createHttpClient(http);
+    this.client = HeapSockets.clientBuilder(vertx).with(http).build();
     this.hosts = new HostLookup(vertx);
     this.connectTimeoutMillis = connectTimeoutMillis;
   }
@@ -180,6 +181,7 @@ final class Dialer {
   }
 
   private Future<HttpClientConnection> checked(HttpClientConnection connection) {
+    HeapSockets.connected(connection);
     SSLSession session = connection.sslSession();
     if (session == null && guard != null) {
       Http2Channel channel = Http2Channel.ofDialled(connection);

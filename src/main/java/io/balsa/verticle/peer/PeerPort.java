@@ -10,6 +10,7 @@ import io.balsa.engine.membership.JoinRequest;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;
+import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.OptionalTlsServer;
 import io.balsa.port.netty.PeerRequest;
 import io.balsa.wire.proto.EnterRequest;
@@ -81,7 +82,7 @@ public final class PeerPort {
     return options
         .secret()
         .map(guard -> OptionalTlsServer.create(vertx, httpOptions(options), guard))
-        .orElseGet(() -> vertx.createHttpServer(httpOptions(options)))
+        .orElseGet(() -> HeapSockets.server(vertx, httpOptions(options)))
         .connectionHandler(
             connection ->
                 connection.exceptionHandler(

@@ -1,0 +1,85 @@
+package io.balsa.port.netty;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.ByteArrayOutputStream;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class PiecewiseWritesTest {
+  private final Deque<ChannelPromise> untaken = new ArrayDeque<>();
+  private final ByteArrayOutputStream given = new ByteArrayOutputStream();
+  private final EmbeddedChannel channel =
+      new EmbeddedChannel(new SlowSocket(), new PiecewiseWrites());
+
+  private final class SlowSocket extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext context, Object piece, ChannelPromise promise) {
+      given.writeBytes(ByteBufUtil.getBytes((ByteBuf) piece));
+      untaken.add(promise);
+    }
+  }
+
+  @Test
+  void theSocketGetsOnePieceAtATime() {
+    byte[] bytes = new byte[200_000];
+    new Random(1).nextBytes(bytes);
+    ByteBuf large = Unpooled.wrappedBuffer(bytes, 9, 199_991);
+
+    ChannelFuture first = channel.write(Unpooled.wrappedBuffer(bytes, 0, 9));
+    ChannelFuture second = channel.writeAndFlush(large);
+
+    assertThat(large.refCnt()).isZero();
+    assertThat(given.size()).isEqualTo(61_440);
+    assertThat(first.isDone()).isFalse();
+    assertThat(channel.isWritable()).isFalse();
+
+    untaken.remove().setSuccess();
+    assertThat(given.size()).isEqualTo(122_880);
+    assertThat(first.isSuccess()).isTrue();
+
+    untaken.remove().setSuccess();
+    assertThat(channel.isWritable()).isTrue();
+    untaken.remove().setSuccess();
+    assertThat(second.isDone()).isFalse();
+    untaken.remove().setSuccess();
+    assertThat(second.isSuccess()).isTrue();
+    assertThat(given.toByteArray()).isEqualTo(bytes);
+  }
+
+  @Test
+  void anEmptyWriteCompletesAfterThoseBeforeIt() {
+    ChannelFuture first = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1]));
+    ChannelFuture empty = channel.writeAndFlush(Unpooled.EMPTY_BUFFER);
+
+    untaken.remove().setSuccess();
+    assertThat(first.isSuccess()).isTrue();
+    assertThat(empty.isDone()).isFalse();
+    untaken.remove().setSuccess();
+    assertThat(empty.isSuccess()).isTrue();
+  }
+
+  @Test
+  void closingFailsTheWritesThatWait() {
+    channel.pipeline().remove(SlowSocket.class);
+    ChannelFuture large = channel.write(Unpooled.wrappedBuffer(new byte[2_000_000]));
+    ChannelFuture small = channel.write(Unpooled.wrappedBuffer(new byte[1]));
+
+    channel.close().syncUninterruptibly();
+
+    assertThat(List.of(large, small))
+        .allMatch(write -> write.cause() instanceof ClosedChannelException);
+  }
+}
