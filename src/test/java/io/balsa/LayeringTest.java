@@ -763,7 +763,9 @@ class LayeringTest {
   }
 
   private static List<String> linkWithChannels() {
-    return Stream.concat(client("core", "link").stream(), Stream.of("port.netty.Http2Channel"))
+    return Stream.concat(
+            client("core", "link").stream(),
+            Stream.of("port.netty.Http2Channel", "port.netty.HeapSockets"))
         .toList();
   }
 

@@ -22,6 +22,9 @@ public final class BackupFile implements AutoCloseable {
   private static final int BLOCK_BYTES = 512; // The contents are a multiple of it.
   private static final int PART_BYTES = 256 * 1024;
 
+  // One for all backups, because each instance reserves direct memory.
+  private static final LocalFileSystem FILES = new LocalFileSystem();
+
   private final Path path;
   private final StoreFile file;
   private final long fileBytes;
@@ -29,7 +32,7 @@ public final class BackupFile implements AutoCloseable {
 
   BackupFile(Path path, boolean skipHashCheck) throws IOException, StorageException {
     this.path = path;
-    this.file = new LocalFileSystem().openForRead(path);
+    this.file = FILES.openForRead(path);
     this.fileBytes = file.size();
     boolean hasHash = fileBytes > Sha256.BYTES && fileBytes % BLOCK_BYTES == Sha256.BYTES;
     this.contentBytes = hasHash ? fileBytes - Sha256.BYTES : fileBytes;

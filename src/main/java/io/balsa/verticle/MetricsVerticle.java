@@ -9,6 +9,7 @@ import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.netty.ClientServer;
+import io.balsa.port.netty.HeapSockets;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
@@ -54,8 +55,7 @@ final class MetricsVerticle extends VerticleBase {
     List<Future<HttpServer>> listening = new ArrayList<>();
     for (Endpoint address : listen) {
       servers.add(
-          vertx
-              .createHttpServer(server)
+          HeapSockets.server(vertx, server)
               .connectionHandler(loop::connected)
               .requestHandler(http)
               .invalidRequestHandler(ClientServer::refuseMalformed));

@@ -11,6 +11,7 @@ import io.balsa.net.HostLookup;
 import io.balsa.net.RefusedHandshakes;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
+import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.Http2Channel;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
@@ -175,12 +176,12 @@ final class Connections {
             .setCleanerPeriod(CLEANER_MILLIS)
             .setHttp2MaxSize(perEndpoint)
             .setHttp1MaxSize(HTTP1_CONNECTIONS_PER_ENDPOINT);
-    return vertx
-        .httpClientBuilder()
+    return HeapSockets.clientBuilder(vertx)
         .with(options)
         .with(pool)
         .withConnectHandler(
             connection -> {
+              HeapSockets.connected(connection);
               connection.exceptionHandler(Connections::broke);
               opened.handle(connection);
             })
