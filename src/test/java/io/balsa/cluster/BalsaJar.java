@@ -112,6 +112,10 @@ final class BalsaJar {
       command.add("-XX:SharedArchiveFile=" + archive);
     }
     command.addAll(jvmOptions);
+    String directLimit = System.getProperty("direct.memory");
+    if (directLimit != null) {
+      command.add("-XX:MaxDirectMemorySize=" + directLimit);
+    }
     command.addAll(List.of("-jar", jar.toString()));
     command.addAll(arguments);
     return command;

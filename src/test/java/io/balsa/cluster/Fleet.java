@@ -200,6 +200,7 @@ final class Fleet implements AutoCloseable {
         List.of(
             System.getProperty("java.home") + "/bin/java",
             "-Xmx384m",
+            "-XX:MaxDirectMemorySize=10M", // As in the images that Spring Boot builds.
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
