@@ -6,7 +6,7 @@ import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.ReplicaOptions.AutoCompaction;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.net.PemFiles;
+import io.balsa.net.TlsSources;
 import io.balsa.port.SignedTokens;
 import io.balsa.port.WebAccess;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ public record MemberConfig(
     AutoCompaction autoCompaction,
     boolean preVote,
     EventBus eventBus,
-    Optional<PemFiles> clientTls,
+    Optional<TlsSources> clientTls,
     Optional<PeerTls> peerTls,
     PeerSecurity peerSecurity,
     Optional<BackupConfig> backups,
@@ -212,8 +212,8 @@ public record MemberConfig(
    * @param allowedHostnames if not empty, a certificate must be valid for one of these host names
    */
   public record PeerTls(
-      PemFiles files,
-      Optional<PemFiles> clientFiles,
+      TlsSources files,
+      Optional<TlsSources> clientFiles,
       List<String> allowedCommonNames,
       List<String> allowedHostnames) {
     public PeerTls {

@@ -2,7 +2,7 @@ package io.balsa.config;
 
 import io.balsa.config.MemberConfig.PeerTls;
 import io.balsa.data.Endpoint;
-import io.balsa.net.PemFiles;
+import io.balsa.net.TlsSources;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,16 +68,16 @@ public record PeerSecurity(
           .get(Flag.LISTEN_PEER_URLS)
           .refused("must be http with " + secret.get().origin() + ", which adds TLS by itself");
     }
-    Optional<PemFiles> files = TlsSettings.ofPeers(settings);
+    Optional<TlsSources> files = TlsSettings.ofPeers(settings);
     Optional<Setting> clientCertificate = settings.find(Flag.PEER_CLIENT_CERT_FILE);
     if (clientCertificate.isPresent() && files.isEmpty()) {
       throw clientCertificate.get().refused("needs " + Flag.PEER_CERT_FILE.option());
     }
-    Optional<PemFiles> clientFiles = TlsSettings.ofPeerClients(settings);
+    Optional<TlsSources> clientFiles = TlsSettings.ofPeerClients(settings);
     Optional<Setting> commonNames = settings.find(Flag.PEER_CERT_ALLOWED_CN);
     Optional<Setting> hostnames = settings.find(Flag.PEER_CERT_ALLOWED_HOSTNAME);
     Optional<Setting> names = commonNames.or(() -> hostnames);
-    if (names.isPresent() && files.map(PemFiles::authorities).isEmpty()) {
+    if (names.isPresent() && files.map(TlsSources::authorities).isEmpty()) {
       throw names.get().refused("needs " + Flag.PEER_TRUSTED_CA_FILE.option());
     }
     if (commonNames.isPresent() && hostnames.isPresent()) {

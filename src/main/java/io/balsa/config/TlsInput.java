@@ -1,8 +1,8 @@
 package io.balsa.config;
 
-import io.balsa.net.PemFiles;
 import io.balsa.net.TlsMaterial;
 import io.balsa.net.TlsSource;
+import io.balsa.net.TlsSources;
 import io.balsa.net.UnusableTlsException;
 
 /**
@@ -31,15 +31,15 @@ record TlsInput(
         : TlsSource.file(setting.file(), password == null ? null : password.value());
   }
 
-  static PemFiles sources(TlsInput certificate, TlsInput key, TlsInput authorities)
+  static TlsSources sources(TlsInput certificate, TlsInput key, TlsInput authorities)
       throws BadSettingException {
-    return new PemFiles(certificate.source(), key.source(), authorities.source());
+    return new TlsSources(certificate.source(), key.source(), authorities.source());
   }
 
   /** Reads and checks all three. */
   static TlsMaterial read(TlsInput certificate, TlsInput key, TlsInput authorities)
       throws BadSettingException {
-    PemFiles sources = sources(certificate, key, authorities);
+    TlsSources sources = sources(certificate, key, authorities);
     try {
       return TlsMaterial.read(sources);
     } catch (UnusableTlsException e) {

@@ -1,8 +1,8 @@
 package io.balsa.config;
 
 import io.balsa.data.Endpoint;
-import io.balsa.net.PemFiles;
 import io.balsa.net.TlsSource;
+import io.balsa.net.TlsSources;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,7 +10,7 @@ import java.util.Optional;
 final class TlsSettings {
   private TlsSettings() {}
 
-  static Optional<PemFiles> ofClients(Settings settings) throws BadSettingException {
+  static Optional<TlsSources> ofClients(Settings settings) throws BadSettingException {
     TlsInput ca = input(settings, Flag.TRUSTED_CA_FILE, Flag.TRUSTSTORE_PASSWORD);
     Setting auth = settings.get(Flag.CLIENT_CERT_AUTH);
     // An SSL bundle that also serves other purposes cannot leave out its trust store.
@@ -27,12 +27,12 @@ final class TlsSettings {
   }
 
   /** Also beside an http URL, so that a member can dial those that already use https. */
-  static Optional<PemFiles> ofPeers(Settings settings) throws BadSettingException {
+  static Optional<TlsSources> ofPeers(Settings settings) throws BadSettingException {
     return ofPeers(settings, Flag.PEER_CERT_FILE, Flag.PEER_KEY_FILE);
   }
 
   /** The separate certificate for dialling other members, with the peers' authorities. */
-  static Optional<PemFiles> ofPeerClients(Settings settings) throws BadSettingException {
+  static Optional<TlsSources> ofPeerClients(Settings settings) throws BadSettingException {
     if (settings.find(Flag.PEER_CLIENT_CERT_FILE).isEmpty()
         && settings.find(Flag.PEER_CLIENT_KEY_FILE).isEmpty()) {
       return Optional.empty();
@@ -40,7 +40,7 @@ final class TlsSettings {
     return ofPeers(settings, Flag.PEER_CLIENT_CERT_FILE, Flag.PEER_CLIENT_KEY_FILE);
   }
 
-  private static Optional<PemFiles> ofPeers(Settings settings, Flag cert, Flag key)
+  private static Optional<TlsSources> ofPeers(Settings settings, Flag cert, Flag key)
       throws BadSettingException {
     return tls(
         settings,
@@ -65,7 +65,7 @@ final class TlsSettings {
     return new TlsInput(flag.option(), setting, passwordFlag.option(), password, supplied);
   }
 
-  private static Optional<PemFiles> tls(
+  private static Optional<TlsSources> tls(
       Settings settings, Flag listening, TlsInput cert, TlsInput key, TlsInput ca, Setting auth)
       throws BadSettingException {
     Setting urls = settings.get(listening);

@@ -6,8 +6,8 @@ import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.engine.request.Reply;
 import io.balsa.net.Certificates;
 import io.balsa.net.Expiries;
-import io.balsa.net.PemFiles;
 import io.balsa.net.TlsMaterial;
+import io.balsa.net.TlsSources;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.AllowedNames;
@@ -96,7 +96,7 @@ final class MemberTls {
 
   /** Null without files. */
   private static Future<Certificates> certificates(
-      Vertx vertx, String user, Optional<PemFiles> files) {
+      Vertx vertx, String user, Optional<TlsSources> files) {
     return files.isEmpty() ? Future.succeededFuture() : Certificates.open(vertx, user, files.get());
   }
 

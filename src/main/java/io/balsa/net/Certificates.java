@@ -30,7 +30,7 @@ public final class Certificates {
 
   private final Vertx vertx;
   private final String user;
-  private final PemFiles files;
+  private final TlsSources files;
   private final long timer;
   private final AtomicBoolean looking = new AtomicBoolean();
   private final List<Function<TlsMaterial, Future<?>>> users = new CopyOnWriteArrayList<>();
@@ -39,7 +39,7 @@ public final class Certificates {
   private Object lastSeen; // A TlsMaterial.Reading, or why there was none.
   private Object refused;
 
-  private Certificates(Vertx vertx, String user, PemFiles files, TlsMaterial first) {
+  private Certificates(Vertx vertx, String user, TlsSources files, TlsMaterial first) {
     this.vertx = vertx;
     this.user = user;
     this.files = files;
@@ -53,12 +53,12 @@ public final class Certificates {
    * @param user for the log: where the certificate is used
    * @return fails with a message that names the file which cannot be used
    */
-  public static Future<Certificates> open(Vertx vertx, String user, PemFiles files) {
+  public static Future<Certificates> open(Vertx vertx, String user, TlsSources files) {
     return vertx.executeBlocking(() -> read(vertx, user, files));
   }
 
   /** As {@link #open}, on a thread that may block. */
-  public static Certificates read(Vertx vertx, String user, PemFiles files)
+  public static Certificates read(Vertx vertx, String user, TlsSources files)
       throws UnusableTlsException {
     TlsMaterial first = TlsMaterial.read(files);
     tell(user, first);

@@ -15,14 +15,14 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** What {@link PemFiles} held when they were read, checked and ready for use. Immutable. */
+/** What {@link TlsSources} held when they were read, checked and ready for use. Immutable. */
 public final class TlsMaterial {
   private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
   private static final char[] NO_PASSWORD = {};
 
   /** The unparsed content of all sources, with null for those that are not set. */
   record Reading(Content certificate, Content key, Content authorities) {
-    static Reading of(PemFiles files) throws UnusableTlsException {
+    static Reading of(TlsSources files) throws UnusableTlsException {
       return new Reading(read(files.certificate()), read(files.key()), read(files.authorities()));
     }
 
@@ -39,7 +39,7 @@ public final class TlsMaterial {
   private final Expiries expiries;
 
   /** Refuses what could not be used, such as a truncated file or the key of another certificate. */
-  TlsMaterial(PemFiles files, Reading reading) throws UnusableTlsException {
+  TlsMaterial(TlsSources files, Reading reading) throws UnusableTlsException {
     this.reading = reading;
     if (reading.certificate() == null) {
       chain = List.of();
@@ -55,11 +55,11 @@ public final class TlsMaterial {
   }
 
   /** Reads and checks the sources once. Blocks. */
-  public static TlsMaterial read(PemFiles files) throws UnusableTlsException {
+  public static TlsMaterial read(TlsSources files) throws UnusableTlsException {
     return new TlsMaterial(files, Reading.of(files));
   }
 
-  private static List<X509Certificate> chain(PemFiles files, Identity identity)
+  private static List<X509Certificate> chain(TlsSources files, Identity identity)
       throws UnusableTlsException {
     TlsSource keySource = files.key() == null ? files.certificate() : files.key();
     String algorithm = identity.key().getAlgorithm();

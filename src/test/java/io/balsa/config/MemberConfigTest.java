@@ -14,7 +14,7 @@ import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaOptions.AutoCompaction;
 import io.balsa.kit.TestKeys;
-import io.balsa.net.PemFiles;
+import io.balsa.net.TlsSources;
 import io.balsa.port.SignedTokens;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -268,11 +268,11 @@ class MemberConfigTest {
             "peer-trusted-ca-file", ca,
             "peer-client-cert-auth", "true");
 
-    assertThat(config.clientTls()).contains(new PemFiles(Path.of(cert), Path.of(key), null));
+    assertThat(config.clientTls()).contains(new TlsSources(Path.of(cert), Path.of(key), null));
     assertThat(config.peerTls())
         .contains(
             new PeerTls(
-                new PemFiles(Path.of(cert), Path.of(key), Path.of(ca)),
+                new TlsSources(Path.of(cert), Path.of(key), Path.of(ca)),
                 Optional.empty(),
                 List.of(),
                 List.of()));

@@ -217,8 +217,8 @@ class BackupTest {
   void withUsersOnlyRootAndTheMemberItselfMayBackUp() throws IOException {
     try (BalsaMember guarded = BalsaMember.start(Stores.settings(directory.resolve("guarded")))) {
       String url = new TestUsers(Stores.url(guarded)).enable().url();
-      try (BalsaStore root = Stores.as("root", url);
-          BalsaStore user = Stores.as("u", url);
+      try (BalsaStore root = Stores.as("root", Duration.ofSeconds(20), url);
+          BalsaStore user = Stores.as("u", Duration.ofSeconds(20), url);
           InputStream ofRoot = root.backup();
           InputStream ofMember = guarded.backup()) {
         assertThat(ofRoot.readAllBytes()).hasSameSizeAs(ofMember.readAllBytes());

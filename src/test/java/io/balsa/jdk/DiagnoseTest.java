@@ -115,7 +115,7 @@ class DiagnoseTest {
     BalsaMember first = members.get(0);
     awaitHealth(first);
     String url = new TestUsers(Stores.url(first)).enable().url();
-    try (BalsaStore user = Stores.as("u", url);
+    try (BalsaStore user = Stores.as("u", Duration.ofSeconds(3), url);
         BalsaStore nobody = BalsaStore.connect(url)) {
       first.put("large", new byte[1 << 20]);
       assertThat(awaitOnly(first, "over-quota").summary()).startsWith("n2: the store has reached");
@@ -134,7 +134,7 @@ class DiagnoseTest {
       assertThat(lost.advice()).last().asString().contains("membership=managed");
       assertThat(awaitOnly(user, "majority-lost")).isEqualTo(lost);
     }
-    try (BalsaStore late = Stores.as("root", url)) {
+    try (BalsaStore late = Stores.as("root", Duration.ofSeconds(3), url)) {
       assertThat(awaitOnly(late, "no-quorum").summary()).contains("nobody can log in");
     }
   }

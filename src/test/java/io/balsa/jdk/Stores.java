@@ -34,12 +34,9 @@ final class Stores {
   }
 
   /** A client of one of the {@link io.balsa.kit.TestUsers}. */
-  static BalsaStore as(String user, String... urls) {
+  static BalsaStore as(String user, Duration timeout, String... urls) {
     return BalsaStore.connect(
-        new ClientSettings()
-            .endpoints(urls)
-            .user(user, user + "pw")
-            .requestTimeout(Duration.ofSeconds(2)));
+        new ClientSettings().endpoints(urls).user(user, user + "pw").requestTimeout(timeout));
   }
 
   static <T> T done(CompletionStage<T> stage) {

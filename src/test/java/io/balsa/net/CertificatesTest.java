@@ -64,7 +64,7 @@ class CertificatesTest {
   void aKeyStoreIsReloadedUnlessItsPasswordHasChanged() throws Exception {
     TestIdentity ca = TestIdentity.root("ca", 90);
     Path store = ca.leaf("old", 30).writeStore(dir.resolve("store"), "one");
-    PemFiles files = new PemFiles(TlsSource.file(store, "one"), null, null);
+    TlsSources files = new TlsSources(TlsSource.file(store, "one"), null, null);
     Certificates certificates = await(Certificates.open(vertx, "test", files));
     BlockingQueue<String> used = used(certificates);
     assertThat(used.take()).isEqualTo("CN=old");
@@ -108,7 +108,7 @@ class CertificatesTest {
     Files.copy(issued.resolve(from), dir.resolve(to), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private PemFiles files() {
-    return new PemFiles(dir.resolve("tls.crt"), dir.resolve("tls.key"), issued.resolve("ca.pem"));
+  private TlsSources files() {
+    return new TlsSources(dir.resolve("tls.crt"), dir.resolve("tls.key"), issued.resolve("ca.pem"));
   }
 }

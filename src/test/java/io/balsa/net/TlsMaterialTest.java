@@ -98,7 +98,7 @@ class TlsMaterialTest {
     Path file = Files.writeString(dir.resolve("nameless.pem"), NAMELESS);
 
     assertThatThrownBy(
-            () -> TlsMaterial.read(new PemFiles(file, leaf.writeKey(dir.resolve("k")), null)))
+            () -> TlsMaterial.read(new TlsSources(file, leaf.writeKey(dir.resolve("k")), null)))
         .hasMessageStartingWith(file + " cannot be used: Java cannot read a CERTIFICATE in it: ")
         .hasMessageContaining("Empty issuer DN");
   }
@@ -114,8 +114,8 @@ class TlsMaterialTest {
         of(leaf, issuer, root).toArray(X509Certificate[]::new));
     Path keys = write(dir.resolve("keys.pem"), store, PASSWORD);
     Path trust = write(dir.resolve("trust.pem"), trustStore(type, root, issuer), "other");
-    PemFiles files =
-        new PemFiles(TlsSource.file(keys, PASSWORD), null, TlsSource.file(trust, "other"));
+    TlsSources files =
+        new TlsSources(TlsSource.file(keys, PASSWORD), null, TlsSource.file(trust, "other"));
 
     TlsMaterial material = TlsMaterial.read(files);
 
@@ -150,9 +150,9 @@ class TlsMaterialTest {
     write(file, keyStore("JKS", "another", leaf), PASSWORD);
     assertRefused(own(file, PASSWORD), file, "has a key whose password is not the store's");
     assertRefused(
-        new PemFiles(file, key, null), file, "is a key store, which takes no separate key file");
+        new TlsSources(file, key, null), file, "is a key store, which takes no separate key file");
     assertRefused(
-        new PemFiles(writePem(dir.resolve("pem"), leaf), file, null),
+        new TlsSources(writePem(dir.resolve("pem"), leaf), file, null),
         file,
         "is a key store: give it as the certificate, without a key file");
     write(file, keyStore("JKS", PASSWORD, issuer.leaf("dsa", "DSA")), PASSWORD);
@@ -188,7 +188,8 @@ class TlsMaterialTest {
   void aSupplierThatFailsIsRefusedByItsName() {
     assertThatThrownBy(
             () ->
-                TlsMaterial.read(new PemFiles(null, null, TlsSource.trustStore("CAs", () -> null))))
+                TlsMaterial.read(
+                    new TlsSources(null, null, TlsSource.trustStore("CAs", () -> null))))
         .hasMessage("CAs cannot be used: its supplier returned null");
     TlsSource throwing =
         TlsSource.key(
@@ -196,13 +197,13 @@ class TlsMaterialTest {
             () -> {
               throw new IllegalStateException("vault is sealed");
             });
-    assertThatThrownBy(() -> TlsMaterial.read(new PemFiles(throwing, null, null)))
+    assertThatThrownBy(() -> TlsMaterial.read(new TlsSources(throwing, null, null)))
         .hasMessage("key cannot be used: vault is sealed");
   }
 
   private List<X509Certificate> chain(TestIdentity... inFile) throws Exception {
     return TlsMaterial.read(
-            new PemFiles(
+            new TlsSources(
                 writePem(dir.resolve("chain.pem"), inFile),
                 leaf.writeKey(dir.resolve("key")),
                 null))
@@ -213,15 +214,15 @@ class TlsMaterialTest {
     return Stream.of(all).map(TestIdentity::certificate).toList();
   }
 
-  private static PemFiles own(Path file, String password) {
-    return new PemFiles(TlsSource.file(file, password), null, null);
+  private static TlsSources own(Path file, String password) {
+    return new TlsSources(TlsSource.file(file, password), null, null);
   }
 
-  private static PemFiles trusting(Path file, String password) {
-    return new PemFiles(null, null, TlsSource.file(file, password));
+  private static TlsSources trusting(Path file, String password) {
+    return new TlsSources(null, null, TlsSource.file(file, password));
   }
 
-  private static void assertRefused(PemFiles files, Path blamed, String reason) {
+  private static void assertRefused(TlsSources files, Path blamed, String reason) {
     assertThatThrownBy(() -> TlsMaterial.read(files)).hasMessage(blamed + " " + reason);
   }
 }

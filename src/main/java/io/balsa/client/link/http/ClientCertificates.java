@@ -2,9 +2,9 @@ package io.balsa.client.link.http;
 
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.net.Certificates;
-import io.balsa.net.PemFiles;
 import io.balsa.net.TlsMaterial;
 import io.balsa.net.TlsSource;
+import io.balsa.net.TlsSources;
 import io.balsa.net.UnusableTlsException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,7 +17,7 @@ import java.util.function.Function;
 /** The certificate and the CAs that a client's options name, kept up to date. Any thread. */
 final class ClientCertificates {
   private final ContextInternal owner;
-  private final PemFiles sources;
+  private final TlsSources sources;
   private final Function<TlsMaterial, Future<?>> renewed;
   private volatile Future<Certificates> opened; // Null until the first attempt to read them.
   private boolean isClosed;
@@ -37,7 +37,7 @@ final class ClientCertificates {
           "keyFile: found '" + options.getKeyFile() + "', but no certFile");
     }
     sources =
-        new PemFiles(
+        new TlsSources(
             source(
                 "certFile",
                 options.getCertFile(),

@@ -9,9 +9,9 @@ import java.nio.file.Path;
  * @param key of the certificate; null if the certificate's source has it
  * @param authorities the CAs that sign the other end's certificates; null if none are configured
  */
-public record PemFiles(TlsSource certificate, TlsSource key, TlsSource authorities) {
+public record TlsSources(TlsSource certificate, TlsSource key, TlsSource authorities) {
   /** Files without passwords. Each may be null. */
-  public PemFiles(Path certificate, Path key, Path authorities) {
+  public TlsSources(Path certificate, Path key, Path authorities) {
     this(
         TlsSource.file(certificate, null),
         TlsSource.file(key, null),
