@@ -20,7 +20,7 @@ final class Delivery<T> {
   private final ReadStream<T> stream;
   private final Consumer<T> listener;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final Runnable closeHook = this::clientClosed;
+  private final Runnable closeHook = this::streamEnded;
   private final Deque<Runnable> steps = new ArrayDeque<>();
   private boolean isRunning; // Guarded by steps.
   private volatile boolean isClosed;
@@ -38,7 +38,7 @@ final class Delivery<T> {
     stream
         .pause()
         .exceptionHandler(delivery::end)
-        .endHandler(none -> delivery.end(null))
+        .endHandler(none -> delivery.streamEnded())
         .handler(item -> delivery.enqueue(() -> delivery.deliver(item)))
         .fetch(WINDOW);
     return delivery;
@@ -81,7 +81,8 @@ final class Delivery<T> {
     loop.run(() -> stream.fetch(1));
   }
 
-  private void clientClosed() {
+  /** A client that closes itself after an error ends its streams as any close does. */
+  private void streamEnded() {
     end(loop.isLost() ? loop.closedError() : null);
   }
 

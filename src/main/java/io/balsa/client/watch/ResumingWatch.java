@@ -353,7 +353,9 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     public void changed(WatchEvent event, long bytes) {
       isCaughtUp = true;
       if (current == this) {
-        moveTo(event.revision() + 1);
+        moveTo(event.revision()); // A paused reader must resume at this event, not after it.
+        next = Math.max(next, event.revision() + 1);
+        backoff.reset();
         add(new Unread(this, event, bytes));
       }
     }

@@ -138,6 +138,20 @@ class ResumingWatchTest {
   }
 
   @Test
+  void aPausedWatchResumesAtItsFirstUndeliveredEvent() throws Exception {
+    FaultyLink link = member.faultyLink();
+    BalsaClient client = member.client(link);
+    WatchStream stream = await(client.watch(WatchOptions.ofPrefix("unread/")));
+    stream.pause();
+
+    List<Long> written = write("unread/", 3, 10_000);
+    until("two events have arrived", () -> link.bytesUnreadMax.get() >= 20_000);
+
+    assertThat(stream.resumeFrom()).isEqualTo(written.get(0));
+    await(client.close());
+  }
+
+  @Test
   void holdsABoundedNumberOfBytesWhileItIsPausedAndGoesOnWhenItIsRead() throws Exception {
     FaultyLink link = member.faultyLink();
     BalsaClient client = member.client(link);
