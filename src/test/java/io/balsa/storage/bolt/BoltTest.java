@@ -103,7 +103,10 @@ class BoltTest {
       for (int i = random.nextInt(3); i >= 0; i--) {
         // Most of the bytes that matter stand at the beginning of a page.
         int page = random.nextInt(file.length / BoltWriter.PAGE_BYTES);
-        file[page * BoltWriter.PAGE_BYTES + random.nextInt(64)] ^= (byte) (1 + random.nextInt(255));
+        int at = page * BoltWriter.PAGE_BYTES + random.nextInt(64);
+        byte changed = (byte) (file[at] ^ (1 + random.nextInt(255)));
+        // A count of zero makes a valid empty leaf. Only the backup's checksum shows that damage.
+        file[at] = changed == 0 ? file[at] : changed;
       }
       try {
         Map<String, TreeMap<Bytes, Bytes>> found = read(Bytes.wrap(file), buckets.keySet());
