@@ -72,6 +72,10 @@ class BoltTest {
       reader.read(name, bucket::put);
       buckets.put(name, bucket);
     }
+    // A pointer that skips a level leaves a valid tree. Only the backup's checksum shows that.
+    if (reader.pagesRead() < reader.pages() - 3) {
+      throw new MalformedException("corrupt pointer to a page");
+    }
     return buckets;
   }
 
