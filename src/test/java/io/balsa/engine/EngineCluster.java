@@ -60,6 +60,7 @@ final class EngineCluster {
   BiConsumer<String, Answers> clients = this::record;
   private final List<MemberInfo> founders = new ArrayList<>();
   private final List<Sent> network = new ArrayList<>();
+  private final List<Sent> preVotes = new ArrayList<>(); // Not in the network yet.
   private final List<Consumer<List<Bytes>>> loans = new ArrayList<>(); // By ticket.
   private final Set<Long> cutOff = new HashSet<>();
   private final Map<Long, Reply> replies = new TreeMap<>();
@@ -147,6 +148,8 @@ final class EngineCluster {
             && from.told.members().stream().anyMatch(member -> member.id() == message.to());
     if (receiver != null && receiver.told != null && receiver.told.removed().contains(from.id)) {
       from.toRaft(new RaftInput.Removed());
+    } else if (known && message instanceof Message.VoteRequest vote && vote.preVote()) {
+      preVotes.add(new Sent(from.id, message));
     } else if (known) {
       network.add(new Sent(from.id, message));
     } else if (message instanceof Message.InstallSnapshot) {
@@ -211,7 +214,7 @@ final class EngineCluster {
     }
     int count = choices.size() + (network.isEmpty() ? 0 : 1);
     if (count == 0) {
-      return false;
+      return beginCampaign();
     }
     int chosen = random.nextInt(count);
     if (chosen == choices.size()) {
@@ -220,6 +223,19 @@ final class EngineCluster {
     } else {
       choices.get(chosen).member().step(choices.get(chosen).part());
     }
+    return true;
+  }
+
+  /**
+   * Sends one member's pre-votes. All members tick at the same instant here, so otherwise one
+   * election in ten would split the vote, and a series of those outlasts any deadline.
+   */
+  private boolean beginCampaign() {
+    if (preVotes.isEmpty()) {
+      return false;
+    }
+    long candidate = preVotes.get(0).from();
+    preVotes.removeIf(sent -> sent.from() == candidate && network.add(sent));
     return true;
   }
 
