@@ -111,11 +111,11 @@ final class BalsaJar {
     if (Files.exists(archive)) {
       command.add("-XX:SharedArchiveFile=" + archive);
     }
-    command.addAll(jvmOptions);
     String directLimit = System.getProperty("direct.memory");
     if (directLimit != null) {
       command.add("-XX:MaxDirectMemorySize=" + directLimit);
     }
+    command.addAll(jvmOptions); // The last value of an option counts.
     command.addAll(List.of("-jar", jar.toString()));
     command.addAll(arguments);
     return command;
