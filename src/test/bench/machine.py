@@ -1,7 +1,9 @@
 """What the comparisons in this directory ask of the machine."""
+import ctypes
 import os
 import random
 import socket
+import time
 
 TICKS = os.sysconf("SC_CLK_TCK")
 
@@ -24,11 +26,12 @@ def free_ports(count):
 def cpu_seconds(processes):
     """That the processes have used so far."""
     total = 0
-    for process in processes:
-        with open("/proc/%d/stat" % process.pid) as stat:
-            fields = stat.read().rsplit(")", 1)[1].split()
-        total += int(fields[11]) + int(fields[12])
-    return total / TICKS
+    for process in processes:  # Not from /proc, whose steps of 10 ms are too coarse for an idle process.
+        clock = ctypes.c_int()
+        if ctypes.CDLL(None).clock_getcpuclockid(process.pid, ctypes.byref(clock)):
+            raise SystemExit("a process has ended: %s" % process.args)
+        total += time.clock_gettime(clock.value)
+    return total
 
 
 def busy_seconds():
@@ -45,3 +48,16 @@ def resident_mib(processes):
         with open("/proc/%d/statm" % process.pid) as statm:
             pages += int(statm.read().split()[1])
     return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
+
+
+def wake_ups(processes):
+    """How often each of their threads has gone to sleep so far, by thread ID."""
+    counts = {}
+    for process in processes:
+        for thread in os.listdir("/proc/%d/task" % process.pid):
+            try:
+                with open("/proc/%d/task/%s/status" % (process.pid, thread)) as status:
+                    counts[thread] = next(int(line.split()[1]) for line in status if line.startswith("voluntary_"))
+            except OSError:  # The thread has ended.
+                pass
+    return counts

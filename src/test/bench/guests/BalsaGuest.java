@@ -1,0 +1,37 @@
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.FencedLock;
+import io.balsa.jdk.MemberSettings;
+import java.util.concurrent.Callable;
+
+/** One of three static members, with a client port as ZooKeeper has one. */
+record BalsaGuest(BalsaMember balsa) implements Host.Guest {
+  static Host.Guest start(Host.Place place) {
+    int own = place.instance();
+    return new BalsaGuest(
+        BalsaMember.start(
+            new MemberSettings()
+                .name("n" + own)
+                .dataDir(place.directory())
+                .listenPeerUrl("http://" + place.address(own, 0))
+                .listenClientUrls("http://" + place.address(own, 1))
+                .initialCluster(
+                    "n0=http://%s,n1=http://%s,n2=http://%s"
+                        .formatted(
+                            place.address(0, 0), place.address(1, 0), place.address(2, 0)))));
+  }
+
+  @Override
+  public Callable<?> lockAndUnlock(String name) {
+    FencedLock lock = balsa.lock(name);
+    return () -> {
+      lock.lock();
+      lock.unlock();
+      return null;
+    };
+  }
+
+  @Override
+  public Callable<?> put(String key, byte[] value) {
+    return () -> balsa.put(key, value);
+  }
+}
