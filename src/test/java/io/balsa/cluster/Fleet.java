@@ -6,6 +6,7 @@ import io.balsa.kit.Ports;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A platform that runs instances of the {@link YearApplication}, all with one file of settings. It
+ * A platform that runs instances of a {@link FleetApplication}, all with one file of settings. It
  * gives each a name, an address and a disk, lists the addresses under one DNS name, and probes
  * readiness.
  *
@@ -43,6 +44,7 @@ final class Fleet implements AutoCloseable {
           .toAbsolutePath();
 
   private final Path directory;
+  private final Class<?> application;
   private final boolean usesHazelcast;
   private final Optional<Network> network = Network.open(ADDRESSES);
   private final List<Place> places;
@@ -66,6 +68,14 @@ final class Fleet implements AutoCloseable {
 
     Path journal() {
       return home.resolve("journal.log");
+    }
+
+    boolean isAlive() {
+      return process.isAlive();
+    }
+
+    OutputStream input() {
+      return process.getOutputStream();
     }
 
     ClientPort port() {
@@ -93,7 +103,9 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  Fleet(Path directory, boolean usesHazelcast, Map<String, String> more) throws IOException {
+  Fleet(Path directory, Class<?> application, boolean usesHazelcast, Map<String, String> more)
+      throws IOException {
+    this.application = application;
     this.directory = Files.createDirectories(directory);
     this.usesHazelcast = usesHazelcast;
     this.places =
@@ -186,7 +198,7 @@ final class Fleet implements AutoCloseable {
         instance + " is ready; see " + instance.home,
         LIMIT,
         () -> {
-          if (!instance.process.isAlive()) {
+          if (!instance.isAlive()) {
             throw new AssertionError(instance + " has exited; see " + instance.home);
           }
           return instance.port().get("/readyz").isApplied();
@@ -208,7 +220,7 @@ final class Fleet implements AutoCloseable {
             "-Dlog4j2.configurationFile=log4j2-stderr.xml",
             "-cp",
             classPath(),
-            YearApplication.class.getName(),
+            application.getName(),
             directory.resolve("balsa.properties").toString(),
             "name=" + instance.name));
     if (network.isEmpty()) {

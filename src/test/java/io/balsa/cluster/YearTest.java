@@ -124,7 +124,9 @@ class YearTest {
         IS_TIMED
             ? Map.of("min-instances", "1")
             : Map.of("min-instances", "1", "voter-timeout", "6s");
-    fleet = servers.closeLater(new Fleet(servers.directory(), usesHazelcast, settings));
+    fleet =
+        servers.closeLater(
+            new Fleet(servers.directory(), YearApplication.class, usesHazelcast, settings));
     fleet.configure(Map.of("max-voters", Integer.toString(votersMax)));
     fleet.add(1);
     settled("founded");

@@ -1,0 +1,72 @@
+package io.balsa.cluster;
+
+import io.balsa.client.BalsaException;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.MemberSettings;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+
+/**
+ * What the applications of a {@link Fleet} share, on {@code balsa-shaded}: a member that stops with
+ * the JVM, and threads that repeat calls and print their failures for the {@link YearJournal}.
+ */
+final class FleetApplication {
+  private final BalsaMember balsa;
+  private volatile boolean isStopping;
+
+  private FleetApplication(BalsaMember balsa) {
+    this.balsa = balsa;
+  }
+
+  /** Takes the file with the settings of all instances, and those of its host as name=value. */
+  static FleetApplication start(String[] arguments) throws IOException {
+    Properties all = new Properties();
+    try (Reader file = Files.newBufferedReader(Path.of(arguments[0]))) {
+      all.load(file);
+    }
+    all.load(new StringReader(String.join("\n", List.of(arguments).subList(1, arguments.length))));
+    MemberSettings settings = new MemberSettings();
+    all.stringPropertyNames().forEach(name -> settings.set(name, all.getProperty(name)));
+    FleetApplication application = new FleetApplication(BalsaMember.start(settings));
+    Runtime.getRuntime().addShutdownHook(new Thread(application::stop));
+    application
+        .balsa
+        .ended()
+        .whenComplete((none, failure) -> System.out.println("ended " + failure));
+    return application;
+  }
+
+  BalsaMember balsa() {
+    return balsa;
+  }
+
+  private void stop() {
+    isStopping = true;
+    balsa.close();
+  }
+
+  /** Passes the call its count. */
+  void repeat(Duration pause, LongConsumer call) {
+    new Thread(
+            () -> {
+              for (long count = 0; !isStopping; count++) {
+                long begin = System.nanoTime();
+                try {
+                  call.accept(count);
+                } catch (BalsaException e) {
+                  System.out.println("failed " + begin + " " + System.nanoTime() + " " + e);
+                }
+                LockSupport.parkNanos(pause.toNanos());
+              }
+            })
+        .start();
+  }
+}
