@@ -13,8 +13,9 @@ import io.vertx.core.Future;
  * #fencingToken} that is lower than one it has seen.
  *
  * <p>A client's locks and leaderships with the same TTL share a lease, up to 128 at a time, so they
- * are lost together if it expires or is revoked. To detect a loss, the client reads each lease
- * twice a second while it holds a lock on it.
+ * are lost together if it expires or is revoked. To detect a loss, the client watches the key of a
+ * lock that it has held for half a second. Without a watch, or with more than 16 locks on a lease,
+ * it reads the lease twice a second.
  *
  * <p>{@code balsa lock list} shows holders and waiters, and {@code balsa lock break NAME} takes a
  * lock from its oldest holder.

@@ -101,6 +101,21 @@ public final class ClientCluster {
     return link;
   }
 
+  /** A link without faults to one member only, as that of an application which embeds it. */
+  Link linkTo(SimMember member) {
+    ClientLink link =
+        new ClientLink(
+            timeline,
+            scheduler,
+            "client" + ++links,
+            random.nextLong(),
+            false,
+            new BalsaClientOptions().getRequestTimeoutMillis(),
+            1);
+    link.connectTo(cluster, member);
+    return link;
+  }
+
   /** A client with the default request timeout that is so far from the members. */
   public BalsaClient distantClient(long roundTripMillis) {
     return client(link(roundTripMillis, 0));
@@ -116,6 +131,13 @@ public final class ClientCluster {
 
   public BalsaClient client(Link link) {
     return InternalClient.over(scheduler, link);
+  }
+
+  /** The same on a scheduler of its own, which calls an action for each timer that fires. */
+  public InternalClient client(Link link, Runnable onTimer) {
+    ClientScheduler own = ClientScheduler.exact(timeline, random.nextLong());
+    own.onTimer(onTimer);
+    return InternalClient.of(InternalClient.over(own, link));
   }
 
   /** The watches and lock waits that all members hold, as in the metric {@code balsa_watches}. */

@@ -69,6 +69,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   private long bytes;
   private int connectionsCut;
   private Simulation cluster;
+  private SimMember only; // Null if its endpoints lead to any member.
   private int connectionsMade;
   private long watches;
   private long requestsStalledUntil;
@@ -127,6 +128,12 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   void connectTo(Simulation world) {
     cut();
     cluster = world;
+  }
+
+  /** From now on its endpoints lead to this member, which must keep running. */
+  void connectTo(Simulation world, SimMember member) {
+    connectTo(world);
+    only = member;
   }
 
   /** The members to which it has connections that take requests. */
@@ -304,7 +311,11 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
       cluster.add(connection);
       connections.add(connection);
       inUse.put(endpoint, connection);
-      connection.connect();
+      if (only == null) {
+        connection.connect();
+      } else {
+        connection.connect(only);
+      }
       connection.shakeHands();
     }
     return inUse.get(endpoint);

@@ -21,6 +21,7 @@ final class ClientScheduler implements Scheduler {
   private long pausedUntil = Long.MIN_VALUE / 2;
   private long pausedNanos;
   private long wallOffsetMillis;
+  private Runnable onTimer = () -> {};
 
   ClientScheduler(Timeline timeline, long seed) {
     this.timeline = timeline;
@@ -34,6 +35,11 @@ final class ClientScheduler implements Scheduler {
     ClientScheduler scheduler = new ClientScheduler(timeline, seed);
     scheduler.clock.setRate(1);
     return scheduler;
+  }
+
+  /** Sets the one listener for the timers that fire. */
+  void onTimer(Runnable listener) {
+    onTimer = listener;
   }
 
   void pause(long nanos) {
@@ -98,6 +104,7 @@ final class ClientScheduler implements Scheduler {
     Runnable due =
         () -> {
           if (!isCancelled.get()) {
+            onTimer.run();
             action.run();
           }
         };

@@ -113,7 +113,7 @@ public final class Locks {
             () ->
                 leases
                     .grant(ttlSeconds, KeptLease.Use.STANDING)
-                    .map(lease -> new StandingLease(this, channel.context(), lease)));
+                    .map(lease -> new StandingLease(this, channel, lease)));
   }
 
   /** The value of a lock's key: this text, or the name of this process for null. */
@@ -162,7 +162,7 @@ public final class Locks {
     }
     lease =
         new SharedLease(
-            channel.scheduler(),
+            channel,
             leases.grant(ttlSeconds, KeptLease.Use.LOCKS),
             retired -> shared.remove(ttlSeconds, retired));
     if (lease.takesKeys()) { // Or it was refused at once.

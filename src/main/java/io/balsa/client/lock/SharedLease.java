@@ -2,6 +2,7 @@ package io.balsa.client.lock;
 
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lease.KeptLease;
+import io.balsa.client.link.Channel;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,6 +26,7 @@ final class SharedLease {
   private static final int CREATIONS_MAX = 32;
   private static final long IDLE_MILLIS = 10_000;
 
+  private final Channel channel;
   private final Scheduler scheduler;
   private final Future<KeptLease> granted;
   private final Consumer<SharedLease> retired;
@@ -43,16 +45,17 @@ final class SharedLease {
    *
    * @param retired called once, when it takes no more keys
    */
-  SharedLease(Scheduler scheduler, Future<KeptLease> granted, Consumer<SharedLease> retired) {
-    this.scheduler = scheduler;
+  SharedLease(Channel channel, Future<KeptLease> granted, Consumer<SharedLease> retired) {
+    this.channel = channel;
+    this.scheduler = channel.scheduler();
     this.granted = granted;
     this.retired = retired;
     granted.onSuccess(lease -> endIfIdle()).compose(KeptLease::givenUp).onComplete(this::ended);
   }
 
   /** Shares a lease that has other keys too, and so is never revoked here. */
-  static SharedLease borrowed(Scheduler scheduler, KeptLease lease) {
-    SharedLease shared = new SharedLease(scheduler, Future.succeededFuture(lease), over -> {});
+  static SharedLease borrowed(Channel channel, KeptLease lease) {
+    SharedLease shared = new SharedLease(channel, Future.succeededFuture(lease), over -> {});
     shared.isBorrowed = true;
     shared.idleTimer.cancel();
     return shared;
@@ -111,7 +114,7 @@ final class SharedLease {
   /** From now on the key is told if it is deleted. Nobody listens on a borrowed lease. */
   void observe(QueueKey key) {
     if (!isBorrowed) {
-      holders = holders == null ? new HolderCheck(scheduler, granted.result()) : holders;
+      holders = holders == null ? new HolderCheck(channel, granted.result()) : holders;
       holders.add(key);
     }
   }

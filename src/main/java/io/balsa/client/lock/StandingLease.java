@@ -6,6 +6,7 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.lease.KeptLease;
+import io.balsa.client.link.Channel;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
@@ -24,11 +25,11 @@ public final class StandingLease {
   private final Supplier<SharedLease> ofLocks;
 
   /** On the client's scheduler. */
-  StandingLease(Locks locks, ClientContext clientContext, KeptLease lease) {
+  StandingLease(Locks locks, Channel channel, KeptLease lease) {
     this.locks = locks;
-    this.clientContext = clientContext;
+    this.clientContext = channel.context();
     this.lease = lease;
-    SharedLease borrowed = SharedLease.borrowed(clientContext.scheduler(), lease);
+    SharedLease borrowed = SharedLease.borrowed(channel, lease);
     ofLocks = () -> borrowed;
   }
 

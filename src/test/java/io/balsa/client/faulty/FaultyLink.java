@@ -52,6 +52,9 @@ public final class FaultyLink implements Link {
   /** How long the answer to a request for a lease takes. */
   public volatile long grantMillis;
 
+  /** How long the request to open a watch takes to reach the link. */
+  public volatile long openMillis;
+
   /** Of requests to renew a lease. */
   public volatile Fault renewals = Fault.NONE;
 
@@ -154,6 +157,11 @@ public final class FaultyLink implements Link {
   /** How many requests of this kind the client has sent, including those that met a fault. */
   public int sent(RequestKind kind) {
     return sent.getOrDefault(kind, 0);
+  }
+
+  /** The same of all kinds, with the watches that it has opened. */
+  public int sent() {
+    return openings.get() + sent.values().stream().mapToInt(Integer::intValue).sum();
   }
 
   private synchronized Fault fault() {
@@ -280,7 +288,9 @@ public final class FaultyLink implements Link {
     int calls = callsPerWatch == 0 ? Integer.MAX_VALUE : 1 + random(callsPerWatch);
     Opened opened = new Opened(sink, calls, compacted);
     compacted = 0;
-    return link.watch(options, opened)
+    return (openMillis == 0
+            ? link.watch(options, opened)
+            : delay(openMillis).compose(none -> link.watch(options, opened)))
         .map(
             watch -> {
               opened.watch = watch;

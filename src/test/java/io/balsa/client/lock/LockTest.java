@@ -170,7 +170,7 @@ class LockTest {
             .limit(1_100) // More than a client may have in flight.
             .toList();
     cluster.advance(1_000);
-    assertThat(cluster.heldWaits()).isEqualTo(1);
+    assertThat(cluster.heldWaits()).isEqualTo(2); // With the holder's watch.
 
     cluster.await(client.put("balsa/other", "call"));
     cluster.await(first.unlock());

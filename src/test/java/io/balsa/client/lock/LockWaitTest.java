@@ -51,8 +51,9 @@ class LockWaitTest {
                 .findFirst());
   }
 
-  private static void untilHeld(TestMember member, int waits) {
-    until(waits + " waits are held", () -> metric(member, "balsa_watches") == waits);
+  /** Each holder watches its key after a while. */
+  private static void untilHeld(TestMember member, int holders, int waits) {
+    until(waits + " waits are held", () -> metric(member, "balsa_watches") == holders + waits);
   }
 
   private BalsaClient http(long timeoutMillis, String... urls) {
@@ -66,16 +67,17 @@ class LockWaitTest {
   @Test
   void takingAndHandingOverCostOneEntryEach() {
     TestMember member = TestMember.start(vertx, TestMember.small(directory));
+    int keepers = 0;
     for (BalsaClient client :
         List.of(http(7_000, member.url()), BalsaClient.onEventBus(vertx, 7_000), member.client())) {
-      await(client.lock("keeps-the-lease-" + System.identityHashCode(client), HOURS));
+      await(client.lock("keeps-the-lease-" + ++keepers, HOURS));
       long entries = metric(member, "balsa_proposals_applied_total");
 
       BalsaLock first = await(client.lock("a", HOURS));
       Leadership leader = await(client.election("e").campaign(Buffer.buffer("1"), HOURS));
       Future<BalsaLock> second = client.lock("a", HOURS);
       Future<Leadership> next = client.election("e").campaign(Buffer.buffer("2"), HOURS);
-      untilHeld(member, 2);
+      untilHeld(member, keepers + 2, 2);
       assertThat(metric(member, "balsa_proposals_applied_total")).isEqualTo(entries + 4);
       await(first.unlock());
       await(await(second).unlock());
@@ -100,13 +102,13 @@ class LockWaitTest {
     BalsaLock first = await(others.get(1).client().lock("job", HOURS));
     BalsaClient client = http(2_000, proxy.url(), leader.url(), others.get(1).url());
     Future<BalsaLock> second = client.lock("job", HOURS);
-    until(() -> members.stream().anyMatch(each -> metric(each, "balsa_watches") > 0));
+    until(() -> members.stream().mapToLong(each -> metric(each, "balsa_watches")).sum() == 2);
     long queued = await(others.get(1).client().range(new RangeOptions())).revision();
 
     proxy.freeze();
-    until(() -> metric(leader, "balsa_watches") + metric(others.get(1), "balsa_watches") > 0);
+    until(() -> metric(leader, "balsa_watches") + metric(others.get(1), "balsa_watches") > 1);
     leader.stop();
-    untilHeld(others.get(1), 1);
+    untilHeld(others.get(1), 1, 1);
     assertThat(second.isComplete()).isFalse();
     await(first.unlock());
 
@@ -153,11 +155,11 @@ class LockWaitTest {
                 .setPassword("upw"));
     BalsaLock first = await(client.lock("a", HOURS));
     Future<BalsaLock> second = client.lock("a", HOURS);
-    untilHeld(member, 1);
+    untilHeld(member, 1, 1);
     await(first.unlock());
     await(second);
     Future<BalsaLock> third = client.lock("a", HOURS);
-    untilHeld(member, 1);
+    untilHeld(member, 1, 1);
 
     users.post(users.token("root"), "auth/role/revoke", "{'role':'r',%s}".formatted(keys("a")));
 
