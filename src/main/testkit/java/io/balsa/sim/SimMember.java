@@ -136,6 +136,9 @@ final class SimMember implements Outbox {
   /** How long each run of a machine's code takes; 0 for times that are drawn at random. */
   long runNanos;
 
+  /** Whether each turn takes all inputs, and the next one follows without a random delay. */
+  boolean isPrompt;
+
   /** The disk does nothing before this time. */
   long diskStalledUntil;
 
@@ -202,6 +205,11 @@ final class SimMember implements Outbox {
 
   Replica replica() {
     return replica;
+  }
+
+  /** Of its log, in this incarnation. */
+  long fsyncs() {
+    return store.stats().fsyncs();
   }
 
   // ---- Life and death
@@ -573,7 +581,7 @@ final class SimMember implements Outbox {
     }
     planned.put(part, true);
     long nanos = (2 + random.nextInt(60)) * Timeline.MICROS;
-    if (hasBacklog && runNanos == 0) {
+    if (hasBacklog && runNanos == 0 && !isPrompt) {
       nanos += random.nextInt(10) * Timeline.MILLIS; // Others come in between.
     }
     if (part == Part.DISK || part == Part.VALUES) {
@@ -823,7 +831,9 @@ final class SimMember implements Outbox {
 
   /** How many of the inputs that wait are taken in one turn. */
   private int some(int waiting) {
-    return waiting > 0 && random.nextInt(3) == 0 ? 1 + random.nextInt(waiting) : waiting;
+    return waiting > 0 && !isPrompt && random.nextInt(3) == 0
+        ? 1 + random.nextInt(waiting)
+        : waiting;
   }
 
   private void peers(PeerInput input) {

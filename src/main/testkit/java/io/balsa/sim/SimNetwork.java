@@ -63,6 +63,9 @@ final class SimNetwork {
   /** Beside the usual latency, up to this. */
   long delayNanos;
 
+  /** Beside the usual latency, exactly this. */
+  long distanceNanos;
+
   SimNetwork(Simulation world, long seed) {
     this.world = world;
     this.timeline = world.timeline;
@@ -165,7 +168,7 @@ final class SimNetwork {
   }
 
   private long latency() {
-    long nanos = (20 + random.nextInt(300)) * Timeline.MICROS;
+    long nanos = distanceNanos + (20 + random.nextInt(300)) * Timeline.MICROS;
     return delayNanos == 0 ? nanos : nanos + (long) (random.nextDouble() * delayNanos);
   }
 
