@@ -135,12 +135,16 @@ public abstract class FailoverLink<C> extends RemoteLink {
     return kind.writesKeys()
         || kind == RequestKind.GET
         || kind == RequestKind.RANGE
-        || kind == RequestKind.QUERY;
+        || kind == RequestKind.QUERY
+        || kind == RequestKind.LOCK_WAIT;
   }
 
   // ---- The leader
 
-  /** Reads and watches go where the writes go: a follower may not have applied the last one yet. */
+  /**
+   * Reads, waits and watches go where the writes go: a follower may not have applied the last one
+   * yet.
+   */
   private Endpoint preferred() {
     return leader.choose(endpoints.current(), nanos());
   }

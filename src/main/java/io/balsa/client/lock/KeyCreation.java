@@ -125,10 +125,12 @@ final class KeyCreation {
   }
 
   private static OperationResult find(TxnResult result, String kind) {
-    return result.results().stream()
-        .filter(each -> each.kind().equals(kind))
-        .findAny()
-        .orElse(null);
+    for (OperationResult each : result.results()) {
+      if (each.kind().equals(kind)) {
+        return each;
+      }
+    }
+    return null;
   }
 
   private boolean isWorthRepeating(Throwable failure) {

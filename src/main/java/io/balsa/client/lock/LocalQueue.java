@@ -37,6 +37,7 @@ final class LocalQueue {
   private final Channel channel;
   private final String prefix;
   private final Consumer<LocalQueue> idle;
+  private final EntryDelay delay;
   private final Set<Waiter> queued = new LinkedHashSet<>();
   private final Set<Waiter> entered = new LinkedHashSet<>();
   private final Set<Waiter> impatient = new LinkedHashSet<>(); // Of both.
@@ -53,13 +54,14 @@ final class LocalQueue {
   /**
    * Without requests.
    *
-   * @param idle called after the last request; no other may be added then
+   * @param idle called after the last request and its exclusive hold; no other may be added then
    */
   LocalQueue(Watches watches, String prefix, Consumer<LocalQueue> idle) {
     this.watches = watches;
     this.channel = watches.channel();
     this.prefix = prefix;
     this.idle = idle;
+    this.delay = new EntryDelay(channel.scheduler(), () -> run(() -> {}));
   }
 
   /** Completes when the lock is held. */
@@ -141,12 +143,16 @@ final class LocalQueue {
   private void grant(Place place) {
     Waiter winner = first(entered);
     boolean isFull = entered.size() >= winner.request().limit();
+    boolean hasWaited = behind.contains(place);
     forget(winner);
     forget(place);
     forfeits = 0;
     HeldLock held = place.take();
     if (isFull) {
       refuseImpatient(queued::contains);
+    }
+    if (!winner.request().isShared()) {
+      delay.granted(place.key(), hasWaited);
     }
     winner.grant(held, place.request());
   }
@@ -188,6 +194,9 @@ final class LocalQueue {
       if (!entered.isEmpty()
           && (entered.size() >= Math.min(request.limit(), ENTERED_MAX)
               || !request.isLike(first(entered).request()))) {
+        return;
+      }
+      if (!next.isImpatient() && delay.isActive()) {
         return;
       }
       if (request.isShared() && next.isImpatient() && !withRoom.contains(next)) {
@@ -267,7 +276,11 @@ final class LocalQueue {
   }
 
   private void refuseImpatient(Predicate<Waiter> isBehind) {
-    impatient.stream().filter(isBehind).toList().forEach(waiter -> leave(waiter, waiter.busy()));
+    for (Waiter waiter : List.copyOf(impatient)) {
+      if (isBehind.test(waiter)) {
+        leave(waiter, waiter.busy());
+      }
+    }
   }
 
   private void leave(Waiter waiter, Throwable failure) {
@@ -314,7 +327,7 @@ final class LocalQueue {
       view.close();
       view = null;
     }
-    if (queued.isEmpty() && entered.isEmpty()) {
+    if (queued.isEmpty() && entered.isEmpty() && !delay.isNeeded()) {
       idle.accept(this);
     }
   }

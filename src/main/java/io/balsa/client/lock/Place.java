@@ -54,6 +54,10 @@ final class Place {
     return request;
   }
 
+  QueueKey key() {
+    return key;
+  }
+
   String name() {
     return key.name();
   }

@@ -58,6 +58,7 @@ final class QueueKey {
   private final String suffix;
   private final boolean isLeaseReused;
   private final Promise<KeyCreation.Result> created = Promise.promise();
+  private final Promise<Void> leaving = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private State state = State.WAITING;
   private KeptLease lease; // Null until it is granted.
@@ -105,6 +106,11 @@ final class QueueKey {
   /** Makes later keys use another lease. */
   void retireLease() {
     shared.retire();
+  }
+
+  /** Succeeds in the turn that sends the deletion of a held key, or when the key has ended. */
+  Future<Void> leaving() {
+    return leaving.future();
   }
 
   /** Succeeds when this client has deleted the key or is closed; fails if it is lost or may be. */
@@ -193,6 +199,7 @@ final class QueueKey {
       if (state == State.HELD) {
         become(State.RELEASING);
         release(Deadline.in(millis / 2, scheduler));
+        leaving.tryComplete();
       } else {
         become(State.REMOVING);
         remove(Backoff.ofFailures());
@@ -287,5 +294,6 @@ final class QueueKey {
     if (deleted != null && !deleted.future().isComplete()) {
       deleted.handle(ofDeletion);
     }
+    leaving.tryComplete();
   }
 }

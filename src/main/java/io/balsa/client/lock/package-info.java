@@ -7,6 +7,6 @@
  * {@code LocalQueue}, which keeps a {@code Place} in the cluster for each of its first waiters. The
  * place that has its turn becomes the {@code HeldLock} of the oldest. Both are one {@code
  * QueueKey}, which is attached to a {@code SharedLease}, whose {@code HolderCheck} notices its
- * deletion.
+ * deletion. {@code EntryDelay} keeps new places out of the way of a hand-over.
  */
 package io.balsa.client.lock;
