@@ -11,10 +11,10 @@ import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.member.Member;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.Objects;
@@ -80,6 +80,7 @@ final class StartedMember implements Balsa {
       Supplier<Future<Member>> start,
       Supplier<Future<Void>> afterStop) {
     Promise<Balsa> started = Promise.promise();
+    ContextInternal own = (ContextInternal) VertxScheduler.besideCaller(vertx); // Of the client.
     // On a new context: Vert.x would undeploy the verticles together with the verticle that starts
     // this member, and all at once. A member must stop them in order.
     vertx
@@ -88,14 +89,15 @@ final class StartedMember implements Balsa {
             none ->
                 Future.succeededFuture()
                     .compose(same -> start.get()) // What it throws fails the start.
-                    .compose(member -> withClient(vertx, config, member, afterStop))
+                    .compose(member -> withClient(own, config, member, afterStop))
                     .onComplete(started));
     return started.future();
   }
 
   private static Future<Balsa> withClient(
-      VertxInternal vertx, MemberConfig config, Member member, Supplier<Future<Void>> afterStop) {
-    return Future.succeededFuture()
+      ContextInternal own, MemberConfig config, Member member, Supplier<Future<Void>> afterStop) {
+    VertxInternal vertx = own.owner();
+    return own.succeededFuture()
         .compose(
             none ->
                 LocalLink.open(
@@ -106,7 +108,6 @@ final class StartedMember implements Balsa {
                     config.limits().requestBytesMax()))
         .<Balsa>map(
             link -> {
-              Context own = vertx.createEventLoopContext();
               member.trap().guardShared(own);
               member.trap().guardShared(link.context());
               StartedMember started =

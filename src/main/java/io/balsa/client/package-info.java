@@ -13,6 +13,9 @@
  * the results of futures other than {@code Future<Void>} are never null. A null argument does not
  * always throw a {@link java.lang.NullPointerException}: the future may fail instead.
  *
+ * <p>A client keeps its locks and leases on the event loop of the code that created it, or that
+ * started its member.
+ *
  * <h2>Batching</h2>
  *
  * <p>An HTTP client sends the key operations, commands and queries of one event loop iteration as

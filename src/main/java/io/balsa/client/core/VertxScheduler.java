@@ -26,6 +26,20 @@ public final class VertxScheduler implements Scheduler {
     return new VertxScheduler(((VertxInternal) vertx).createEventLoopContext());
   }
 
+  /**
+   * A new context on the caller's event loop, so that calls between the two wake no other thread.
+   * It does not end with the calling verticle.
+   */
+  public static Context besideCaller(Vertx vertx) {
+    VertxInternal internal = (VertxInternal) vertx;
+    return internal
+        .contextBuilder()
+        .withEventLoop(internal.getOrCreateContext().nettyEventLoop())
+        .withCloseFuture(internal.closeFuture())
+        .withClassLoader(Thread.currentThread().getContextClassLoader())
+        .build();
+  }
+
   /** Of the caller's context, which is created if there is none. */
   public static VertxScheduler current(Vertx vertx) {
     return new VertxScheduler(vertx.getOrCreateContext());

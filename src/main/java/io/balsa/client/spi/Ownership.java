@@ -46,7 +46,8 @@ final class Ownership implements Closeable {
     Ownership ownership = new Ownership((VertxInternal) vertx);
     try {
       Link link = on(ownership.home, opener);
-      Context own = ((VertxInternal) vertx).createEventLoopContext();
+      // A connection lives on the loop of its first call, which is most likely this caller's.
+      Context own = VertxScheduler.besideCaller(vertx);
       ownership.trap.guardShared(own);
       StandardClient client =
           StandardClient.create(

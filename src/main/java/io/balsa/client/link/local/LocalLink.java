@@ -10,6 +10,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.Inquiry;
 import io.balsa.client.link.Link;
@@ -34,7 +35,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +74,7 @@ public final class LocalLink implements Link {
 
   /**
    * Opens a link to the member at these addresses, which must be running. It may do everything:
-   * whoever can open it is in the member's own process.
+   * whoever can open it is in the member's own process. Its state is on the caller's event loop.
    *
    * @param requestBytesMax the longest value, and the most bytes of all values of a transaction
    */
@@ -84,8 +84,7 @@ public final class LocalLink implements Link {
       Bookings bookings,
       long requestTimeoutMillis,
       int requestBytesMax) {
-    // Of its own: that of a verticle ends with it. On the caller's event loop if it has one.
-    Context home = ((VertxInternal) vertx).createEventLoopContext();
+    Context home = VertxScheduler.besideCaller(vertx);
     // The replica limits the operations of a transaction.
     Requests.Limits limits = new Requests.Limits(requestBytesMax, Integer.MAX_VALUE);
     Promise<LocalLink> opened = Promise.promise();
