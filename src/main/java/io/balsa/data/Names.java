@@ -22,9 +22,13 @@ public final class Names {
 
   /** Whether {@code text} can be a name. */
   public static boolean isName(String text) {
-    return !text.isEmpty()
-        && text.length() <= CHARACTERS_MAX
-        && text.codePoints().allMatch(Names::isAllowed);
+    boolean isGood = !text.isEmpty() && text.length() <= CHARACTERS_MAX;
+    for (int at = 0; isGood && at < text.length(); ) { // No stream: each request for a lock asks.
+      int c = text.codePointAt(at);
+      isGood = isAllowed(c);
+      at += Character.charCount(c);
+    }
+    return isGood;
   }
 
   /**

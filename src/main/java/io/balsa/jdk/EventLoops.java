@@ -2,7 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.bus.MachineThreads;
 import io.vertx.core.Context;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  * be absent, or other copies than Balsa's.
  */
 final class EventLoops {
-  private static final Pattern THREAD_NAME =
-      Pattern.compile("eventloop-thread-|^(nio|epoll|kQueue|multiThreadIo)EventLoopGroup-");
+  private static final String VERTX = "eventloop-thread-";
+  private static final String NETTY = "EventLoopGroup-";
+  private static final Set<String> TRANSPORTS = Set.of("nio", "epoll", "kQueue", "multiThreadIo");
 
   // Reactor's marker interface, which its Netty threads have too.
   private static final ClassValue<Boolean> IS_MARKED =
@@ -31,7 +32,13 @@ final class EventLoops {
     Thread thread = Thread.currentThread();
     return Context.isOnEventLoopThread()
         || IS_MARKED.get(thread.getClass())
-        || THREAD_NAME.matcher(thread.getName()).find();
+        || isNameOfLoop(thread.getName());
+  }
+
+  /** Each blocking call asks, so this uses no regular expression. */
+  private static boolean isNameOfLoop(String name) {
+    int group = name.indexOf(NETTY);
+    return name.contains(VERTX) || (group > 0 && TRANSPORTS.contains(name.substring(0, group)));
   }
 
   /** Must precede any effect of a blocking call. */

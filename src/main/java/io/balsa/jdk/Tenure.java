@@ -5,7 +5,6 @@ import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.Expiring;
-import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import java.lang.ref.Reference;
 import java.util.Optional;
@@ -26,7 +25,6 @@ final class Tenure implements Loop.Timed {
 
   // A release may be the first to notice these.
   private static final Set<String> LOSSES = Set.of(ErrorKinds.LEASE_LOST, ErrorKinds.LOCK_LOST);
-  private static final long GUARD_MILLIS = 1_000;
 
   private final Loop loop;
   private final Supplier<Future<Void>> revoke;
@@ -34,9 +32,11 @@ final class Tenure implements Loop.Timed {
   private final Expiring lease;
   private volatile boolean isReleased;
   private volatile Owner owner; // Null unless it belongs to a thread.
-  private volatile Scheduler.Pending guard = Scheduler.Pending.NONE;
+  private volatile Guard guard; // Null unless a warning may be due.
 
   private record Owner(Thread thread, Runnable forget) {}
+
+  private record Guard(Reference<Hold> hold, String name, Throwable site) {}
 
   /** Must be called on the loop. */
   Tenure(Loop loop, Expiring lease, Future<Void> ended, Supplier<Future<Void>> revoke) {
@@ -49,12 +49,14 @@ final class Tenure implements Loop.Timed {
 
   /** An end without a failure and without a release means that the client was closed. */
   private void end(Throwable failure) {
-    BalsaException cause = failure instanceof BalsaException known ? known : loop.closedError();
-    if (!isReleased || LOSSES.contains(cause.kind())) {
-      lost.complete(cause);
+    if (failure instanceof BalsaException known) {
+      if (!isReleased || LOSSES.contains(known.kind())) {
+        lost.complete(known);
+      }
+    } else if (!isReleased) {
+      lost.complete(loop.closedError());
     }
     loop.removeCloseHook(this);
-    guard.cancel();
   }
 
   @Override
@@ -64,9 +66,14 @@ final class Tenure implements Loop.Timed {
 
   @Override
   public long check() {
-    return isActive()
-        ? TimeUnit.MILLISECONDS.toNanos(lease.remainingMillis())
-        : Watchdog.ROUND_NANOS;
+    if (!isActive()) {
+      return Watchdog.ROUND_NANOS;
+    }
+    Guard guarded = guard;
+    if (guarded != null) {
+      inspect(guarded);
+    }
+    return TimeUnit.MILLISECONDS.toNanos(lease.remainingMillis());
   }
 
   /**
@@ -80,30 +87,35 @@ final class Tenure implements Loop.Timed {
 
   /**
    * Warns once if nobody can release the hold any more. It stays held: its code may still be at
-   * work, or lead for as long as the process runs. On the loop.
+   * work, or lead for as long as the process runs.
    */
   void guard(Reference<Hold> hold, String name, Throwable site) {
-    if (isActive()) {
-      guard = loop.scheduler().after(GUARD_MILLIS, () -> inspect(hold, name, site));
-    }
+    guard = new Guard(hold, name, site);
   }
 
-  private void inspect(Reference<Hold> hold, String name, Throwable site) {
+  private void inspect(Guard guarded) {
     Owner bound = owner;
     if (bound != null && !bound.thread().isAlive()) {
       bound.forget().run();
-      warn("lock's thread has ended", name, site);
-    } else if (hold.refersTo(null)) {
-      warn("hold is unreachable", name, site);
-    } else {
-      guard(hold, name, site);
+      warn("lock's thread has ended", guarded);
+    } else if (guarded.hold().refersTo(null)) {
+      warn("hold is unreachable", guarded);
     }
   }
 
-  private void warn(String finding, String name, Throwable site) {
-    if (isActive()) {
-      LOG.warn("{}, and it stays held until the client is closed name={}", finding, name, site);
-    }
+  /** A logger may block, which the watchdog must not. */
+  private void warn(String finding, Guard guarded) {
+    guard = null;
+    loop.run(
+        () -> {
+          if (isActive()) {
+            LOG.warn(
+                "{}, and it stays held until the client is closed name={}",
+                finding,
+                guarded.name(),
+                guarded.site());
+          }
+        });
   }
 
   boolean isActive() {
