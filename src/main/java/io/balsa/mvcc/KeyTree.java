@@ -357,7 +357,10 @@ final class KeyTree {
       int first = low == null ? 0 : leaf.from(low);
       int last = (high == null ? leaf.size : leaf.from(high)) - 1;
       for (int n = 0; n <= last - first; n++) {
-        if (!visitor.visit(leaf.version(backwards ? last - n : first + n))) {
+        int slot = backwards ? last - n : first + n;
+        // Unpacking a version is costly, and the queue of a lock is mostly deleted keys.
+        if (!visitor.skips(leaf.isLive(slot) ? 1 : 0, leaf.modRevision(slot))
+            && !visitor.visit(leaf.version(slot))) {
           return false;
         }
       }

@@ -40,6 +40,19 @@ class OldestKeysTest {
   }
 
   @Test
+  void deletedKeysCostNoEffort() {
+    for (int i = 0; i < 1_000; i++) {
+      put("q/" + i);
+      delete("q/" + i);
+    }
+    put("q/500-live");
+    OldestKeys oldest = new OldestKeys(store, QUEUE, 1_000);
+
+    assertThat(oldest.read(new Effort(1))).isTrue();
+    assertThat(oldest.first(Effort.step()).name()).isEqualTo(Bytes.utf8("q/500-live"));
+  }
+
+  @Test
   void aKeyThatCameDuringThePassDoesNotOvertakeOneThatItMissed() {
     put("q/b");
     put("q/c");
