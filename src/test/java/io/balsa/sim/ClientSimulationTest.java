@@ -80,9 +80,9 @@ class ClientSimulationTest {
   /** The seeds before it find nothing and take a second each. */
   private static long firstSeed(ClientFlaw flaw) {
     return switch (flaw) {
-      case TRUSTS_SENT_RENEWALS -> 3;
+      case TRUSTS_SENT_RENEWALS -> 9;
       case IGNORES_ITS_KEY -> 4;
-      case DOES_NOT_USE_UP_CREATION -> 67;
+      case DOES_NOT_USE_UP_CREATION -> 79;
       case OVERLOOKS_A_KEY -> 2;
       default -> 1;
     };

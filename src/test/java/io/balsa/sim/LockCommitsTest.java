@@ -137,7 +137,7 @@ class LockCommitsTest {
     cluster.cluster.running().forEach(member -> member.syncNanos = 10 * Timeline.MILLIS);
     List<Integer> holders = contend(1);
 
-    assertThat(fsyncsOfAHundredHandOvers(holders)).isBetween(100L, 165L);
+    assertThat(fsyncsOfAHundredHandOvers(holders)).isBetween(100L, 170L);
   }
 
   /** Callers at each member hold for 1 ms and ask again. Returns the members of the holders. */

@@ -136,7 +136,7 @@ final class SimMember implements Outbox {
   /** How long each run of a machine's code takes; 0 for times that are drawn at random. */
   long runNanos;
 
-  /** Whether each turn takes all inputs, and the next one follows without a random delay. */
+  /** Whether each turn takes all inputs, and neither turns nor syncs have long random delays. */
   boolean isPrompt;
 
   /** The disk does nothing before this time. */
@@ -615,7 +615,7 @@ final class SimMember implements Outbox {
         || input instanceof DiskInput.WriteSnapshot
         || input instanceof DiskInput.Import
         || input instanceof ValueInput.Force) {
-      nanos += (long) (syncNanos * (0.5 + 1.5 * random.nextDouble()));
+      nanos += isPrompt ? syncNanos : (long) (syncNanos * (0.5 + 1.5 * random.nextDouble()));
     }
     return Math.max(nanos, diskStalledUntil - timeline.now());
   }
