@@ -24,9 +24,6 @@
     <!-- Vert.x stumbles over writes that wait when their stream is closed, which Netty says here
          and nothing else: such streams are ending anyway. -->
     <Logger name="io.netty.handler.codec.http2.DefaultHttp2Connection" level="off"/>
-    <!-- Vert.x takes its last event loop away from a server before it closes the socket: who
-         connects in between is turned away, as is right, and Netty says so with a stack trace. -->
-    <Logger name="io.netty.bootstrap.ServerBootstrap" level="error"/>
     <!-- On a machine without a network these warn that it has none: members find each other through
          the operating system, and nobody needs the hardware's address. -->
     <Logger name="io.netty.util.internal.MacAddressUtil" level="error"/>

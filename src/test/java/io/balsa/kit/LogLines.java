@@ -17,7 +17,7 @@ public final class LogLines implements AutoCloseable {
   private final LoggerContext context = (LoggerContext) LogManager.getContext(false);
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
-  private LogLines(String name) {
+  private LogLines(String name, Level level) {
     this.name = name;
     AbstractAppender appender =
         new AbstractAppender("lines", null, null, false, Property.EMPTY_ARRAY) {
@@ -27,14 +27,19 @@ public final class LogLines implements AutoCloseable {
           }
         };
     appender.start();
-    LoggerConfig config = new LoggerConfig(name, Level.DEBUG, false);
-    config.addAppender(appender, Level.DEBUG, null);
+    LoggerConfig config = new LoggerConfig(name, level, false);
+    config.addAppender(appender, level, null);
     context.getConfiguration().addLogger(name, config);
     context.updateLoggers();
   }
 
   public static LogLines of(Package logged) {
-    return new LogLines(logged.getName());
+    return new LogLines(logged.getName(), Level.DEBUG);
+  }
+
+  /** The warnings and errors of a library, with all its packages. */
+  public static LogLines warningsOf(String logger) {
+    return new LogLines(logger, Level.WARN);
   }
 
   /** The lines that have all these parts. */

@@ -5,9 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerConfig;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.impl.tcp.TcpHttpServer;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,14 +31,10 @@ final class AcceptedConnections {
     Acceptor acceptor = new Acceptor(accept, HeapSockets.appliesTo(vertx));
     return new PortServer(
         internal,
-        new TcpHttpServer(
+        new OrderlyServer(
             new Bootstraps(internal, server -> acceptor.configure((ServerBootstrap) server)),
-            new HttpServerConfig(options),
-            options.isSsl() ? options.getSslOptions().copy() : null,
-            options.getSslEngineOptions(),
-            null,
-            false),
-        acceptor.listening);
+            options,
+            acceptor.listening));
   }
 
   /** Runs before the handler of Netty that assigns a new connection to an event loop. */
@@ -63,6 +57,7 @@ final class AcceptedConnections {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
+      context.channel().config().setAutoRead(false); // Until the OrderlyServer listens.
       listening.add(context.channel());
     }
 
