@@ -21,7 +21,9 @@ import java.util.Set;
 public final class Libraries {
   private static final String SHADED = "io.balsa:balsa-shaded, which brings its own libraries";
 
-  private static final String NETTY_JFR = "io.netty.jfr.enabled"; // Relocated in balsa-shaded.
+  // Both are relocated in balsa-shaded.
+  private static final String NETTY_JFR = "io.netty.jfr.enabled";
+  private static final String NO_DNS_RESOLVER = "vertx.disableDnsResolver";
 
   private static final Use VERTX = new Use("io.vertx.core", "io.vertx.core.Vertx");
   private static final Use SLF4J = new Use("org.slf4j", "org.slf4j.Logger");
@@ -71,6 +73,8 @@ public final class Libraries {
   private static void check(String who, String version, String newClass, List<Use> uses) {
     if (NETTY_JFR.startsWith("io.balsa.")) {
       prepareOwnNettyForUnloading();
+      // Balsa looks hosts up through the JDK. Netty's resolver is slow to load, and warns on macOS.
+      System.getProperties().putIfAbsent(NO_DNS_RESOLVER, "true");
     }
     Module balsa = Libraries.class.getModule();
     Class<?> vertx = find(VERTX.className());

@@ -33,6 +33,7 @@ public final class Launch {
   private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
   private static final long BLOCKED_CHECK_MILLIS = 100;
+  private static final String NO_DNS_RESOLVER = "vertx.disableDnsResolver";
 
   private final Starter starter;
   private final Vertx vertx;
@@ -108,7 +109,7 @@ public final class Launch {
         TraceExport.start(
             configs.get(0).process().tracing(), configs.size() == 1 ? configs.get(0).name() : null);
     Vertx vertx =
-        Vertx.vertx(traces.applyTo(vertxOptions(configs.get(0))))
+        withoutDnsResolver(traces.applyTo(vertxOptions(configs.get(0))))
             .exceptionHandler(lostThread::caught);
 
     Launch launch = new Launch((own, config) -> member(own, config, traces), vertx, log);
@@ -241,6 +242,21 @@ public final class Launch {
                     () -> member.stop().get().eventually(close),
                     member.clientUrls()))
         .recover(failure -> close.get().transform(closed -> Future.failedFuture(failure)));
+  }
+
+  /**
+   * A member looks hosts up through the JDK. Netty's resolver is slow to load, and warns on macOS.
+   * A clustered Vert.x, which is created later, needs it for the event bus.
+   */
+  private static Vertx withoutDnsResolver(VertxOptions options) {
+    boolean isOurs = System.getProperties().putIfAbsent(NO_DNS_RESOLVER, "true") == null;
+    try {
+      return Vertx.vertx(options);
+    } finally {
+      if (isOurs) {
+        System.clearProperty(NO_DNS_RESOLVER);
+      }
+    }
   }
 
   private static VertxOptions vertxOptions(MemberConfig config) {
