@@ -9,11 +9,18 @@ import java.util.List;
 /**
  * The name and addresses of a member, as the log has them.
  *
- * @param clientUrls empty until the member has published them
+ * @param clientUrls empty until the member has published them, or {@link #NO_CLIENT_PORT}
  */
 public record MemberInfo(long id, String name, List<String> peerUrls, List<String> clientUrls) {
   /** The most peer URLs that a member may tell others. */
   public static final int PEER_URLS_MAX = 16;
+
+  /**
+   * What a member without a client port publishes. Every release takes an empty list for a member
+   * that has never run, and would let an empty data directory take its ID. It is no host name, so
+   * nobody dials it where an older member lists it.
+   */
+  public static final List<String> NO_CLIENT_PORT = List.of("(none)");
 
   public MemberInfo {
     peerUrls = List.copyOf(peerUrls);

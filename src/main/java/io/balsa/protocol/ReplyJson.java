@@ -252,6 +252,9 @@ public final class ReplyJson {
             json.text("name", member.name());
             texts(json, "peerUrls", member.peerUrls());
             texts(json, "clientUrls", member.clientUrls());
+            if (member.lacksClientPort()) {
+              json.flag("clientPort", false);
+            }
             json.flag("learner", member.learner());
             if (member.state() != Reply.MemberState.MANUAL) {
               json.text("state", member.state().label());

@@ -266,11 +266,13 @@ public final class Membership {
   }
 
   public Reply.Member toReply(MemberInfo member) {
+    boolean lacksClientPort = member.clientUrls().equals(MemberInfo.NO_CLIENT_PORT);
     return new Reply.Member(
         member.id(),
         member.name(),
         member.peerUrls(),
-        member.clientUrls(),
+        lacksClientPort ? List.of() : member.clientUrls(),
+        lacksClientPort,
         confState.learners().contains(member.id())
             || confState.learnersNext().contains(member.id()),
         stateOf(member.id()),

@@ -279,6 +279,8 @@ public sealed interface Reply {
   /**
    * A member of the cluster as clients see it.
    *
+   * @param clientUrls empty if it has never started, or has no client port
+   * @param lacksClientPort whether it has started without one
    * @param zone empty for none
    */
   record Member(
@@ -286,6 +288,7 @@ public sealed interface Reply {
       String name,
       List<String> peerUrls,
       List<String> clientUrls,
+      boolean lacksClientPort,
       boolean learner,
       MemberState state,
       String zone) {
@@ -297,7 +300,7 @@ public sealed interface Reply {
     /** A member in manual mode. */
     public Member(
         long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
-      this(id, name, peerUrls, clientUrls, learner, MemberState.MANUAL, "");
+      this(id, name, peerUrls, clientUrls, false, learner, MemberState.MANUAL, "");
     }
 
     /** Whether it is a learner that nobody expects to run. Each rollout leaves some behind. */
