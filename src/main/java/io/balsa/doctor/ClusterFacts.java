@@ -42,7 +42,8 @@ public record ClusterFacts(
   /**
    * A member as the log knows it.
    *
-   * @param clientUrls empty until it has started for the first time
+   * @param clientUrls empty if it has never started, or has no client port
+   * @param lacksClientPort whether it has started without one
    * @param isManaged whether it runs, or last ran, in managed mode; its name may then repeat
    * @param isGone whether it is a stopped or absent learner, which is normal
    */
@@ -51,6 +52,7 @@ public record ClusterFacts(
       String name,
       List<String> peerUrls,
       List<String> clientUrls,
+      boolean lacksClientPort,
       boolean learner,
       boolean isManaged,
       boolean isGone) {
@@ -62,11 +64,11 @@ public record ClusterFacts(
     /** A member in manual mode. */
     public Member(
         String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
-      this(id, name, peerUrls, clientUrls, learner, false, false);
+      this(id, name, peerUrls, clientUrls, false, learner, false, false);
     }
 
     boolean hasStarted() {
-      return !clientUrls.isEmpty();
+      return lacksClientPort || !clientUrls.isEmpty();
     }
 
     /** How people call it. */

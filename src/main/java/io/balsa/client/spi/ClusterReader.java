@@ -237,8 +237,8 @@ final class ClusterReader {
         || cluster.stream().anyMatch(each -> each.report().id().equals(member.id()))) {
       return false;
     }
-    if (member.clientUrls().isEmpty()) { // In manual mode, it has never started.
-      return member.isManaged();
+    if (member.clientUrls().isEmpty()) { // Nobody can reach one that has never started.
+      return member.lacksClientPort() || member.isManaged();
     }
     return !followsClientUrls && member.clientUrls().stream().noneMatch(silences::containsKey);
   }

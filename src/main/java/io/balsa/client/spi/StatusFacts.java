@@ -2,6 +2,7 @@ package io.balsa.client.spi;
 
 import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberStatus;
+import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts.Foreign;
 import io.balsa.doctor.ClusterFacts.Hashes;
 import io.balsa.doctor.ClusterFacts.Link;
@@ -100,13 +101,25 @@ public final class StatusFacts {
     return list(members, "members", StatusFacts::member);
   }
 
+  /**
+   * Whether a member in {@code /v1/members} has started without a client port. A member of an
+   * earlier release lists a placeholder for it, which is no URL.
+   */
+  public static boolean lacksClientPort(JsonObject member) {
+    JsonArray urls = member.getJsonArray("clientUrls", new JsonArray());
+    return !member.getBoolean("clientPort", true)
+        || (urls.size() == 1 && Endpoint.parse(String.valueOf(urls.getValue(0))).isEmpty());
+  }
+
   private static Member member(JsonObject member) {
     String state = member.getString("state"); // Only managed members have one.
+    boolean lacksClientPort = lacksClientPort(member);
     return new Member(
         member.getString("id"),
         member.getString("name"),
         texts(member, "peerUrls"),
-        texts(member, "clientUrls"),
+        lacksClientPort ? List.of() : texts(member, "clientUrls"),
+        lacksClientPort,
         member.getBoolean("learner"),
         state != null,
         state != null
