@@ -129,7 +129,7 @@ public class BalsaOptions {
     return put(Flag.DATA_DIR, dataDir);
   }
 
-  /** Sets the URLs to listen on for HTTP and gRPC clients. */
+  /** Sets the URLs to listen on for HTTP and gRPC clients; {@code none} for no client port. */
   public BalsaOptions setListenClientUrls(List<String> listenClientUrls) {
     return put(Flag.LISTEN_CLIENT_URLS, listenClientUrls);
   }

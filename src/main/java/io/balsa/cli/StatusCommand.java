@@ -88,10 +88,10 @@ final class StatusCommand implements Callable<Integer> {
         member.getJsonArray("clientUrls", new JsonArray()).stream()
             .flatMap(url -> Endpoint.parse(String.valueOf(url)).stream())
             .toList();
-    if (urls.isEmpty() && RosterText.of(member).isEmpty()) {
+    if (!hasStarted(member)) {
       return Future.succeededFuture(member.put("error", "not started yet"));
     }
-    // A managed member without a client URL has started all the same, and its peers can ask it.
+    // Without a client URL, its peers can ask it.
     String path = urls.isEmpty() ? "/v1/status?member=" + member.getString("id") : "/v1/status";
     return Cluster.first(
             urls.isEmpty() ? cluster.endpoints() : urls,
@@ -294,8 +294,13 @@ final class StatusCommand implements Callable<Integer> {
 
   /** Whether a member that has run before does not answer. */
   private static boolean isSilent(JsonObject member) {
-    return member.containsKey("error")
-        && (!member.getJsonArray("clientUrls").isEmpty() || RosterText.of(member).isPresent());
+    return member.containsKey("error") && hasStarted(member);
+  }
+
+  private static boolean hasStarted(JsonObject member) {
+    return !member.getJsonArray("clientUrls", new JsonArray()).isEmpty()
+        || StatusFacts.lacksClientPort(member)
+        || RosterText.of(member).isPresent();
   }
 
   /** What the members that answer say of their connections to this one. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Reads the settings that say where a member listens. A member that nobody has to find may take any
- * free port, and if it is embedded, none at all.
+ * free port, and if it is embedded, none at all. No embedded member needs a client port.
  */
 final class ListenUrls {
   /** In place of the client URLs, or of the peer URL. */
@@ -35,12 +35,12 @@ final class ListenUrls {
             ? Flag.INITIAL_ADVERTISE_PEER_URLS
             : Flag.ADVERTISE_CLIENT_URLS;
     List<Flag> needFixed = List.of(advertising, Flag.INITIAL_CLUSTER, Flag.FOUNDERS);
-    if (ManagedConfig.isChosen(settings)) { // Its peers need only its peer URL.
+    boolean isManaged = ManagedConfig.isChosen(settings);
+    if (listening == Flag.LISTEN_CLIENT_URLS && (isNone || isManaged)) {
+      needFixed = List.of(advertising); // Its peers need only its peer URL.
+    } else if (isManaged) {
       Flag source = MemberConfig.byHazelcast(settings) ? Flag.DISCOVERY : Flag.SEEDS;
-      needFixed =
-          listening == Flag.LISTEN_CLIENT_URLS
-              ? List.of(advertising)
-              : List.of(advertising, source, Flag.INITIAL_CLUSTER);
+      needFixed = List.of(advertising, source, Flag.INITIAL_CLUSTER);
     }
     for (Flag flag : needFixed) {
       Optional<Setting> other = settings.given(flag);

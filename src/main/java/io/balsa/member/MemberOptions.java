@@ -69,7 +69,9 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
             identity.memberId(),
             identity.name(),
             config.advertisePeerUrls(),
-            config.advertiseClientUrls());
+            config.advertiseClientUrls().isEmpty()
+                ? MemberInfo.NO_CLIENT_PORT
+                : config.advertiseClientUrls());
     ReplicaOptions options =
         ReplicaOptions.of(identity.clusterId(), self)
             .configured(

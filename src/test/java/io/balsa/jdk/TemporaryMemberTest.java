@@ -69,7 +69,8 @@ class TemporaryMemberTest {
     "listenPeerUrls, http://127.0.0.1:0, initialCluster, n1=http://127.0.0.1:2380",
     "listenPeerUrls, none, initialAdvertisePeerUrls, http://127.0.0.1:2380",
     "listenClientUrls, http://127.0.0.1:0, advertiseClientUrls, http://127.0.0.1:2379",
-    "listenClientUrls, none, founders, n1"
+    "listenClientUrls, http://127.0.0.1:0, founders, n1",
+    "listenClientUrls, none, advertiseClientUrls, http://127.0.0.1:2379"
   })
   void aMemberThatOthersMustFindNeedsFixedPorts(
       String name, String url, String other, String value) {

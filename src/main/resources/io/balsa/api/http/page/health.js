@@ -118,7 +118,7 @@ function majority({ members, own }) {
   }] : [];
 }
 
-function downFinding({ name, down, clientUrls, learner }, { reports, own, leader, members }) {
+function downFinding({ name, down, clientUrls, clientPort, learner }, { reports, own, leader, members }) {
   const title = `${name} is down since ${moment(down.since)}${down.trouble && ` (${down.trouble})`}`;
   if (own.managed) {
     const hasSpare = leader && members.some((member) => member.learner && member.status);
@@ -135,7 +135,7 @@ function downFinding({ name, down, clientUrls, learner }, { reports, own, leader
       text: "Choose the cluster to keep before you start or remove any member. For the steps, diagnose the cluster.",
     };
   }
-  return clientUrls.length === 0 ? {
+  return clientUrls.length === 0 && clientPort !== false ? {
     title: `${name} has never started`,
     text: "Start it with initial-cluster-state=existing, or remove it.",
   } : {
