@@ -85,22 +85,43 @@ final class GuestPrograms {
     }
   }
 
+  /** Uses one way into a {@link Member} after the other, and loads a class to mark each. */
+  static final class FirstUse {
+    record Embedded() {}
+
+    record OverHttp() {}
+
+    public static void main(String[] arguments) throws IOException {
+      try (BalsaMember member = Member.start(arguments)) {
+        Client.use(member);
+        System.out.println(Embedded.class);
+        Member.fetch(arguments[1] + "/v1/kv/guest", null);
+        Member.fetch(arguments[1] + "/metrics", null);
+        System.out.println(OverHttp.class);
+        Member.fetch(arguments[1] + "/v3/kv/range", "{\"key\":\"Z3Vlc3Q=\"}");
+      }
+    }
+  }
+
   /** Runs a member with a data directory, a client URL and a peer URL, and prints its metrics. */
   static final class Member {
     public static void main(String[] arguments) throws IOException {
-      MemberSettings settings =
-          new MemberSettings()
-              .dataDir(Path.of(arguments[0]))
-              .listenClientUrls(arguments[1])
-              .listenPeerUrl(arguments[2])
-              .set("heartbeatInterval", 20);
-      try (BalsaMember member = BalsaMember.start(settings)) {
+      try (BalsaMember member = start(arguments)) {
         Client.use(member);
         Client.main(new String[] {arguments[1]});
         System.out.println(fetch(arguments[1] + "/v3/kv/range", "{\"key\":\"Z3Vlc3Q=\"}"));
         fetch(arguments[1] + "/page/uplot.css", null);
         System.out.print(fetch(arguments[1] + "/metrics", null));
       }
+    }
+
+    private static BalsaMember start(String[] arguments) {
+      return BalsaMember.start(
+          new MemberSettings()
+              .dataDir(Path.of(arguments[0]))
+              .listenClientUrls(arguments[1])
+              .listenPeerUrl(arguments[2])
+              .set("heartbeatInterval", 20));
     }
 
     /** Posts if there is a body. */

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
@@ -56,6 +57,44 @@ class GuestTest {
     List<Path> libraries = older("(micrometer|prometheus)-.*", libraries(MEMBER));
 
     assertServes(run(classPath(libraries), Member.class, memberArguments()));
+  }
+
+  @Test
+  void aMemberLoadsEachApiAtItsFirstRequest() throws IOException {
+    List<String> options = new ArrayList<>(classPath(libraries(MEMBER)));
+    options.add("-Xlog:class+load:file=classes.log:none");
+
+    run(options, GuestPrograms.FirstUse.class, memberArguments());
+
+    List<String> loaded = Files.readAllLines(directory.resolve("classes.log"));
+    String[] ofHttp = {
+      "io.balsa.api.http.",
+      "io.vertx.ext.web.",
+      "io.micrometer.",
+      "io.prometheus.",
+      "com.fasterxml."
+    };
+    String[] ofEtcd = {"io.balsa.api.etcd."};
+    String[] ofNeither = {
+      "com.google.gson.", "io.balsa.client.link.http.", "org.jose4j.jwt.", "sun.security.ssl."
+    };
+    assertThat(before(GuestPrograms.FirstUse.Embedded.class, loaded))
+        .filteredOn(isIn(ofHttp).or(isIn(ofEtcd)).or(isIn(ofNeither)))
+        .isEmpty();
+    assertThat(before(GuestPrograms.FirstUse.OverHttp.class, loaded))
+        .anyMatch(isIn(ofHttp))
+        .filteredOn(isIn(ofEtcd).or(isIn(ofNeither)))
+        .isEmpty();
+    assertThat(loaded).anyMatch(isIn(ofEtcd));
+  }
+
+  private static List<String> before(Class<?> mark, List<String> loaded) {
+    assertThat(loaded).anyMatch(isIn(mark.getName()));
+    return loaded.stream().takeWhile(isIn(mark.getName()).negate()).toList();
+  }
+
+  private static Predicate<String> isIn(String... packages) {
+    return line -> Stream.of(packages).anyMatch(line::startsWith);
   }
 
   @Test

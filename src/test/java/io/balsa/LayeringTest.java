@@ -346,6 +346,8 @@ class LayeringTest {
   private static final List<String> VERTX_INTERNAL_USERS =
       List.of(
           "port.netty",
+          "port.LazyApi",
+          "port.LazyTimer",
           "StartedMember",
           "member.ManagedLife",
           "member.Member",

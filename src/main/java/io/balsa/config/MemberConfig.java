@@ -50,6 +50,7 @@ import java.util.stream.Stream;
  * @param web limits on requests from browsers
  * @param signedTokens empty if the members remember the tokens that they issue
  * @param machines the application's, in all their versions
+ * @param isEmbedded whether it runs in an application, not as a server
  * @param process what does not concern the member alone
  */
 public record MemberConfig(
@@ -79,6 +80,7 @@ public record MemberConfig(
     WebAccess web,
     Optional<SignedTokens> signedTokens,
     MachineCode machines,
+    boolean isEmbedded,
     ProcessConfig process) {
   /** The peer URL of a member that opens no port for others, and so stays alone. */
   public static final Endpoint NO_PEER_URL = new Endpoint(false, "127.0.0.1", -1);
@@ -166,6 +168,7 @@ public record MemberConfig(
         web,
         signedTokens,
         machines,
+        isEmbedded,
         process);
   }
 
@@ -314,6 +317,7 @@ public record MemberConfig(
         web(settings),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
         MachineSettings.read(settings),
+        settings.isEmbedded(),
         ProcessConfig.of(settings));
   }
 

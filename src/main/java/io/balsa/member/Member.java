@@ -228,7 +228,7 @@ public final class Member {
   }
 
   private Future<Void> deployClients(MemberOptions options) {
-    clients = new ClientVerticles(vertx, life.addresses(), trap);
+    clients = new ClientVerticles(vertx, life.addresses(), trap, /* isLazy= */ config.isEmbedded());
     return (config.eventBus() == MemberConfig.EventBus.OFF
             ? ((ContextInternal) context).<Void>succeededFuture()
             : clients.deployEventBusApi(options.eventBus(), bookings))
@@ -245,7 +245,7 @@ public final class Member {
       return Future.succeededFuture();
     }
     int instances = hasClientUrls ? Runtime.getRuntime().availableProcessors() : 1;
-    ApiOptions api = options.api(tls, instances).withMoreMetrics(new PeerMetrics(life::peerStats));
+    ApiOptions api = options.api(tls, instances, new PeerMetrics(life::peerStats));
     return clients
         .deployApis(api, instances)
         .onSuccess(done -> tls.useForClients(clients.api()::renew))

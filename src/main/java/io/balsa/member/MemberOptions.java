@@ -11,12 +11,12 @@ import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.port.ApiOptions;
+import io.balsa.port.MetricsText;
 import io.balsa.storage.Identity;
+import io.balsa.verticle.peer.PeerMetrics;
 import io.balsa.verticle.peer.PeerOptions;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Derives the options of each part of a member from its configuration and its memory budget. */
@@ -119,12 +119,12 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
   /**
    * For each of {@code instances} client ports. They get half of each share, the replica the rest.
    */
-  ApiOptions api(MemberTls tls, int instances) {
+  ApiOptions api(MemberTls tls, int instances, PeerMetrics peers) {
     MemberConfig.Limits limits = config.limits();
     MemoryBudget budget = config.budget();
     ApiOptions options =
-        ApiOptions.of(
-                config.listenClientUrls(), tls.client(), Version.TEXT, metrics(limits.quotaBytes()))
+        ApiOptions.of(config.listenClientUrls(), tls.client(), Version.TEXT)
+            .withMoreMetrics(peers.andThen(this::showQuota))
             .withRequestLimits(
                 limits.requestBytesMax(), limits.txnOpsMax(), config.timing().requestMillis())
             .withWatchProgress(config.timing().watchProgressMillis())
@@ -141,12 +141,10 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
     return options;
   }
 
-  static PrometheusMeterRegistry metrics(long quotaBytes) {
-    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    Gauge.builder("balsa.store.quota", () -> quotaBytes)
-        .baseUnit("bytes")
-        .description("Quota for the estimated bytes of keys and values")
-        .register(registry);
-    return registry;
+  private void showQuota(MetricsText metrics) {
+    metrics.gauge(
+        "balsa_store_quota_bytes",
+        "Quota for the estimated bytes of keys and values",
+        List.of(MetricsText.Sample.of((double) config.limits().quotaBytes())));
   }
 }

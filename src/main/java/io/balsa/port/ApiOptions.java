@@ -3,7 +3,6 @@ package io.balsa.port;
 import io.balsa.data.Checks;
 import io.balsa.data.Endpoint;
 import io.balsa.mvcc.auth.Credentials;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.List;
@@ -18,7 +17,7 @@ import java.util.function.Consumer;
  * @param web which web pages may send requests
  * @param signedTokens checks tokens that are signed; null if the members store the tokens
  * @param version the version of Balsa to show
- * @param registry counts requests; {@code /metrics} shows it
+ * @param metrics counts requests; {@code /metrics} shows it
  * @param moreMetrics adds to {@code /metrics} at each scrape, on any thread
  */
 public record ApiOptions(
@@ -31,7 +30,7 @@ public record ApiOptions(
     WebAccess web,
     SignedTokens signedTokens,
     String version,
-    PrometheusMeterRegistry registry,
+    PortMetrics metrics,
     Consumer<MetricsText> moreMetrics) {
   /**
    * Limits on one request.
@@ -107,11 +106,7 @@ public record ApiOptions(
    *
    * @param tls null exactly where no address is https
    */
-  public static ApiOptions of(
-      List<Endpoint> listen,
-      ServerSSLOptions tls,
-      String version,
-      PrometheusMeterRegistry registry) {
+  public static ApiOptions of(List<Endpoint> listen, ServerSSLOptions tls, String version) {
     return new ApiOptions(
         listen,
         tls,
@@ -122,7 +117,7 @@ public record ApiOptions(
         WebAccess.OWN_PAGES,
         null,
         version,
-        registry,
+        new PortMetrics(),
         none -> {});
   }
 
@@ -192,7 +187,7 @@ public record ApiOptions(
         web,
         signedTokens,
         version,
-        registry,
+        metrics,
         moreMetrics);
   }
 
@@ -208,7 +203,7 @@ public record ApiOptions(
         web,
         tokens,
         version,
-        registry,
+        metrics,
         moreMetrics);
   }
 
@@ -224,7 +219,7 @@ public record ApiOptions(
         allowed,
         signedTokens,
         version,
-        registry,
+        metrics,
         moreMetrics);
   }
 
@@ -240,7 +235,7 @@ public record ApiOptions(
         web,
         signedTokens,
         version,
-        registry,
+        metrics,
         more);
   }
 
@@ -273,7 +268,7 @@ public record ApiOptions(
         web,
         signedTokens,
         version,
-        registry,
+        metrics,
         moreMetrics);
   }
 }

@@ -62,7 +62,7 @@ public final class ClientConnection {
   WriteBacklog backlog(EventLoopState loop) {
     if (backlog == null) {
       backlog =
-          WriteBacklog.install(
+          new WriteBacklog(
               connection, loop.replica()::writeShare, loop.options().timeouts().unreadMillis());
     }
     return backlog;

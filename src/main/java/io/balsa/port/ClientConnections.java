@@ -1,5 +1,6 @@
 package io.balsa.port;
 
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,10 +19,10 @@ import java.util.concurrent.TimeUnit;
  * its connection, and the memory reserved for it, for ever.
  */
 public final class ClientConnections {
-  /** How often {@link #check} must be called within the timeout. */
-  static final int CHECKS_PER_TIMEOUT = 4;
+  private static final int CHECKS_PER_TIMEOUT = 4;
 
   private final long timeoutNanos;
+  private final LazyTimer timer; // Scheduled while there are connections or calls.
   private final Map<HttpConnection, ClientConnection> connections = new HashMap<>();
   private long lastNumber;
 
@@ -29,7 +30,8 @@ public final class ClientConnections {
   final Set<InboundCall> awaitingClient = new HashSet<>();
   final Set<InboundCall> longCalls = new LinkedHashSet<>();
 
-  ClientConnections(long timeoutMillis) {
+  ClientConnections(Vertx vertx, long timeoutMillis) {
+    this.timer = new LazyTimer(vertx, timeoutMillis / CHECKS_PER_TIMEOUT).handler(this::check);
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
   }
 
@@ -40,6 +42,7 @@ public final class ClientConnections {
       known = new ClientConnection(connection, ++lastNumber);
       connections.put(connection, known);
       connection.closeHandler(none -> connections.remove(connection));
+      timer.schedule();
     }
     return known;
   }
@@ -49,7 +52,11 @@ public final class ClientConnections {
     return List.copyOf(longCalls);
   }
 
-  void check() {
+  private void check() {
+    if (connections.isEmpty() && awaitingClient.isEmpty() && longCalls.isEmpty()) {
+      return;
+    }
+    timer.schedule();
     long now = System.nanoTime();
     awaitingClient.stream()
         .filter(call -> now - call.awaitedSinceNanos() > timeoutNanos)

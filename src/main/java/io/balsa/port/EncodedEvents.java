@@ -38,11 +38,13 @@ public final class EncodedEvents {
   private record Encoded(byte[] bytes, long heapBytes) {}
 
   private final ResponsePool pool;
+  private final Runnable scheduleClear;
   private final Map<Key, Encoded> kept = new LinkedHashMap<>();
   private long usedBytes;
 
-  EncodedEvents(ResponsePool pool) {
+  EncodedEvents(ResponsePool pool, Runnable scheduleClear) {
     this.pool = pool;
+    this.scheduleClear = scheduleClear;
   }
 
   /** The revision in that form. The array is shared and must not be changed. */
@@ -60,6 +62,7 @@ public final class EncodedEvents {
       evictTo(bytesMax - heapBytes);
       kept.put(key, new Encoded(bytes, heapBytes));
       usedBytes += heapBytes;
+      scheduleClear.run();
     }
     return bytes;
   }
@@ -72,7 +75,7 @@ public final class EncodedEvents {
     }
   }
 
-  /** Called regularly: an entry is of use only while its revision is being delivered. */
+  /** An entry is of use only while its revision is being delivered. */
   void clear() {
     evictTo(0);
   }

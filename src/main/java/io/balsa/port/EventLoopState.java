@@ -19,23 +19,20 @@ public record EventLoopState(
   public static EventLoopState of(Vertx vertx, ApiOptions options, ReplicaClient replica) {
     PortMemory memory = options.memory();
     long idleMillis = options.timeouts().idleMillis();
-    ResponsePool responses = new ResponsePool(memory);
+    LazyTimer tidying = new LazyTimer(vertx, ResponsePool.CHECK_MILLIS);
+    ResponsePool responses = new ResponsePool(memory, tidying::schedule);
     CallAdmission admission =
         new CallAdmission(
             options.inFlight().maxRequests(), options.inFlight().maxWatches(), memory);
     memory.add(admission, responses);
-    ClientConnections connections = new ClientConnections(idleMillis);
-    EncodedEvents encoded = new EncodedEvents(responses);
+    ClientConnections connections = new ClientConnections(vertx, idleMillis);
+    EncodedEvents encoded = new EncodedEvents(responses, tidying::schedule);
     replica.answerProbes();
-    vertx.setPeriodic(
-        ResponsePool.CHECK_MILLIS,
-        none -> {
-          responses.check(System.nanoTime());
+    tidying.handler(
+        () -> {
           encoded.clear();
+          responses.check(System.nanoTime());
         });
-    vertx.setPeriodic(
-        Math.max(1, idleMillis / ClientConnections.CHECKS_PER_TIMEOUT),
-        none -> connections.check());
     return new EventLoopState(
         vertx,
         options,

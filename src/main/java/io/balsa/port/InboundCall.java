@@ -97,6 +97,15 @@ public abstract class InboundCall {
         : Credentials.NOBODY;
   }
 
+  /** Whether a request is gRPC, which only HTTP/2 can carry. */
+  public static boolean isGrpc(HttpServerRequest request) {
+    String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+    return type != null
+        && type.startsWith("application/grpc")
+        && !type.startsWith("application/grpc-web")
+        && request.version() == HttpVersion.HTTP_2;
+  }
+
   /** What the call shares with the others on its event loop. */
   public final EventLoopState loop() {
     return loop;

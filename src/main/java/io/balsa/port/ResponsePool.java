@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * response always has room, however long it is.
  */
 public final class ResponsePool {
-  /** How often {@link #check} must be called. */
+  /** How soon {@link #check} must be called once a stream waits. */
   static final long CHECK_MILLIS = 1_000;
 
   private static final int BULK_SHARE = 4; // The rest of the streams' room is for short messages.
@@ -28,6 +28,7 @@ public final class ResponsePool {
   private record WaitingAnswer(long bytes, Runnable step) {}
 
   private final PortMemory memory;
+  private final Runnable scheduleCheck;
   private final Deque<WaitingAnswer> waitingAnswers = new ArrayDeque<>();
   private final Set<ResponseStream> streams = new HashSet<>();
   private final Set<ResponseStream> waitingStreams = new LinkedHashSet<>();
@@ -35,7 +36,8 @@ public final class ResponsePool {
   private long streamingBytes;
   private boolean isAdmitting;
 
-  ResponsePool(PortMemory memory) {
+  ResponsePool(PortMemory memory, Runnable scheduleCheck) {
+    this.scheduleCheck = scheduleCheck;
     this.memory = memory;
   }
 
@@ -123,6 +125,7 @@ public final class ResponsePool {
       return true;
     }
     waitingStreams.add(stream);
+    scheduleCheck.run();
     return false;
   }
 

@@ -12,6 +12,10 @@
  * request, answer and watch shares of the member's memory budget. Limits that need Netty are in
  * {@code io.balsa.port.netty}.
  *
+ * <p>An event loop without connections is never woken: each check has a {@link
+ * io.balsa.port.LazyTimer}. An embedded member also loads no API before its first request, which
+ * waits in a {@link io.balsa.port.LazyApi}.
+ *
  * <p>Every call is an {@link io.balsa.port.InboundCall}, which returns all that it holds when it is
  * closed. A <em>long call</em> is a stream, or a call that waits for a lock. The calls in a batch
  * have no {@code InboundCall} of their own: {@link io.balsa.port.CarriedCalls} counts each as a

@@ -1,7 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.api.etcd.EtcdApi;
-import io.balsa.api.http.HttpApi;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.bus.ReplicaClient;
@@ -14,7 +12,6 @@ import io.balsa.port.netty.PortServer;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,13 +24,17 @@ import java.util.concurrent.TimeUnit;
 public final class ApiVerticle extends VerticleBase {
   private final ApiOptions options;
   private final Addresses addresses;
+  private final boolean isLazy;
   private final List<PortServer> servers = new ArrayList<>();
   private EventLoopState loop;
-  private HttpApi http;
-  private EtcdApi etcd;
 
-  /** The client port of the member at {@code addresses}. */
-  public ApiVerticle(ApiOptions options, Addresses addresses) {
+  /**
+   * The client port of the member at {@code addresses}.
+   *
+   * @param isLazy whether each API is loaded at its first request, and not before the port opens
+   */
+  public ApiVerticle(ApiOptions options, Addresses addresses, boolean isLazy) {
+    this.isLazy = isLazy;
     this.options = options;
     this.addresses = addresses;
   }
@@ -42,8 +43,11 @@ public final class ApiVerticle extends VerticleBase {
   public Future<?> start() {
     PassThroughCodec.register(vertx);
     loop = EventLoopState.of(vertx, options, new ReplicaClient(vertx, addresses));
-    etcd = new EtcdApi(loop);
-    http = new HttpApi(loop, etcd::serveJson);
+    ClientApis apis = new ClientApis(loop);
+    return isLazy ? listen(apis) : apis.load().compose(done -> listen(apis));
+  }
+
+  private Future<?> listen(ClientApis apis) {
     List<Future<HttpServer>> listening = new ArrayList<>();
     for (Endpoint address : options.listen()) {
       PortServer server =
@@ -55,7 +59,7 @@ public final class ApiVerticle extends VerticleBase {
               options.timeouts().stayMillis(),
               options.memory().connections(),
               loop::connected);
-      server.requestHandler(this::handle);
+      server.requestHandler(apis);
       servers.add(server);
       listening.add(
           ListenAddresses.listen(
@@ -88,12 +92,6 @@ public final class ApiVerticle extends VerticleBase {
       }
     }
     return Future.join(renewed);
-  }
-
-  private void handle(HttpServerRequest request) {
-    if (!etcd.serveGrpc(request)) {
-      http.handle(request);
-    }
   }
 
   /** The ports listened on once started, in the order of the options. */

@@ -21,9 +21,14 @@ public final class ClientVerticles {
   private final Vertx vertx;
   private final Addresses addresses;
   private final Deployments deployments;
+  private final boolean isLazy;
   private final List<ApiVerticle> apis = new ArrayList<>();
 
-  public ClientVerticles(Vertx vertx, Addresses addresses, ErrorTrap trap) {
+  /**
+   * @param isLazy whether each API is loaded at its first request, and not before its port opens
+   */
+  public ClientVerticles(Vertx vertx, Addresses addresses, ErrorTrap trap, boolean isLazy) {
+    this.isLazy = isLazy;
     this.vertx = vertx;
     this.addresses = addresses;
     this.deployments = new Deployments(vertx, trap::guardShared);
@@ -38,7 +43,7 @@ public final class ClientVerticles {
     return deployments
         .deploy(
             () -> {
-              ApiVerticle api = new ApiVerticle(options, addresses);
+              ApiVerticle api = new ApiVerticle(options, addresses, isLazy);
               apis.add(api);
               return api;
             },
@@ -59,7 +64,7 @@ public final class ClientVerticles {
   public Future<Void> deployMetrics(ApiOptions options, List<Endpoint> listen) {
     return listen.isEmpty()
         ? Future.succeededFuture()
-        : deployments.deploy(new MetricsVerticle(options, listen, addresses));
+        : deployments.deploy(new MetricsVerticle(options, listen, addresses, isLazy));
   }
 
   /** One for all instances: they share their sockets. */

@@ -8,14 +8,13 @@ import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.LazyApi;
 import io.balsa.port.netty.ClientServer;
 import io.balsa.port.netty.HeapSockets;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +27,7 @@ final class MetricsVerticle extends VerticleBase {
   private final ApiOptions options;
   private final List<Endpoint> listen;
   private final Addresses addresses;
+  private final boolean isLazy;
   private final List<HttpServer> servers = new ArrayList<>();
   private EventLoopState loop;
 
@@ -36,8 +36,10 @@ final class MetricsVerticle extends VerticleBase {
    *
    * @param options of the client port, whose metrics are shown
    * @param listen without TLS
+   * @param isLazy whether the API is loaded at its first request, and not before the port opens
    */
-  MetricsVerticle(ApiOptions options, List<Endpoint> listen, Addresses addresses) {
+  MetricsVerticle(ApiOptions options, List<Endpoint> listen, Addresses addresses, boolean isLazy) {
+    this.isLazy = isLazy;
     this.options = options;
     this.listen = listen;
     this.addresses = addresses;
@@ -47,7 +49,11 @@ final class MetricsVerticle extends VerticleBase {
   public Future<?> start() {
     PassThroughCodec.register(vertx);
     loop = EventLoopState.of(vertx, options, new ReplicaClient(vertx, addresses));
-    Handler<HttpServerRequest> http = HttpApi.monitoring(loop);
+    LazyApi http = new LazyApi(vertx, () -> HttpApi.monitoring(loop));
+    return isLazy ? listen(http) : http.load().compose(done -> listen(http));
+  }
+
+  private Future<?> listen(LazyApi http) {
     HttpServerOptions server =
         new HttpServerOptions()
             .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)

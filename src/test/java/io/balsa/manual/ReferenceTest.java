@@ -93,12 +93,16 @@ class ReferenceTest {
   void eachMetricStandsOnce() throws IOException {
     List<String> exported = new ArrayList<>();
     Pattern written = Pattern.compile("\"((?:balsa|etcd|process)_[a-z_]+)\"");
-    for (String source : List.of("api/http/MemberMetrics.java", "verticle/peer/PeerMetrics.java")) {
+    for (String source :
+        List.of(
+            "api/http/MemberMetrics.java",
+            "member/MemberOptions.java",
+            "port/PortMetrics.java",
+            "verticle/peer/PeerMetrics.java")) {
       exported.addAll(find(written, Files.readString(SOURCES.resolve(source))));
     }
     exported.addAll(meters("Counter", "_total"));
     exported.addAll(meters("Timer", "_seconds"));
-    exported.addAll(meters("Gauge", "_bytes"));
 
     assertThat(Page.of("docs/monitor.md").table("metric"))
         .flatExtracting(row -> find(CODE, row.get(0)))

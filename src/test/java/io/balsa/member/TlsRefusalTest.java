@@ -231,11 +231,9 @@ class TlsRefusalTest {
     boolean tls = !name.equals("cleartext");
     return new ApiVerticle(
         ApiOptions.of(
-            List.of(new Endpoint(tls, "127.0.0.1", 0)),
-            tls ? serverOptions(name) : null,
-            "1",
-            MemberOptions.metrics(1)),
-        new Addresses(addresses));
+            List.of(new Endpoint(tls, "127.0.0.1", 0)), tls ? serverOptions(name) : null, "1"),
+        new Addresses(addresses),
+        /* isLazy= */ true);
   }
 
   private static ServerSSLOptions serverOptions(String name) {

@@ -19,7 +19,7 @@ class CallAdmissionTest {
   /** The port's half of each share, for 16 event loops. */
   private static PortMemory ofBudget(long bytes) {
     MemoryBudget budget = new MemoryBudget(bytes);
-    return ApiOptions.of(List.of(new Endpoint(false, "127.0.0.1", 0)), null, "", null)
+    return ApiOptions.of(List.of(new Endpoint(false, "127.0.0.1", 0)), null, "")
         .within(
             budget.requestBytes() / 2,
             budget.answerBytes() / 2,
@@ -37,7 +37,7 @@ class CallAdmissionTest {
       untilRefused(() -> loop.hold(100_000));
       untilRefused(() -> loop.enterRequest(0, STREAM_BYTES));
       untilRefused(() -> loop.enterLongCall(0));
-      ResponsePool pool = new ResponsePool(small);
+      ResponsePool pool = new ResponsePool(small, () -> {});
       assertThat(pool.tryHoldAnswer(200_000)).isTrue();
       assertThat(pool.tryHoldAnswer(200_000)).isFalse();
     }

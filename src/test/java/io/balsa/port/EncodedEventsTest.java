@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** It may keep 10,000 bytes: four revisions that count 1,000 bytes and encode to as many. */
 class EncodedEventsTest {
-  private final ResponsePool pool = new ResponsePool(new PortMemory(1 << 20, 0, 160_000, 1, 0));
-  private final EncodedEvents events = new EncodedEvents(pool);
+  private final ResponsePool pool =
+      new ResponsePool(new PortMemory(1 << 20, 0, 160_000, 1, 0), () -> {});
+  private final EncodedEvents events = new EncodedEvents(pool, () -> {});
   private final List<Long> encoded = new ArrayList<>();
   private final EncodedEvents.Form form =
       changed -> {

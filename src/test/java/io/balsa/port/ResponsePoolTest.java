@@ -8,11 +8,15 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Room for answers: 100 bytes for those that wait, 200 for all. For streams: 40,000. */
 class ResponsePoolTest {
-  private final ResponsePool pool = new ResponsePool(new PortMemory(1 << 20, 200, 40_000, 1, 0));
+  private final AtomicInteger scheduledChecks = new AtomicInteger();
+  private final ResponsePool pool =
+      new ResponsePool(
+          new PortMemory(1 << 20, 200, 40_000, 1, 0), scheduledChecks::incrementAndGet);
   private final List<String> admitted = new ArrayList<>();
 
   private void wait(String name, long bytes) {
@@ -77,6 +81,23 @@ class ResponsePoolTest {
 
     assertThat(stalled.stream.hasRoomFor(0)).isFalse();
     assertThat(other.hadRoomWhenWoken).isTrue();
+  }
+
+  @Test
+  void checksAreScheduledOnlyWhileAStreamWaits() {
+    Client stalled = new Client();
+    Client other = new Client();
+    other.wantedBytes = 50_000;
+    stalled.stream.send(out -> out.appendBytes(new byte[10_000]));
+    assertThat(scheduledChecks).hasValue(0);
+
+    assertThat(other.stream.hasRoomFor(50_000)).isFalse();
+    assertThat(scheduledChecks).hasValue(1);
+    pool.check(System.nanoTime());
+    assertThat(scheduledChecks).hasValue(2);
+
+    pool.check(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+    assertThat(scheduledChecks).hasValue(2);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import io.balsa.api.etcd.service.AuthService;
 import io.balsa.api.etcd.service.ClusterService;
 import io.balsa.api.etcd.service.ElectionService;
@@ -26,6 +25,7 @@ import io.balsa.api.etcd.transport.UnaryMethod;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.netty.ShortAnswers;
 import io.balsa.protocol.GrpcCode;
+import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.HashMap;
@@ -35,22 +35,21 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The v3 API of etcd on one event loop: gRPC, and the same methods as JSON. */
-public final class EtcdApi {
+public final class EtcdApi implements Handler<HttpServerRequest> {
   private static final int METHOD_NOT_ALLOWED = 405;
-  private static final String GATEWAY_PREFIX = "/v3"; // Of /v3/ and /v3beta/.
-  private static final long METRICS_MILLIS = 1_000; // Less than between two scrapes.
 
   private final EventLoopState loop;
   private final GrpcMetrics metrics;
   private final ShortAnswers answers;
   private final Map<String, UnaryMethod> unary = new HashMap<>();
   private final Map<String, StreamMethod> streaming = new HashMap<>();
-  private JsonGateway gateway; // Null until it is needed.
+  private final LeaderCheck leaderCheck;
 
-  /** Call it in the verticle that it will serve: its timers end with that. */
+  /** Must be called on the context that it will serve. Blocks while it loads classes. */
   public EtcdApi(EventLoopState loop) {
     this.loop = loop;
-    this.metrics = new GrpcMetrics(loop.options().registry(), EtcdApi::type);
+    this.metrics = new GrpcMetrics(loop, EtcdApi::type);
+    this.leaderCheck = new LeaderCheck(loop);
     this.answers = new ShortAnswers(loop.vertx());
     new KvService(loop).register(unary);
     new AuthService(loop).register(unary);
@@ -65,8 +64,6 @@ public final class EtcdApi {
     streaming.put(Observation.METHOD, Observation::new);
     streaming.put(HealthWatch.METHOD, HealthWatch::new);
     new Reflection().register(streaming);
-    LeaderCheck.start(loop);
-    loop.vertx().setPeriodic(METRICS_MILLIS, none -> metrics.count());
   }
 
   /** The paths of all methods that are served over gRPC. */
@@ -76,35 +73,21 @@ public final class EtcdApi {
     return all;
   }
 
-  /** The paths that are served as JSON, with the message that each takes. */
-  Map<String, Descriptor> gatewayPaths() {
-    return gateway().paths();
+  /** Builds the JSON gateway to the same methods. Blocks while it loads classes. */
+  public JsonGateway gateway() {
+    return new JsonGateway(loop, leaderCheck, Reflection.served(), unary, streaming);
   }
 
-  /** Serves a request if it is JSON for this API; returns whether it is. */
-  public boolean serveJson(HttpServerRequest request) {
-    return request.path().startsWith(GATEWAY_PREFIX) && gateway().serve(request);
-  }
-
-  private JsonGateway gateway() {
-    if (gateway == null) {
-      gateway = new JsonGateway(loop, Reflection.served(), unary, streaming);
-    }
-    return gateway;
-  }
-
-  /** Serves a request if it is gRPC; returns whether it is. */
-  public boolean serveGrpc(HttpServerRequest request) {
-    if (!GrpcCall.isGrpc(request)) {
-      return false;
-    }
+  /** Serves a gRPC request. */
+  @Override
+  public void handle(HttpServerRequest request) {
     if (!HttpMethod.POST.equals(request.method())) { // Status and text of gRPC for Go.
       String text =
           "Received a HEADERS frame with :method \"" + request.method() + "\" which should be POST";
       GrpcCall.refuse(
           request.response().setStatusCode(METHOD_NOT_ALLOWED),
           new StatusException(GrpcCode.INTERNAL, text));
-      return true;
+      return;
     }
     UnaryMethod method = unary.get(request.path());
     StreamMethod stream = method == null ? streaming.get(request.path()) : null;
@@ -112,12 +95,11 @@ public final class EtcdApi {
       new GrpcCall(loop, answers, metrics.begin(request), request, method).begin();
     } else if (stream != null) {
       metrics.open(request);
-      new GrpcStream(loop, request).begin(stream);
+      new GrpcStream(loop, request).begin(stream, leaderCheck);
     } else {
       GrpcCall.refuse(
           request.response(), new StatusException(GrpcCode.UNIMPLEMENTED, unknown(request.path())));
     }
-    return true;
   }
 
   /** The text of gRPC for Go, which etcd is built with. */

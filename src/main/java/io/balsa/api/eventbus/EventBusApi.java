@@ -72,7 +72,6 @@ public final class EventBusApi {
                 status.found(found.status());
               }
             });
-    vertx.setPeriodic(Math.max(1, options.stallMillis() / 10), timer -> watches.tick());
     return Future.all(
             List.of(
                 consume(EventBusNames.KV, kv::take),

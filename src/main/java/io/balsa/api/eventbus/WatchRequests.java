@@ -5,6 +5,7 @@ import io.balsa.bus.ReplicaClient;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.port.CallAdmission;
+import io.balsa.port.LazyTimer;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
@@ -19,6 +20,8 @@ import java.util.Map;
 
 /** Opens and closes watches, and looks after those that are open. */
 final class WatchRequests {
+  private static final int TICKS_PER_STALL = 10;
+
   private final Vertx vertx;
   private final EventBusOptions options;
   private final ReplicaClient replica;
@@ -27,6 +30,7 @@ final class WatchRequests {
   private final CallAdmission admission;
   private final String control;
   private final Map<String, WatchDelivery> open = new LinkedHashMap<>();
+  private final LazyTimer timer; // Scheduled while watches are open.
   private boolean stopping;
 
   /** Whoever opens a watch is told to close it at {@code control}, which only this member has. */
@@ -43,6 +47,7 @@ final class WatchRequests {
     this.collector = collector;
     this.admission = admission;
     this.control = control;
+    this.timer = new LazyTimer(vertx, options.stallMillis() / TICKS_PER_STALL).handler(this::tick);
   }
 
   void take(Message<Object> message) {
@@ -89,6 +94,7 @@ final class WatchRequests {
     delivery.ended.future().onSuccess(none -> open.remove(delivery.id));
     delivery.freed.future().onSuccess(none -> admission.leaveLongCall(0));
     open.put(delivery.id, delivery);
+    timer.schedule();
     delivery.begin();
   }
 
@@ -115,8 +121,10 @@ final class WatchRequests {
     request.message().reply(new JsonObject().put("closed", delivery != null));
   }
 
-  /** Time has passed. */
-  void tick() {
+  private void tick() {
+    if (!open.isEmpty()) {
+      timer.schedule();
+    }
     long nowNanos = System.nanoTime();
     List.copyOf(open.values()).forEach(delivery -> delivery.tick(nowNanos));
   }

@@ -18,7 +18,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
   private final DocumentResource documents;
 
   /**
-   * Must be called on the event loop that it will serve.
+   * Must be called on the context that it will serve. Blocks while it loads classes.
    *
    * @param gateway serves the request if its path is one of etcd's JSON gateway, and says so
    */
@@ -39,7 +39,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.refuseOtherMethods();
   }
 
-  /** Serves metrics and health checks on the calling event loop, and refuses everything else. */
+  /** Serves metrics and health checks on the calling context, and refuses everything else. */
   public static Handler<HttpServerRequest> monitoring(EventLoopState loop) {
     HttpRouter router = new HttpRouter(loop);
     routeMonitoring(router, new StatusResource(loop));

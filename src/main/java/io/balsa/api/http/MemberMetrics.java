@@ -64,7 +64,7 @@ final class MemberMetrics {
       status.surroundings().backups().ifPresent(page::backups);
     }
     options.moreMetrics().accept(page.metrics);
-    String text = page.metrics + options.registry().scrape();
+    String text = page.metrics + options.metrics().scrape();
     return Buffer.buffer(text.getBytes(StandardCharsets.UTF_8)); // Of a string it takes more room.
   }
 

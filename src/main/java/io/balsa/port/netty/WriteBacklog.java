@@ -1,7 +1,6 @@
 package io.balsa.port.netty;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.Future;
@@ -16,29 +15,21 @@ import java.util.function.IntSupplier;
  * <p>A connection whose writes are not answered is read on, so that its pings and other calls are
  * served and admission refuses what is too much. Confined to one event loop.
  */
-public final class WriteBacklog extends ChannelOutboundHandlerAdapter {
-  private final ChannelHandlerContext http2;
+public final class WriteBacklog {
+  private final ReadPauses reading;
+  private final EventExecutor loop;
   private final IntSupplier share;
   private final long pauseMillisMax;
   private int writes;
   private Future<?> pause; // Its timer; null while the connection is read.
   private boolean isStalled; // No write has ended since a pause took too long.
 
-  private WriteBacklog(ChannelHandlerContext http2, IntSupplier share, long pauseMillisMax) {
-    this.http2 = http2;
+  /** For a connection that may have {@code share} open writes, which changes with the load. */
+  public WriteBacklog(HttpConnection connection, IntSupplier share, long pauseMillisMax) {
+    this.reading = ReadPauses.of(connection);
+    this.loop = ((ConnectionBase) connection).channelHandlerContext().executor();
     this.share = share;
     this.pauseMillisMax = pauseMillisMax;
-  }
-
-  /** For a connection that may have {@code share} open writes, which changes with the load. */
-  public static WriteBacklog install(
-      HttpConnection connection, IntSupplier share, long pauseMillisMax) {
-    ChannelHandlerContext http2 = ((ConnectionBase) connection).channelHandlerContext();
-    WriteBacklog backlog = new WriteBacklog(http2, share, pauseMillisMax);
-    if (http2.channel().isActive()) { // A closed channel has no handlers.
-      http2.pipeline().addBefore(http2.name(), null, backlog);
-    }
-    return backlog;
   }
 
   /** A write goes to the replica. */
@@ -46,8 +37,8 @@ public final class WriteBacklog extends ChannelOutboundHandlerAdapter {
     writes++;
     if (hasItsShare() && pause == null && !isStalled) {
 
-      pause = http2.executor().schedule(this::stalled, pauseMillisMax, TimeUnit.MILLISECONDS);
-      http2.channel().config().setAutoRead(false);
+      pause = loop.schedule(this::stalled, pauseMillisMax, TimeUnit.MILLISECONDS);
+      reading.pause();
     }
   }
 
@@ -72,14 +63,6 @@ public final class WriteBacklog extends ChannelOutboundHandlerAdapter {
 
   private void resume() {
     pause = null;
-    http2.channel().config().setAutoRead(true);
-  }
-
-  /** Netty's handler of HTTP/2 asks for the next bytes after each read, whatever the setting. */
-  @Override
-  public void read(ChannelHandlerContext context) {
-    if (pause == null) {
-      context.read();
-    }
+    reading.resume();
   }
 }

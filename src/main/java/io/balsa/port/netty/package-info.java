@@ -6,9 +6,10 @@
  *
  * <ul>
  *   <li>Limits, described in {@code io.balsa.port}: {@code DescriptorReserve} (through {@code
- *       AcceptedConnections}), {@code ReadShare}, {@code WriteBacklog}, {@code OpenStreams}.
+ *       AcceptedConnections}), {@code ReadShare}, {@code WriteBacklog} (through {@code
+ *       ReadPauses}), {@code OpenStreams}.
  *   <li>Fixes for clients that Vert.x would fail: {@code AuthorityRepair}, {@code UpgradeOffers},
- *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}.
+ *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}, {@code OrderlyServer}.
  *   <li>Little direct memory, on all ports and in clients: {@code HeapSockets}, {@code
  *       PiecewiseWrites}.
  *   <li>Speed: {@code ShortAnswers}.

@@ -20,8 +20,6 @@ import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.netty.ClientServer;
 import io.balsa.port.netty.ConnectionMemory;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -141,15 +139,9 @@ public final class GrpcPuts {
   }
 
   private static Path ownPath(Vertx vertx) {
-    ApiOptions options =
-        ApiOptions.of(
-            List.of(new Endpoint(false, "127.0.0.1", 0)),
-            null,
-            "bench",
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+    ApiOptions options = ApiOptions.of(List.of(new Endpoint(false, "127.0.0.1", 0)), null, "bench");
     return () ->
-        new EtcdApi(EventLoopState.of(vertx, options, new ReplicaClient(vertx, ADDRESSES)))
-            ::serveGrpc;
+        new EtcdApi(EventLoopState.of(vertx, options, new ReplicaClient(vertx, ADDRESSES)));
   }
 
   private static Path generalPath(Vertx vertx) {

@@ -402,6 +402,7 @@ class AuthCallsTest {
             plain.web(),
             Optional.of(tokens),
             plain.machines(),
+            plain.isEmbedded(),
             plain.process()));
   }
 

@@ -11,8 +11,6 @@ import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Endpoint;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -34,15 +32,11 @@ public record EtcdPaths(Map<String, Descriptor> grpc, Map<String, Descriptor> js
     vertx.runOnContext(
         none -> {
           ApiOptions options =
-              ApiOptions.of(
-                  List.of(new Endpoint(false, "127.0.0.1", 0)),
-                  null,
-                  "",
-                  new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+              ApiOptions.of(List.of(new Endpoint(false, "127.0.0.1", 0)), null, "");
           EventLoopState loop =
               EventLoopState.of(vertx, options, new ReplicaClient(vertx, Addresses.of(0)));
           EtcdApi api = new EtcdApi(loop);
-          found.complete(new EtcdPaths(grpc(api), api.gatewayPaths()));
+          found.complete(new EtcdPaths(grpc(api), api.gateway().paths()));
         });
     return found.future();
   }

@@ -8,8 +8,6 @@ import io.balsa.engine.GatedReplica;
 import io.balsa.kit.RawHttp;
 import io.balsa.port.ApiOptions;
 import io.balsa.verticle.ApiVerticle;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -36,13 +34,8 @@ public final class ApiServer implements AutoCloseable {
   private ApiServer(Vertx vertx, UnaryOperator<ApiOptions> change) {
     this.vertx = vertx;
     replica = new GatedReplica(addresses);
-    ApiOptions options =
-        ApiOptions.of(
-            List.of(CLEARTEXT),
-            null,
-            "1.2.3",
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-    ApiVerticle api = new ApiVerticle(change.apply(options), addresses);
+    ApiOptions options = ApiOptions.of(List.of(CLEARTEXT), null, "1.2.3");
+    ApiVerticle api = new ApiVerticle(change.apply(options), addresses, /* isLazy= */ true);
     replicaDeployment = await(vertx.deployVerticle(replica));
     deployment = await(vertx.deployVerticle(api));
     ports = api.ports();

@@ -341,8 +341,7 @@ class TransportTest {
                 ApiOptions.of(
                     List.of(new Endpoint(true, "127.0.0.1", 0), ApiServer.CLEARTEXT),
                     new ServerSSLOptions().setKeyCertOptions(key),
-                    "1.2.3",
-                    options.registry()));
+                    "1.2.3"));
     try (RawHttp cleartext = new RawHttp(server.ports.get(1))) {
       assertThat(cleartext.send("GET", "/version").status()).isEqualTo(200);
     }

@@ -142,7 +142,7 @@ public abstract class EtcdCall extends InboundCall {
       if (token == null) {
         token = request.getHeader(HttpHeaders.AUTHORIZATION);
       }
-      credentials = identify(token, GrpcCall.isGrpc(request));
+      credentials = identify(token, isGrpc(request));
     }
     return credentials;
   }

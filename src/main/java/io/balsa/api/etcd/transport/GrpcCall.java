@@ -11,7 +11,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
@@ -23,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcCall extends UnaryCall implements ShortAnswers.Call {
   static final int PREFIX_BYTES = 5; // Of a message: whether it is compressed, and its length.
   private static final String GRPC = "application/grpc";
-  private static final String GRPC_WEB = "application/grpc-web"; // Another protocol.
   private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized(GRPC);
   private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
   private static final CharSequence MESSAGE = HttpHeaders.createOptimized("grpc-message");
@@ -45,15 +43,6 @@ public final class GrpcCall extends UnaryCall implements ShortAnswers.Call {
     super(loop, request, method);
     this.answers = answers;
     this.metrics = metrics;
-  }
-
-  /** Whether a request is one of gRPC. */
-  public static boolean isGrpc(HttpServerRequest request) {
-    String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
-    return type != null
-        && type.startsWith(GRPC)
-        && !type.startsWith(GRPC_WEB)
-        && request.version() == HttpVersion.HTTP_2;
   }
 
   @Override

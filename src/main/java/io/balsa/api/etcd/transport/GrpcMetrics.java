@@ -1,5 +1,8 @@
 package io.balsa.api.etcd.transport;
 
+import io.balsa.port.EventLoopState;
+import io.balsa.port.LazyTimer;
+import io.balsa.port.PortMetrics;
 import io.balsa.protocol.GrpcCode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,32 +29,27 @@ public final class GrpcMetrics {
   private static final String UNKNOWN = "unknown";
   private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
   private static final int CLIENT_VERSIONS_MAX = 32; // Whatever clients send, labels stay few.
+  private static final long COUNT_MILLIS = 1_000; // Less than between two scrapes.
   private static final Duration[] BUCKETS =
       IntStream.of(5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000)
           .mapToObj(Duration::ofMillis)
           .toArray(Duration[]::new);
 
+  private final PortMetrics port;
   private final MeterRegistry registry;
   private final UnaryOperator<String> types;
   private final Map<String, Method> methods = new HashMap<>(); // By path.
   private final Map<String, Counter> unaryClients = new HashMap<>(); // By their version.
   private final Map<String, Counter> streamClients = new HashMap<>();
-  private final Counter received;
-  private final Counter sent;
+  private final LazyTimer timer;
   private final Set<Stream> streams = new HashSet<>();
 
   /** {@code types} gives the label {@code grpc_type} of a path. */
-  public GrpcMetrics(MeterRegistry registry, UnaryOperator<String> types) {
+  public GrpcMetrics(EventLoopState loop, UnaryOperator<String> types) {
     this.types = types;
-    this.registry = registry;
-    this.received =
-        Counter.builder("etcd.network.client.grpc.received.bytes")
-            .description("Message bytes received from gRPC clients")
-            .register(registry);
-    this.sent =
-        Counter.builder("etcd.network.client.grpc.sent.bytes")
-            .description("Message bytes sent to gRPC clients")
-            .register(registry);
+    this.port = loop.options().metrics();
+    this.registry = port.registry();
+    this.timer = new LazyTimer(loop.vertx(), COUNT_MILLIS).handler(this::count);
   }
 
   /** A unary call has arrived. Its path must be one that is served. */
@@ -63,6 +61,7 @@ public final class GrpcMetrics {
   public void open(HttpServerRequest request) {
     Stream stream = new Stream(request, begin(request, true));
     streams.add(stream);
+    timer.schedule();
     request.response().endHandler(none -> stream.end());
   }
 
@@ -74,7 +73,10 @@ public final class GrpcMetrics {
   }
 
   /** Counts what the open streams have carried so far. */
-  public void count() {
+  private void count() {
+    if (!streams.isEmpty()) {
+      timer.schedule();
+    }
     for (Stream stream : List.copyOf(streams)) {
       if (stream.request.response().closed()) { // Without a word to its handler.
         stream.end();
@@ -134,8 +136,7 @@ public final class GrpcMetrics {
 
     /** A unary call was answered. */
     void answered(GrpcCode code, long startNanos, long receivedBytes, long sentBytes) {
-      received.increment(receivedBytes);
-      sent.increment(sentBytes);
+      port.countGrpc(receivedBytes, sentBytes);
       time.record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
       handled(code);
     }
@@ -171,8 +172,7 @@ public final class GrpcMetrics {
     private void count() {
       long read = request.bytesRead();
       long written = request.response().bytesWritten();
-      received.increment(read - receivedBytes);
-      sent.increment(written - sentBytes);
+      port.countGrpc(read - receivedBytes, written - sentBytes);
       receivedBytes = read;
       sentBytes = written;
     }

@@ -80,6 +80,7 @@ public final class JsonGateway {
       """;
 
   private final EventLoopState loop;
+  private final LeaderCheck leaderCheck;
   private final Map<String, Route> routes = new HashMap<>();
 
   /**
@@ -100,10 +101,12 @@ public final class JsonGateway {
 
   public JsonGateway(
       EventLoopState loop,
+      LeaderCheck leaderCheck,
       List<FileDescriptor> served,
       Map<String, UnaryMethod> unary,
       Map<String, StreamMethod> streaming) {
     this.loop = loop;
+    this.leaderCheck = leaderCheck;
     Map<String, MethodDescriptor> described = new HashMap<>();
     for (FileDescriptor file : served) {
       file.getServices().stream()
@@ -149,7 +152,9 @@ public final class JsonGateway {
     if (route.stream() != null && request.canUpgradeToWebSocket()) {
       request
           .toWebSocket()
-          .onSuccess(socket -> new JsonSocket(loop, request, route, socket).begin(route.stream()));
+          .onSuccess(
+              socket ->
+                  new JsonSocket(loop, request, route, socket).begin(route.stream(), leaderCheck));
     } else if (request.method() != HttpMethod.POST) {
       request
           .response()
@@ -159,7 +164,7 @@ public final class JsonGateway {
     } else if (route.unary() != null) {
       new JsonCall(loop, request, route).begin();
     } else {
-      new JsonStream(loop, request, route).begin(route.stream());
+      new JsonStream(loop, request, route).begin(route.stream(), leaderCheck);
     }
     return true;
   }

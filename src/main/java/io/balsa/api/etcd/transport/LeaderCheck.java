@@ -4,6 +4,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.LazyTimer;
 import java.util.stream.Stream;
 
 /**
@@ -15,16 +16,18 @@ public final class LeaderCheck {
   private static final int LEADERLESS_CHECKS_MAX = 3;
 
   private final EventLoopState loop;
+  private final LazyTimer timer;
   private int leaderlessChecks;
 
-  private LeaderCheck(EventLoopState loop) {
+  /** Call this on the context of the loop's verticle. */
+  public LeaderCheck(EventLoopState loop) {
     this.loop = loop;
+    this.timer = new LazyTimer(loop.vertx(), CHECK_MILLIS).handler(this::ask);
   }
 
-  /** Checks until the calling verticle is undeployed. */
-  public static void start(EventLoopState loop) {
-    LeaderCheck check = new LeaderCheck(loop);
-    loop.vertx().setPeriodic(CHECK_MILLIS, none -> check.ask());
+  /** A stream that needs a leader has begun. The checks go on while there is one. */
+  void schedule() {
+    timer.schedule();
   }
 
   private Stream<StreamCall> streamsThatNeedALeader() {
@@ -39,6 +42,7 @@ public final class LeaderCheck {
       leaderlessChecks = 0;
       return;
     }
+    timer.schedule();
     long millis = loop.options().timeouts().requestMillis();
     loop.replica()
         .call(new Request.MemberList(), millis, Credentials.TRUSTED)

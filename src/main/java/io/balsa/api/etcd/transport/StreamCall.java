@@ -166,7 +166,7 @@ public abstract class StreamCall extends EtcdCall
   // ---- From the first byte to the last
 
   /** Serves the call. */
-  public final void begin(StreamMethod method) {
+  public final void begin(StreamMethod method, LeaderCheck leaderCheck) {
     run(
         () -> {
           whenGone(this::gone);
@@ -181,6 +181,9 @@ public abstract class StreamCall extends EtcdCall
           credentials(); // Of the time when the call begins.
           if (awaitsContinue()) {
             inviteBody();
+          }
+          if (needsLeader()) {
+            leaderCheck.schedule();
           }
           in.pause();
           askLeader(needsLeader(), () -> open(method));
