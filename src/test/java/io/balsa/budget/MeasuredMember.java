@@ -8,6 +8,7 @@ import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Echo;
+import io.balsa.kit.Http;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -77,6 +78,7 @@ final class MeasuredMember implements AutoCloseable {
                 .setRequestTimeoutMillis(LIMIT.toMillis())
                 .addMachine(new Echo(MACHINE)));
     member.awaitReady();
+    Http.get(member.port(), "/v3"); // Loads all APIs, whose classes belong to no request.
     silent = vertx.eventBus().localConsumer(SILENT, event -> {});
     raft = member.addresses().raft();
     context = vertx.getOrCreateContext();
