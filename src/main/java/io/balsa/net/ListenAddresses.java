@@ -197,10 +197,11 @@ public final class ListenAddresses implements AutoCloseable {
    *
    * @param host a name or an IP address
    * @param port 0 picks a free one
+   * @param advice how to choose another address
    * @return fails with a message that names the address
    */
   public static Future<HttpServer> listen(
-      Vertx vertx, HttpServer server, String host, int port, String sharing) {
+      Vertx vertx, HttpServer server, String host, int port, String sharing, String advice) {
     return vertx
         .executeBlocking(
             () -> {
@@ -215,12 +216,9 @@ public final class ListenAddresses implements AutoCloseable {
             failure ->
                 Future.failedFuture(
                     new IOException(
-                        "cannot listen on "
-                            + Endpoint.urlHost(host)
-                            + ":"
-                            + port
-                            + ": "
-                            + reason(failure),
+                        Text.format(
+                            "cannot listen on %s:%d: %s; %s",
+                            Endpoint.urlHost(host), port, reason(failure), advice),
                         failure)));
   }
 

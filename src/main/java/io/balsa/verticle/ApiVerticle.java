@@ -22,6 +22,9 @@ import java.util.concurrent.TimeUnit;
  * instances listen on the same addresses and share the connections.
  */
 public final class ApiVerticle extends VerticleBase {
+  private static final String ADVICE =
+      "change listen-client-urls, which an embedded member can also set to none";
+
   private final ApiOptions options;
   private final Addresses addresses;
   private final boolean isLazy;
@@ -63,7 +66,7 @@ public final class ApiVerticle extends VerticleBase {
       servers.add(server);
       listening.add(
           ListenAddresses.listen(
-              vertx, server, address.host(), address.port(), addresses.prefix()));
+              vertx, server, address.host(), address.port(), addresses.prefix(), ADVICE));
     }
     return Future.all(listening);
   }

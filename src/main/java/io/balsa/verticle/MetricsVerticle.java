@@ -71,7 +71,8 @@ final class MetricsVerticle extends VerticleBase {
               servers.get(servers.size() - 1),
               address.host(),
               address.port(),
-              addresses.prefix() + " metrics"));
+              addresses.prefix() + " metrics",
+              "change listen-metrics-urls"));
     }
     return Future.all(listening);
   }

@@ -76,12 +76,12 @@ class SharedAddressTest {
     await(own.listen(port, HOST));
     String refusal =
         "cannot listen on 127.0.0.1:%d: another server, of this application or of another process,"
-            + " has that address";
+            + " has that address; change listen-%s-urls";
 
     assertThatThrownBy(() -> await(start("client", url(port), url(Ports.free()))))
-        .hasStackTraceContaining(refusal.formatted(port));
+        .hasStackTraceContaining(refusal.formatted(port, "client"));
     assertThatThrownBy(() -> await(start("peer", url(Ports.free()), url(port))))
-        .hasStackTraceContaining(refusal.formatted(port));
+        .hasStackTraceContaining(refusal.formatted(port, "peer"));
 
     await(own.close());
     int peer = Ports.free();

@@ -34,7 +34,8 @@ class ListenAddressesTest {
 
   private HttpServer listen(int port) {
     HttpServer server = vertx.createHttpServer().requestHandler(request -> {});
-    return await(ListenAddresses.listen(vertx, server, "127.0.0.1", port, "test"));
+    return await(
+        ListenAddresses.listen(vertx, server, "127.0.0.1", port, "test", "choose another"));
   }
 
   /** An event loop runs its tasks for up to a second before it selects. */

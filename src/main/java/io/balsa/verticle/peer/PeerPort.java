@@ -229,7 +229,12 @@ public final class PeerPort {
 
   private Future<HttpServer> listen(HttpServer server, String host, int port) {
     return ListenAddresses.listen(
-        vertx, server, host, port, "peer " + Long.toHexString(options.memberId()));
+        vertx,
+        server,
+        host,
+        port,
+        "peer " + Long.toHexString(options.memberId()),
+        "change listen-peer-urls");
   }
 
   /** Replaces the certificates for new connections. */
