@@ -19,7 +19,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,12 +36,7 @@ public final class PeerTransport {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
   private static final long STATUS_MILLIS = 1_000;
   private static final long VALUES_MILLIS = 2_500;
-  private static final long NO_TIMER = -1;
   private static final int GUESTS_MAX = 64; // All members may be new to it, the leader among them.
-  // How long a follower may learn later that entries are committed, if nothing else is to be sent.
-  // The next append usually comes sooner and takes the news along, which halves the frames.
-  private static final long COMMIT_NEWS_MILLIS = 1;
-  private static final long FORWARDER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Traces traces;
   private final Vertx vertx;
@@ -69,10 +62,6 @@ public final class PeerTransport {
   private final Counters strangers = new Counters(); // The traffic of unknown members.
 
   private volatile Optional<PeerOptions.Tls> tls; // As renewed last.
-  private boolean flushing; // A flush is scheduled, after the waiting inputs.
-  private long newsTimer = NO_TIMER; // Flushes messages that can wait.
-  // When a member last forwarded requests of its clients: it answers them once it has the news.
-  private final Map<Long, Long> forwardedNanos = new HashMap<>();
   private boolean toldRemoved; // Whether the raft loop knows that this member was removed.
 
   /**
@@ -136,11 +125,6 @@ public final class PeerTransport {
     }
     if (traces != null) {
       batch.traces().forEach(traces::add); // Before the raft loop stores the entries.
-    }
-    for (Message message : batch.messages()) {
-      if (message instanceof Message.Propose) {
-        forwardedNanos.put(message.from(), System.nanoTime());
-      }
     }
     raft(new RaftInput.FromPeer(batch.messages()));
   }
@@ -274,14 +258,13 @@ public final class PeerTransport {
                         : askInTurn(urls.subList(1, urls.size()), ask));
   }
 
+  /** The raft loop sends once for all inputs of a turn, so each member gets one frame for them. */
   private void send(List<Message> messages) {
     if (gate.isDisqualified()) {
       return;
     }
-    boolean canWait = true;
     for (int i = 0; i < messages.size(); i++) {
       Message message = messages.get(i);
-      canWait &= canWait(message);
       MessageLink link = links.get(message.to());
       if (message instanceof Message.InstallSnapshot install) {
         sendSnapshot(install, link);
@@ -291,30 +274,6 @@ public final class PeerTransport {
         // Raft may know a new member earlier than the transport; it will send again.
         LOG.debug("no address known of peer={}", Long.toHexString(message.to()));
       }
-    }
-    if (!canWait && !flushing) {
-      flushing = true;
-      vertx.runOnContext(none -> flush());
-    } else if (canWait && !flushing && newsTimer == NO_TIMER) {
-      newsTimer = vertx.setTimer(COMMIT_NEWS_MILLIS, timer -> flush());
-    }
-  }
-
-  /** Whether the message only tells what is committed, to a member without clients who wait. */
-  private boolean canWait(Message message) {
-    if (!(message instanceof Message.AppendRequest append) || !append.entries().isEmpty()) {
-      return false;
-    }
-    Long forwarded = forwardedNanos.get(message.to());
-    return forwarded == null || System.nanoTime() - forwarded > FORWARDER_NANOS;
-  }
-
-  /** Flushes once for all waiting inputs: a frame and a system call for each would be expensive. */
-  private void flush() {
-    flushing = false;
-    if (newsTimer != NO_TIMER) { // It would send the next news early, in a frame of their own.
-      vertx.cancelTimer(newsTimer);
-      newsTimer = NO_TIMER;
     }
     for (MessageLink link : links.values()) {
       link.flush();
@@ -371,7 +330,6 @@ public final class PeerTransport {
       }
     }
     counters.keySet().retainAll(links.keySet());
-    forwardedNanos.keySet().retainAll(links.keySet());
     urls.forEach((member, of) -> link(member).urls(of));
     names.forEach(this::hint);
     links.forEach((member, link) -> link.excuse(absent.contains(member)));

@@ -17,7 +17,6 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -72,78 +71,6 @@ class PeerVerticleTest {
 
     until("delivered", () -> two.receivedCount() == 3);
     assertThat(two.raftInputs()).containsExactly(new RaftInput.FromPeer(turn));
-  }
-
-  @Test
-  void putsTheTurnsThatWaitIntoOneFrame() {
-    Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    TestPeer one = TestPeer.start(vertx, 1);
-    TestPeer two = TestPeer.start(vertx, 2);
-    one.knows(two);
-    one.awaitConnected(two);
-    List<Message> all = new ArrayList<>();
-    for (int i = 1; i <= 100; i++) {
-      all.add(heartbeat(1, 2, i));
-    }
-
-    vertx.runOnContext(none -> all.forEach(message -> one.send(message)));
-
-    until("delivered", () -> two.receivedCount() == 100);
-    assertThat(two.raftInputs()).containsExactly(new RaftInput.FromPeer(all));
-    await(vertx.close());
-  }
-
-  private static Message news(long commit) {
-    return new Message.AppendRequest(1, 2, 7, new EntryId(7, 1), List.of(), commit);
-  }
-
-  /** Sends news of commits, each followed by something else as soon as the event loop is free. */
-  private static List<RaftInput> sendNews(Vertx vertx, TestPeer one, TestPeer two, int times) {
-    for (int i = 1; i <= times; i++) {
-      int number = i;
-      int before = two.receivedCount();
-      vertx.runOnContext(
-          none -> {
-            one.send(news(number));
-            vertx.runOnContext(
-                soon -> vertx.runOnContext(later -> one.send(heartbeat(1, 2, number))));
-          });
-      until("delivered", () -> two.receivedCount() == before + 2);
-    }
-    return two.raftInputs();
-  }
-
-  @Test
-  void newsOfACommitWaitForTheNextMessage() {
-    Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    TestPeer one = TestPeer.start(vertx, 1);
-    TestPeer two = TestPeer.start(vertx, 2);
-    one.knows(two);
-    one.awaitConnected(two);
-
-    List<RaftInput> frames = sendNews(vertx, one, two, 50);
-
-    // Not each time: they wait for a millisecond at most.
-    assertThat(frames).hasSizeLessThan(100);
-    one.send(news(100));
-    until("delivered alone", () -> two.received().contains(news(100)));
-    await(vertx.close());
-  }
-
-  @Test
-  void newsOfACommitDoNotWaitForAMemberThatForwardsRequests() {
-    Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    TestPeer one = TestPeer.start(vertx, 1);
-    TestPeer two = TestPeer.start(vertx, 2);
-    one.knows(two);
-    two.knows(one);
-    one.awaitConnected(two);
-    two.awaitConnected(one);
-    two.send(new Message.Propose(2, 1, 7, List.of()));
-    until("forwarded", () -> one.receivedCount() == 1);
-
-    assertThat(sendNews(vertx, one, two, 5)).hasSize(10);
-    await(vertx.close());
   }
 
   @Test
