@@ -154,13 +154,18 @@ public final class StandIn {
         || request instanceof Request.AnswerClose;
   }
 
-  /** Refuses the calls whose deadline has passed. */
-  public synchronized void tick() {
-    if (state == State.SERVING) {
-      return; // Without allocating, so that a full heap does not end the member here.
+  /**
+   * Refuses the calls whose deadline has passed.
+   *
+   * @return whether calls are held, so that further ticks are needed
+   */
+  public synchronized boolean tick() {
+    if (state != State.WAITING) {
+      return false; // Without allocating, so that a full heap does not end the member here.
     }
     held.takeExpired(nanoClock.getAsLong())
         .forEach(expired -> answer(expired.address(), expired.call(), waiting()));
+    return true;
   }
 
   /** A replica runs: it gets the calls that wait, and all later ones. */

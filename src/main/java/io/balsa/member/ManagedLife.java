@@ -35,6 +35,7 @@ final class ManagedLife implements Life {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedLife.class);
   // Long enough to join a running cluster, so that such a start ends with a serving member.
   private static final long START_WAIT_MILLIS_MAX = 3_000;
+  private static final long NO_TIMER = -1;
   private static final long RESTART_MILLIS_MIN = 250;
   private static final long RESTART_MILLIS_MAX = 32_000;
   // A run that has lasted so long resets the backoff.
@@ -49,7 +50,7 @@ final class ManagedLife implements Life {
   private final Promise<Void> started;
   private final Promise<Void> dismissed; // Also when no incarnation is left that others could need.
   private volatile Run run; // The newest one; null before the start.
-  private long tickTimer = -1;
+  private long tickTimer = NO_TIMER; // Runs while calls are held.
   private boolean hasWaited;
   private boolean isAnnounced;
   private volatile boolean isStopping;
@@ -76,11 +77,29 @@ final class ManagedLife implements Life {
   public Future<Void> start() {
     return onContext(
         () -> {
-          long tickMillis = member.config().timing().heartbeatMillis();
-          tickTimer = member.vertx().setPeriodic(tickMillis, timer -> standIn.tick());
+          startTicks();
           begin(Optional.empty());
           return started.future();
         });
+  }
+
+  private void hold(String reason) {
+    standIn.hold(reason);
+    startTicks();
+  }
+
+  private void startTicks() {
+    if (tickTimer == NO_TIMER && !isStopping) {
+      tickTimer =
+          member.vertx().setPeriodic(member.config().timing().heartbeatMillis(), this::tick);
+    }
+  }
+
+  private void tick(long timer) {
+    if (!standIn.tick()) {
+      member.vertx().cancelTimer(timer);
+      tickTimer = NO_TIMER;
+    }
   }
 
   private void begin(Optional<Rebirth> rebirth) {
@@ -132,13 +151,13 @@ final class ManagedLife implements Life {
       restartMillis = RESTART_MILLIS_MIN;
     }
     LOG.warn("restarting the member after an error millis={}", restartMillis, error);
-    standIn.hold("the member is restarting after " + error);
+    hold("the member is restarting after " + error);
     member.vertx().setTimer(restartMillis, timer -> begin(Optional.empty()));
     restartMillis = Math.min(2 * restartMillis, RESTART_MILLIS_MAX);
   }
 
   private void rejoin(Rebirth rebirth) {
-    standIn.hold(rebirth.explain(""));
+    hold(rebirth.explain(""));
     begin(Optional.of(rebirth));
   }
 
@@ -153,7 +172,7 @@ final class ManagedLife implements Life {
   }
 
   private void waiting(String reason) {
-    standIn.hold(reason);
+    hold(reason);
     if (!hasWaited) {
       hasWaited = true;
       member.vertx().setTimer(START_WAIT_MILLIS_MAX, timer -> started.tryComplete());
@@ -305,7 +324,7 @@ final class ManagedLife implements Life {
     }
 
     private Future<Void> deploy(ManagedArrival.Arrived arrived) {
-      standIn.hold("the member is starting");
+      hold("the member is starting");
       incarnation = new Incarnation(member, engine, arrived.data().store(), this);
       return aborted.future().failed()
           ? aborted.future()
@@ -364,7 +383,7 @@ final class ManagedLife implements Life {
     private void retire(String reason) {
       isServing = false;
       abort();
-      standIn.hold(reason); // First, so that the replica gets no call after it has stopped.
+      hold(reason); // First, so that the replica gets no call after it has stopped.
       incarnation.refuseCalls();
     }
 

@@ -15,7 +15,8 @@ import io.vertx.core.eventbus.MessageConsumer;
  * thread prepares the next log segment, so that appends do not wait for it.
  */
 final class DiskVerticle extends VerticleBase {
-  private static final long LOOK_MILLIS = 250;
+  private static final long RETRY_MILLIS = 250;
+  private static final long NO_TIMER = -1;
 
   private final DiskWriter disk;
   private final Addresses addresses;
@@ -24,7 +25,7 @@ final class DiskVerticle extends VerticleBase {
   private final Handler<Throwable> failed;
   private WorkerExecutor preparer;
   private MessageConsumer<DiskInput> consumer;
-  private long timer;
+  private long retry = NO_TIMER;
   private Future<Void> preparation = Future.succeededFuture();
   private boolean over;
 
@@ -44,9 +45,13 @@ final class DiskVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     preparer = vertx.createSharedWorkerExecutor(addresses.prefix() + ".prepare", 1);
-    consumer = mailbox.consume(vertx, this::handle);
-    timer = vertx.setPeriodic(LOOK_MILLIS, none -> prepare());
+    consumer = mailbox.consume(vertx, this::take);
     return Future.succeededFuture();
+  }
+
+  private void take(DiskInput input) {
+    handle(input);
+    prepare();
   }
 
   private void handle(DiskInput input) {
@@ -75,7 +80,7 @@ final class DiskVerticle extends VerticleBase {
   }
 
   private void prepare() {
-    if (over || !preparation.isComplete() || !disk.wantsPreparation()) {
+    if (over || retry != NO_TIMER || !preparation.isComplete() || !disk.wantsPreparation()) {
       return;
     }
     preparation =
@@ -84,13 +89,20 @@ final class DiskVerticle extends VerticleBase {
             .map(
                 step -> {
                   handle(step);
-                  if (!step.full() && !step.failed()) {
+                  if (step.full() || step.failed()) {
+                    retry = vertx.setTimer(RETRY_MILLIS, none -> prepareAgain());
+                  } else {
                     vertx.runOnContext(none -> prepare());
                   }
                   return null;
                 })
             .onFailure(this::fail)
             .mapEmpty();
+  }
+
+  private void prepareAgain() {
+    retry = NO_TIMER;
+    prepare();
   }
 
   private DiskInput.Prepared prepareStep() throws StorageException {
@@ -107,7 +119,7 @@ final class DiskVerticle extends VerticleBase {
   /** First stops messages and finishes those received, then closes the thread and the disk. */
   @Override
   public Future<?> stop() {
-    vertx.cancelTimer(timer);
+    vertx.cancelTimer(retry);
     return consumer
         .unregister()
         .eventually(

@@ -14,13 +14,14 @@ import io.vertx.core.eventbus.MessageConsumer;
  */
 final class ValueVerticle extends VerticleBase {
   private static final long TRY_AGAIN_MILLIS = 1_000;
+  private static final long NO_TIMER = -1;
 
   private final ValueKeeper keeper;
   private final Mailbox mailbox;
   private final StoreGate gate;
   private final Handler<Throwable> failed;
   private MessageConsumer<ValueInput> consumer;
-  private long timer;
+  private long timer = NO_TIMER;
   private boolean over;
 
   /** One step of the keeper. */
@@ -38,7 +39,6 @@ final class ValueVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     consumer = mailbox.consume(vertx, input -> attempt(() -> keeper.handle(input)));
-    timer = vertx.setPeriodic(TRY_AGAIN_MILLIS, none -> attempt(keeper::tryAgain));
     return Future.succeededFuture();
   }
 
@@ -52,12 +52,20 @@ final class ValueVerticle extends VerticleBase {
     }
     try {
       step.run();
+      if (timer == NO_TIMER && keeper.isWaiting()) {
+        timer = vertx.setTimer(TRY_AGAIN_MILLIS, none -> tryAgain());
+      }
     } catch (StorageException | RuntimeException | Error e) {
       over = true;
       failed.handle(e);
     } finally {
       gate.leave();
     }
+  }
+
+  private void tryAgain() {
+    timer = NO_TIMER;
+    attempt(keeper::tryAgain);
   }
 
   /** Values that are not written yet are in the log. */

@@ -151,7 +151,15 @@ final class SnapshotExports {
     return List.copyOf(open.values());
   }
 
-  /** To be called about once a second: closes snapshots that are not read any more. */
+  /** Whether a snapshot is open, or a part waits. */
+  boolean isInUse() {
+    return !open.isEmpty() || !stalled.isEmpty();
+  }
+
+  /**
+   * To be called about once a second while it is in use: closes snapshots that are not read any
+   * more.
+   */
   void tick() throws StorageException {
     retry(1);
     if (!open.isEmpty() && ++idleLooks > IDLE_LOOKS_MAX) {

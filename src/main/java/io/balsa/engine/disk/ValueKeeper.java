@@ -118,7 +118,8 @@ public final class ValueKeeper {
   }
 
   /**
-   * Repeats what failed for lack of room. To be called about once a second.
+   * Repeats what failed for lack of room. To be called about once a second while it {@link
+   * #isWaiting}.
    *
    * @throws StorageException as {@link #handle}
    */
@@ -127,6 +128,11 @@ public final class ValueKeeper {
       exports.tick();
     }
     doWhatWaits();
+  }
+
+  /** Whether {@link #tryAgain} has anything to do. */
+  public boolean isWaiting() {
+    return full || !dead.isEmpty() || (exports != null && exports.isInUse());
   }
 
   private void doWhatWaits() throws StorageException {

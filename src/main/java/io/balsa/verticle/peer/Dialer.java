@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnectOptions;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.tracing.TracingPolicy;
 import java.io.IOException;
@@ -42,6 +43,8 @@ final class Dialer {
   private static final int EXPECTED_MAX = 256;
   // Beyond the deadline of every call, which takes a silent process for slow and not for foreign.
   private static final long HANDSHAKE_SECONDS_MAX = 30;
+  // No connection is pooled. Not 0: closing a client without a cleaner cancels the timer with ID 0.
+  private static final int CLEANER_MILLIS = 3_600_000;
 
   private final Map<String, String> expected = new HashMap<>(); // IP addresses, by URL.
   private final HttpClientAgent client;
@@ -78,7 +81,8 @@ final class Dialer {
       http.setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL))
           .setSslHandshakeTimeout(HANDSHAKE_SECONDS_MAX);
     }
-    this.client = HeapSockets.clientBuilder(vertx).with(http).build();
+    PoolOptions unused = new PoolOptions().setCleanerPeriod(CLEANER_MILLIS);
+    this.client = HeapSockets.clientBuilder(vertx).with(http).with(unused).build();
     this.hosts = new HostLookup(vertx);
     this.connectTimeoutMillis = connectTimeoutMillis;
   }
