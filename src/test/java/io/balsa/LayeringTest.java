@@ -360,6 +360,7 @@ class LayeringTest {
           "clustering.BalsaClusterManager",
           "load",
           "net.ListenAddresses",
+          "verticle.Alarm",
           "verticle.Turns",
           "verticle.trace.Traces",
           "verticle.peer.Frames");

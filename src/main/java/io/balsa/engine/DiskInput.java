@@ -21,7 +21,9 @@ public sealed interface DiskInput {
     }
   }
 
-  /** Asks for a {@link RaftInput.DiskReport} and a {@link ReplicaInput.WalReport}. */
+  /**
+   * Asks for a {@link RaftInput.DiskReport}, and a {@link ReplicaInput.WalReport} if it has news.
+   */
   record Report() implements DiskInput {}
 
   /** Values have taken space: measure what is left. The answer is {@link RaftInput.DiskSpace}. */

@@ -52,6 +52,26 @@ public record RaftView(
     priorities = Collections.unmodifiableMap(new TreeMap<>(priorities));
   }
 
+  /** Whether nothing differs but the disk use, which other processes change too. */
+  public boolean equalsExceptDiskUse(RaftView other) {
+    return term == other.term
+        && leader == other.leader
+        && isLeader == other.isLeader
+        && last.equals(other.last)
+        && commitIndex == other.commitIndex
+        && commitAtStart == other.commitAtStart
+        && isVoter == other.isVoter
+        && transferring == other.transferring
+        && progress.equals(other.progress)
+        && priorities.equals(other.priorities)
+        && lastSnapshot == other.lastSnapshot
+        && logBytesSinceSnapshot == other.logBytesSinceSnapshot
+        && snapshotNeeded == other.snapshotNeeded
+        && diskFull == other.diskFull
+        && trouble.equals(other.trouble)
+        && logMemoryBytes == other.logMemoryBytes;
+  }
+
   /** The leader priority of a member; the default unless it has reported another. */
   public int priority(long member) {
     return priorities.getOrDefault(member, LeaderPriority.DEFAULT);

@@ -57,7 +57,7 @@ public sealed interface ReplicaInput {
     }
   }
 
-  /** The state of consensus changed, or a second has passed. */
+  /** The state of consensus has changed. Figures such as indexes are reported once in a tick. */
   record RaftChanged(RaftView view) implements ReplicaInput {}
 
   /**

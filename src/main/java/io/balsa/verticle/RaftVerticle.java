@@ -2,12 +2,13 @@ package io.balsa.verticle;
 
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.consensus.RaftLoop;
+import io.balsa.engine.consensus.TickSchedule;
 import io.balsa.raft.message.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Runs the raft loop of one member on an event loop, and sends it ticks. */
 final class RaftVerticle extends VerticleBase {
@@ -18,7 +19,9 @@ final class RaftVerticle extends VerticleBase {
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
-  private ScheduledFuture<?> holdEnd; // Null unless the loop holds messages back.
+  private TickSchedule ticks;
+  private Alarm nextTick;
+  private Alarm holdEnd;
 
   RaftVerticle(RaftLoop raft, Mailbox mailbox, long tickMillis, Handler<Throwable> failed) {
     this.raft = raft;
@@ -30,36 +33,36 @@ final class RaftVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     turns = new Turns(context, this::flush, failed, System::nanoTime);
-    mailbox.<RaftInput>consume(vertx, input -> turns.take(() -> raft.handle(input)));
+    ticks = new TickSchedule(TimeUnit.MILLISECONDS.toNanos(tickMillis), System.nanoTime());
+    nextTick = new Alarm(context, () -> turns.take(this::tick));
+    holdEnd = new Alarm(context, () -> take(new RaftInput.HoldEnded()));
+    mailbox.consume(vertx, this::take);
     turns.again();
-    tickLater();
     return Future.succeededFuture();
+  }
+
+  private void take(RaftInput input) {
+    turns.take(
+        () -> {
+          tick();
+          raft.handle(input);
+        });
+  }
+
+  private void tick() {
+    for (int due = ticks.take(System.nanoTime()); due > 0; due--) {
+      raft.handle(new RaftInput.Tick());
+    }
   }
 
   private void flush() {
     raft.flush();
-    if (raft.isHolding() && holdEnd == null) {
-      holdEnd = turns.takeLater(RaftLoop.HOLD_MILLIS, this::endHold);
-    } else if (!raft.isHolding() && holdEnd != null) {
-      holdEnd.cancel(false);
-      holdEnd = null;
+    nextTick.set(ticks.plan(raft.mayDeferTick()));
+    if (!raft.isHolding()) {
+      holdEnd.cancel();
+    } else if (!holdEnd.isSet()) {
+      holdEnd.set(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RaftLoop.HOLD_MILLIS));
     }
-  }
-
-  private void endHold() {
-    holdEnd = null;
-    raft.handle(new RaftInput.HoldEnded());
-  }
-
-  // Not periodic: after a pause of the process, the missed ticks would arrive at once and before
-  // the messages of the leader. This member would then start an election against a healthy leader.
-  private void tickLater() {
-    vertx.setTimer(
-        tickMillis,
-        timer -> {
-          turns.take(() -> raft.handle(new RaftInput.Tick()));
-          tickLater();
-        });
   }
 
   /** Hands leadership over first. Raft gives up on that after an election timeout. */
@@ -69,7 +72,13 @@ final class RaftVerticle extends VerticleBase {
     turns.take(() -> raft.handle(new RaftInput.Stopping())); // Vert.x may close by itself.
     turns.takeNow(() -> raft.handle(new RaftInput.TransferLeader(Message.NOBODY)));
     vertx.runOnContext(none -> awaitHandOver(handedOver));
-    return handedOver.future().onComplete(done -> turns.end());
+    return handedOver.future().onComplete(done -> end());
+  }
+
+  private void end() {
+    turns.end();
+    nextTick.cancel();
+    holdEnd.cancel();
   }
 
   private void awaitHandOver(Promise<Void> handedOver) {

@@ -21,9 +21,10 @@ final class ReplicaVerticle extends VerticleBase {
   private final Replica replica;
   private final Addresses addresses;
   private final Mailbox mailbox;
-  private final long tickMillis;
+  private final long tickNanos;
   private final Handler<Throwable> failed;
   private Turns turns;
+  private Alarm nextTick;
   private MachineExecutor machines;
   private volatile Long stopBegunNanos; // Null unless the member stops in order.
   private Promise<Void> stopping; // Null before a stop in order.
@@ -37,7 +38,7 @@ final class ReplicaVerticle extends VerticleBase {
     this.replica = replica;
     this.addresses = addresses;
     this.mailbox = mailbox;
-    this.tickMillis = tickMillis;
+    this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     this.failed = failed;
   }
 
@@ -50,8 +51,8 @@ final class ReplicaVerticle extends VerticleBase {
             replica,
             () -> context.runOnContext(none -> turns.again()),
             this::fail);
+    nextTick = new Alarm(context, () -> take(new ReplicaInput.Tick()));
     mailbox.consume(vertx, this::take);
-    vertx.setPeriodic(tickMillis, timer -> take(new ReplicaInput.Tick()));
     turns.again();
     return Future.succeededFuture();
   }
@@ -70,6 +71,7 @@ final class ReplicaVerticle extends VerticleBase {
     synchronized (replica) {
       replica.flush();
       machines.flushed();
+      nextTick.set(replica.nextTickNanos(tickNanos));
       if (replica.hasMoreWork()) {
         turns.again();
       }
@@ -124,6 +126,7 @@ final class ReplicaVerticle extends VerticleBase {
   private Future<Void> end() {
     take(new ReplicaInput.Stop());
     turns.end();
+    nextTick.cancel();
     closeThreads();
     return Future.succeededFuture();
   }

@@ -5,7 +5,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -55,13 +54,6 @@ final class Turns {
   void takeNow(Runnable input) {
     take(input);
     takeWaiting();
-  }
-
-  /** The same after a delay. Cheaper to set and to cancel than a timer of Vert.x. */
-  ScheduledFuture<?> takeLater(long millis, Runnable input) {
-    return context
-        .nettyEventLoop()
-        .schedule(() -> context.dispatch(none -> take(input)), millis, TimeUnit.MILLISECONDS);
   }
 
   /** Asks for a flush in a later turn. */

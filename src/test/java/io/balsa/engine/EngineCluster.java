@@ -258,7 +258,9 @@ final class EngineCluster {
     for (EngineMember member : members.values()) {
       if (member.alive) {
         member.toRaft(new RaftInput.Tick());
-        member.toReplica(new ReplicaInput.Tick());
+        if (nowNanos() >= member.replica.nextTickNanos(0)) {
+          member.toReplica(new ReplicaInput.Tick());
+        }
         if (!machines.isEmpty()) {
           long clockMillis = nowMillis + member.clockAheadMillis;
           member.toReplica(

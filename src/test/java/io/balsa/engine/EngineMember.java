@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BiConsumer;
 
 /** The engine of one member over a simulated disk, one step at a time. */
 final class EngineMember implements Outbox, Host {
@@ -62,6 +63,7 @@ final class EngineMember implements Outbox, Host {
   final List<MachineRun> hanging = new ArrayList<>();
   long clockAheadMillis;
   long valueReads;
+  BiConsumer<Part, Object> observer = (part, input) -> {}; // Sees each input that is taken.
   RaftView view;
   PeerInput.Members told;
   SnapshotIo snapshotAnswer; // The last one for the transport.
@@ -134,6 +136,7 @@ final class EngineMember implements Outbox, Host {
 
   void step(Part part) throws StorageException {
     Object input = queues.get(part).remove();
+    observer.accept(part, input);
     switch (part) {
       case RAFT -> {
         raft.handle((RaftInput) input);

@@ -193,7 +193,9 @@ final class SimEngine implements Outbox {
 
   private void tick() {
     toRaft(new RaftInput.Tick());
-    toReplica(new ReplicaInput.Tick());
+    if (world.timeline.now() >= replica.nextTickNanos(0)) {
+      toReplica(new ReplicaInput.Tick());
+    }
     if (disk.wantsPreparation()) {
       toDisk(disk.prepare());
     }

@@ -43,10 +43,26 @@ final class Activity {
     return member == self || (at != null && ticks - at <= electionTicks);
   }
 
+  /** Whether a message from the member came since the last tick. */
+  boolean wasJustHeard(long member) {
+    Long at = heardAt.get(member);
+    return at != null && at == ticks;
+  }
+
   /** Whether the member has ceased to be active with this tick. */
   boolean hasFallenSilent(long member) {
     Long at = heardAt.get(member);
     return member != self && at != null && ticks - at == electionTicks + 1;
+  }
+
+  /** Whether a member has become active or silent since this {@link #progress}. */
+  boolean differsFrom(List<Reply.Progress> earlier) {
+    for (Reply.Progress each : earlier) {
+      if (each.recentActive() != isActive(each.member())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The progress of all members for clients; empty unless this member leads. */

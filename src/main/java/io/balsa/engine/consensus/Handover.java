@@ -78,13 +78,13 @@ final class Handover {
   /** A tick has passed; {@link #consider} must follow. */
   void tick() {
     ticks++;
-    Status status = node.status();
-    backoff.tick(status.leader(), priorities.of(status.leader()));
-    successors.tick(status, node.lastIndex());
+    long leader = node.leader();
+    backoff.tick(leader, priorities.of(leader));
+    successors.tick(node);
     if (favourite != Message.NOBODY
-        && status.transferee() != favourite
-        && status.leader() != Message.NOBODY) {
-      if (status.leader() != favourite) {
+        && node.status().transferee() != favourite
+        && leader != Message.NOBODY) {
+      if (leader != favourite) {
         backoff.failed(favourite);
         successors.forget(favourite);
         logger.warn(
@@ -105,7 +105,7 @@ final class Handover {
     if (!node.isLeader() || unfit == null) {
       offered.clear();
     }
-    if (!node.isLeader() || isUnderWay()) {
+    if (!node.isLeader() || (unfit == null && !successors.areTracked()) || isUnderWay()) {
       return;
     }
     if (unfit != null) {

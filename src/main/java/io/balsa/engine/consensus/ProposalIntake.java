@@ -210,8 +210,17 @@ final class ProposalIntake {
     return bytes;
   }
 
+  static boolean hasConfChange(List<Entry> entries) {
+    for (Entry entry : entries) {
+      if (entry.type() != EntryType.NORMAL) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private List<Entry> withoutRefusedChanges(long origin, List<Entry> entries) {
-    if (entries.stream().allMatch(entry -> entry.type() == EntryType.NORMAL)) {
+    if (!hasConfChange(entries)) {
       return entries;
     }
     List<Entry> passing = new ArrayList<>(entries.size());

@@ -77,7 +77,9 @@ public final class RaftLoop {
   private boolean hadLeader; // Since the start.
 
   private DiskUse diskUse = DiskUse.UNKNOWN;
-  private boolean viewChanged = true;
+  private RaftView view; // As the replica was told; null before the first flush.
+  private boolean mayViewDiffer = true;
+  private boolean hasNews; // More than ticks and heartbeats since the last view.
   private boolean leading;
   private boolean diverged;
   private boolean isDisqualified; // Then nothing happens until the disk writer ends the member.
@@ -141,14 +143,21 @@ public final class RaftLoop {
     }
     if (input instanceof RaftInput.FromPeer fromPeer) {
       fromPeer.messages().forEach(this::fromPeer);
-    } else if (input instanceof RaftInput.Propose propose) {
+    } else if (input instanceof RaftInput.Tick) {
+      tick();
+    } else {
+      hasNews = true;
+      handleOther(input);
+    }
+  }
+
+  private void handleOther(RaftInput input) {
+    if (input instanceof RaftInput.Propose propose) {
       intake.propose(propose.term(), propose.entries());
     } else if (input instanceof RaftInput.Stored stored) {
       stored(stored);
     } else if (input instanceof RaftInput.Applied applied) {
       applied(applied);
-    } else if (input instanceof RaftInput.Tick) {
-      tick();
     } else if (input instanceof RaftInput.ReadIndex read) {
       node.readIndex(read.context());
     } else if (input instanceof RaftInput.HoldEnded) {
@@ -229,13 +238,25 @@ public final class RaftLoop {
     if (activity.hasFallenSilent(node.leader()) && !node.status().isVoter(options.memberId())) {
       node.forgetLeader(); // A voter does that by campaigning.
     }
-    if (succession.isTurn(node.status(), ticks) && unfitToLead() == null) {
+    if (succession.isTurn(node, ticks) && unfitToLead() == null) {
       node.campaign();
     }
     if (removedAt >= 0 && ticks - removedAt == options.electionTicks()) {
       out.removed();
     }
-    viewChanged = true;
+    mayViewDiffer |= hasNews || mayTimeChangeView();
+  }
+
+  private boolean mayTimeChangeView() {
+    return view == null
+        || view.transferring()
+        || view.priorities().size() > 1 // Reports expire.
+        || storage.size() > 0
+        || activity.differsFrom(view.progress());
+  }
+
+  private static boolean isHeartbeat(Message message) {
+    return message instanceof Message.Heartbeat || message instanceof Message.HeartbeatResponse;
   }
 
   private long stalledTicks() {
@@ -278,6 +299,7 @@ public final class RaftLoop {
   // ---- From peers
 
   private void fromPeer(Message message) {
+    hasNews |= !isHeartbeat(message);
     if (isDisqualified || priorities.take(message)) {
       return; // No sign of activity: the sender may not hear this member.
     }
@@ -438,7 +460,7 @@ public final class RaftLoop {
     boolean wasFull = disks.isFull();
     disks.measured(space);
     if (space.full() != wasFull) {
-      viewChanged = true;
+      mayViewDiffer = true;
       if (space.full()) {
         logger.warn(
             "disk full: puts and lease grants are refused; delete keys and compact, or enlarge the disk");
@@ -486,9 +508,18 @@ public final class RaftLoop {
     // member ends, and the member must first learn from it that the removal is committed.
     forReplica.forEach(out::toReplica);
     forReplica.clear();
-    if (viewChanged) {
-      viewChanged = false;
-      out.toReplica(new ReplicaInput.RaftChanged(view()));
+    if (mayViewDiffer) {
+      mayViewDiffer = false;
+      hasNews = false;
+      tellView();
+    }
+  }
+
+  private void tellView() {
+    RaftView now = view();
+    if (view == null || !now.equalsExceptDiskUse(view) || !diskUse.equals(view.diskUse())) {
+      view = now;
+      out.toReplica(new ReplicaInput.RaftChanged(now));
     }
   }
 
@@ -501,15 +532,16 @@ public final class RaftLoop {
   }
 
   private void hand(Ready ready) {
-    viewChanged |= ready.softState() != null;
+    mayViewDiffer |= ready.softState() != null;
     List<Message> withheld = List.of();
     Message.StorageAppend append = null;
     for (Message message : ready.messages()) {
+      hasNews |= !isHeartbeat(message);
       if (message instanceof Message.StorageAppend storage) {
         append = storage;
       } else if (message instanceof Message.StorageApply apply) {
         forReplica.add(new ReplicaInput.Committed(apply));
-        if (apply.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL)) {
+        if (ProposalIntake.hasConfChange(apply.entries())) {
           storage.forceCommit();
           shortcuts.release();
         }
@@ -538,7 +570,7 @@ public final class RaftLoop {
     }
     for (ReadState read : ready.readStates()) {
       if (commitAtStart.take(read)) {
-        viewChanged = true;
+        mayViewDiffer = true;
       } else {
         forReplica.add(new ReplicaInput.ReadReady(read.context(), read.index()));
       }
@@ -560,6 +592,14 @@ public final class RaftLoop {
    */
   public boolean isHolding() {
     return shortcuts.isHolding();
+  }
+
+  /**
+   * Whether the next tick may wait for the next input, as {@link TickSchedule} arranges it: this
+   * member has heard its leader since the last tick.
+   */
+  public boolean mayDeferTick() {
+    return !node.isLeader() && activity.wasJustHeard(node.leader());
   }
 
   /** Whether this member leads, and is handing leadership over. */
@@ -601,7 +641,7 @@ public final class RaftLoop {
   private final class Observer implements RaftObserver {
     @Override
     public void stateChanged(long term, Role role, long leader) {
-      viewChanged = true;
+      mayViewDiffer = true;
       boolean leads = role == Role.LEADER;
       if (leads != leading) {
         leading = leads;

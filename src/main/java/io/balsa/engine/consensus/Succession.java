@@ -1,6 +1,6 @@
 package io.balsa.engine.consensus;
 
-import io.balsa.raft.Status;
+import io.balsa.raft.RawNode;
 import io.balsa.raft.message.Message;
 import java.util.Comparator;
 import java.util.List;
@@ -51,15 +51,15 @@ final class Succession {
   }
 
   /** To be called at each tick: whether this member should campaign now. */
-  boolean isTurn(Status status, long now) {
-    if (status.term() != term || status.leader() != Message.NOBODY) {
+  boolean isTurn(RawNode node, long now) {
+    if (node.term() != term || node.leader() != Message.NOBODY) {
       until = 0;
     }
     if (now > until) {
       return false;
     }
     List<Long> candidates =
-        status.configuration().voters().stream()
+        node.status().configuration().voters().stream()
             .filter(voter -> voter != leader)
             .sorted(
                 Comparator.<Long>comparingInt(voter -> -priorities.of(voter))

@@ -1,6 +1,7 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.LeaderPriority;
+import io.balsa.raft.RawNode;
 import io.balsa.raft.Status;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.tracker.Progress;
@@ -57,22 +58,23 @@ final class Successors {
     this.isFull = isFull;
   }
 
-  void tick(Status status, long lastIndex) {
-    boolean tracks = status.leader() == self && priorities.areInUse();
-    if (!tracks || status.term() != term) {
+  void tick(RawNode node) {
+    boolean tracks = node.isLeader() && priorities.areInUse();
+    if (!tracks || node.term() != term) {
       voters.clear();
-      term = status.term();
+      term = node.term();
     }
     if (!tracks) {
       return;
     }
+    Status status = node.status();
     voters.keySet().retainAll(status.configuration().voters());
     for (long id : status.configuration().voters()) {
       if (id != self) {
         Voter voter = voters.computeIfAbsent(id, any -> new Voter(new Lag(electionTicks / 2)));
         Progress progress = status.progress().get(id);
         boolean isHealthy =
-            voter.lag.keepsUp(progress.match(), lastIndex)
+            voter.lag.keepsUp(progress.match(), node.lastIndex())
                 && progress.state() == ProgressState.REPLICATE
                 && isActive.test(id)
                 && !isUnfit(id)
@@ -80,6 +82,11 @@ final class Successors {
         voter.healthyTicks = isHealthy ? voter.healthyTicks + 1 : UNHEALTHY;
       }
     }
+  }
+
+  /** Whether the health of any voter is known; otherwise there is no {@link #favourite}. */
+  boolean areTracked() {
+    return !voters.isEmpty();
   }
 
   /** The member must prove its health anew. */

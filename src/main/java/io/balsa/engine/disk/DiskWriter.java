@@ -45,6 +45,7 @@ public final class DiskWriter implements AutoCloseable {
   private DiskInput.ReadSnapshot withoutDescriptor;
   private DiskRoom room = DiskRoom.UNKNOWN;
   private long unmeasuredBytes; // Appended since the room was measured.
+  private boolean hasWritten = true; // To the log, since its figures were reported.
   // Found no room for its mark; repeated with each report.
   private DiskInput.Release unreleased;
   // Could not be written; repeated with each report.
@@ -101,6 +102,7 @@ public final class DiskWriter implements AutoCloseable {
 
   private void append(DiskInput.Append append) throws StorageException {
     List<StorageAppend> batches = append.batches();
+    hasWritten = true;
     try {
       store.append(batches);
       withoutRoom = null;
@@ -168,6 +170,13 @@ public final class DiskWriter implements AutoCloseable {
     } catch (IOException e) { // The value of a second ago is good enough, and the next try comes.
       LOG.debug("size of log and snapshots not found reason={}", e.getMessage());
     }
+    if (hasWritten) {
+      hasWritten = false;
+      reportWal();
+    }
+  }
+
+  private void reportWal() {
     WalStats.Values stats = store.stats();
     out.toReplica(
         new ReplicaInput.WalReport(
@@ -277,6 +286,7 @@ public final class DiskWriter implements AutoCloseable {
   }
 
   private void release(DiskInput.Release release) throws StorageException {
+    hasWritten = true;
     try {
       store.release(release.snapshot(), release.firstIndexNeeded());
       if (unreleased != null

@@ -453,7 +453,11 @@ public final class StoredValues implements Values {
   }
 
   private static long bytes(SortedMap<Long, Long> segments) {
-    return segments.values().stream().mapToLong(Long::longValue).sum();
+    long bytes = 0;
+    for (long length : segments.values()) {
+      bytes += length;
+    }
+    return bytes;
   }
 
   /** What the values take in memory that are at hand. */

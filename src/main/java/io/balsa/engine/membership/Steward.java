@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * Decides, on the leader of a managed cluster, so that the votes follow the living. One object for
- * each term; call {@link #next} at each tick.
+ * each term; call {@link #next} after each change, and at each tick while it {@link #isWaiting}.
  *
  * <p>It takes one step at a time, the most urgent first. Each step names the {@link
  * Membership#fingerprint} that it was decided on, and is void on any other. So a learner that has
@@ -87,6 +87,18 @@ public final class Steward {
         .or(turn::markAbsent)
         .or(turn::forget)
         .or(turn::noteUpgrade);
+  }
+
+  /** Whether a member is stopping, or is neither steady nor silent for long enough yet. */
+  public boolean isWaiting(Membership membership) {
+    for (long id : membership.members().keySet()) {
+      if (vigil.leavingMillis(id) >= 0
+          || (vigil.keptUpMillis(id) < settings.steadyMillis()
+              && vigil.silentMillis(id) < settings.voterTimeoutMillis())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The rules, applied to one situation. */

@@ -155,6 +155,10 @@ final class ReadDesk implements ReplicaPart {
 
   @Override
   public void tick() {
+    if (unchecked.isEmpty() && deferred.isEmpty()) {
+      return;
+    }
+    state.nextTick().soon();
     unchecked.removeIf(this::tryBegin);
     long now = state.nowNanos();
     Reply notApplied = new Reply.Refused(Refusal.TIMEOUT, "a large write was not applied in time");

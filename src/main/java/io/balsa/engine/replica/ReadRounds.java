@@ -71,6 +71,10 @@ final class ReadRounds implements ReplicaPart {
 
   @Override
   public void tick() {
+    if (reads.size() == 0) {
+      return;
+    }
+    state.nextTick().soon();
     long now = state.nowNanos();
     reads.tick();
     for (ClientRequest late : reads.takeIf(read -> read.isLate(now))) {

@@ -23,11 +23,14 @@ import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Message;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +41,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One thread at a time: with machines, callers hold this object's monitor. {@link #flush} must
  * follow each call of {@link #handle}, or several of them, and be called again later while {@link
- * #hasMoreWork}.
+ * #hasMoreWork}. After each flush, {@link #nextTickNanos} says when a tick is due.
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
   private static final int SWEEP_VERSIONS = 2_000;
+  private static final int USUAL_ELECTION_TICKS = 10;
 
   private final long self;
   private final Outbox out;
@@ -56,6 +60,7 @@ public final class Replica {
   private final SelfPromotion promotion;
 
   private final ManagedDuties managed;
+  private final long usualTickNanos;
   private boolean diverged;
   private boolean sweeping;
   private boolean isWatched; // As the raft loop was told.
@@ -89,6 +94,8 @@ public final class Replica {
     this.requests = new RequestHandler(parts);
     this.applier = new Applier(parts, this::noticed);
     this.managed = new ManagedDuties(state, this::proposeOwn);
+    this.usualTickNanos =
+        TimeUnit.MILLISECONDS.toNanos(options.electionMillis) / USUAL_ELECTION_TICKS;
     managed.tellPulse();
     followVerdict();
   }
@@ -96,6 +103,9 @@ public final class Replica {
   /** Takes one input. */
   public void handle(ReplicaInput input, long nowNanos) {
     state.setTime(nowNanos);
+    if (!isRoutine(input)) {
+      wake();
+    }
     if (input instanceof ReplicaInput.Calls calls) {
       for (Call call : calls.calls()) {
         requests.take(calls, call);
@@ -137,6 +147,32 @@ public final class Replica {
     } else {
       parts.files.handle(input);
     }
+  }
+
+  /** Whether an idle member gets this input too, and it leaves nothing to do for a tick. */
+  private boolean isRoutine(ReplicaInput input) {
+    if (input instanceof ReplicaInput.RaftChanged changed) {
+      return changed.view().equalsExceptDiskUse(state.view());
+    }
+    if (input instanceof ReplicaInput.Calls batch) { // Backups and metrics poll the status.
+      return batch.calls().size() == 1
+          && batch.calls().get(0).request() instanceof Request.Status
+          && batch.calls().get(0).by().kind() != Credentials.Kind.TOKEN;
+    }
+    return input instanceof ReplicaInput.Tick
+        || input instanceof ReplicaInput.WalReport
+        || (input instanceof ReplicaInput.Looked && state.clockMillis() != 0);
+  }
+
+  /**
+   * Ends a rest with a tick, because parts date events by their last tick. Otherwise the rest would
+   * count as time without a leader, or as time for which a watcher has read nothing.
+   */
+  private void wake() {
+    if (state.nextTick().hasRested(usualTickNanos, state.nowNanos())) {
+      tick();
+    }
+    state.nextTick().soon();
   }
 
   /** Does what the inputs of a turn asked for, and sends what came of them. */
@@ -252,6 +288,15 @@ public final class Replica {
     return sweeping || parts.hasWork(!values.isFetching()) || canApply();
   }
 
+  /**
+   * When the next {@link ReplicaInput.Tick} is due. An earlier one does no harm.
+   *
+   * @param intervalNanos the least time between two ticks
+   */
+  public long nextTickNanos(long intervalNanos) {
+    return state.nextTick().dueNanos(intervalNanos);
+  }
+
   /** Whether a {@link ReplicaInput.StopInOrder} is still at work. */
   public boolean isStopping() {
     return parts.files.isTakingSnapshot() || (parts.files.owesLastSnapshot() && canApply());
@@ -365,6 +410,10 @@ public final class Replica {
   // ---- Time
 
   private void tick() {
+    state.nextTick().begin(state.nowNanos());
+    if (!state.knowsLeader() || !state.isCaughtUp()) {
+      state.nextTick().soon();
+    }
     parts.tick();
     reportWatched();
     managed.tick();

@@ -122,7 +122,7 @@ final class ReplicaParts implements ReplicaPart {
       proposer,
       files,
       machines,
-      onTick(() -> history.tick(state.nowNanos(), this::memberStatus)),
+      onTick(this::sample),
       rounds,
       tokens,
       reads,
@@ -147,10 +147,20 @@ final class ReplicaParts implements ReplicaPart {
     };
   }
 
+  private void sample() {
+    if (history.isDue(state.nowNanos())) {
+      status.sample(files.isInstalling());
+    }
+    state.nextTick().by(history.dueNanos());
+  }
+
   private void checkContact(boolean isApplying) {
     boolean isNeeded = watches.needsLeader() || lockWaits.needsLeader();
     if (contact.tick(isApplying, isNeeded) && !state.isStopped()) {
       rounds.probe();
+    }
+    if (lockWaits.size() > 0) {
+      state.nextTick().soon();
     }
   }
 

@@ -82,6 +82,10 @@ final class TransferDesk implements ReplicaPart {
 
   @Override
   public void tick() {
+    if (transfers.isEmpty()) {
+      return;
+    }
+    state.nextTick().soon();
     for (Transfers.Transfer late : transfers.takeIf(each -> each.isLate(state.nowNanos()))) {
       answers.answer(
           late.caller(),

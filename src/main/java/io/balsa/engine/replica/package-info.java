@@ -5,7 +5,8 @@
  * from it, and starts a {@link io.balsa.engine.replica.Replica} with that. It gives all inputs to
  * the replica on one thread, calls {@code flush} after one or several of them, and again while the
  * replica has more work. Nothing here blocks: long work is done in steps, and a step ends where it
- * needs a value from the disk.
+ * needs a value from the disk. An idle replica gets one tick a second, so a part that waits for a
+ * time must ask for the {@link io.balsa.engine.replica.state.NextTick}.
  *
  * <p>Each subject has a folder, which imports only those above it in this list:
  *

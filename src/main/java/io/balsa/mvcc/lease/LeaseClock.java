@@ -188,6 +188,11 @@ public final class LeaseClock {
     return due;
   }
 
+  /** When {@link #due} next has something to report. There must be a lease. */
+  public long nextDueNanos() {
+    return heap[0].wakeNanos;
+  }
+
   private static long nanos(long seconds) {
     return Math.min(seconds, Command.LeaseGrant.TTL_SECONDS_MAX) * NANOS_PER_SECOND;
   }

@@ -255,6 +255,11 @@ public final class Watches {
     return overdue;
   }
 
+  /** Whether a watch may become {@link #overdue}, or a pause may end, by time alone. */
+  public boolean hasDeadline() {
+    return !stalled.isEmpty() || pool.hasQueue() || pool.isCrowded() || pacing.isPaused();
+  }
+
   /** Whether a {@link #poll} has something to look at. */
   public boolean hasWork() {
     return (dispatcher.hasWork() && !pacing.isPaused())

@@ -60,6 +60,11 @@ public record ConfState(
   }
 
   private static List<Long> sorted(List<Long> ids) {
-    return ids.stream().sorted(Long::compareUnsigned).toList();
+    for (int i = 1; i < ids.size(); i++) {
+      if (Long.compareUnsigned(ids.get(i - 1), ids.get(i)) > 0) {
+        return ids.stream().sorted(Long::compareUnsigned).toList();
+      }
+    }
+    return List.copyOf(ids); // The usual case, in each status of a node.
   }
 }

@@ -515,8 +515,8 @@ enum Flaw {
   /** Leases are timed by a clock that nobody bounds. */
   TIMES_LEASES_BY_A_FAST_CLOCK(Symptom.LEASE_TOO_SHORT) {
     @Override
-    void replica(SimMember member, ReplicaInput input, Replica replica) {
-      replica.handle(input, member.clock.nanos() * 2);
+    long replicaNanos(SimMember member) {
+      return member.clock.nanos() * 2;
     }
   },
 
@@ -711,7 +711,12 @@ enum Flaw {
           call -> new Call(call.number(), call.timeoutMillis(), asked(call.request())));
       seen = new ReplicaInput.Calls(calls.answerTo(), changed);
     }
-    replica.handle(seen, member.clock.nanos());
+    replica.handle(seen, replicaNanos(member));
+  }
+
+  /** The time that the replica is told. */
+  long replicaNanos(SimMember member) {
+    return member.clock.nanos();
   }
 
   /** A client's request reaches the replica. */

@@ -502,7 +502,9 @@ final class SimMember implements Outbox {
                     new Reply.Surroundings(
                         clock.wallMillis(), 0, 0, "", "", List.of(), List.of(), List.of(), "")));
           }
-          toReplica(new ReplicaInput.Tick());
+          if (world.flaw.replicaNanos(this) - replica.nextTickNanos(0) >= 0) {
+            toReplica(new ReplicaInput.Tick());
+          }
           tickKeeper();
           tickReplicaLater(of);
         });
@@ -510,7 +512,9 @@ final class SimMember implements Outbox {
 
   private void tickKeeper() {
     try {
-      keeper.tryAgain();
+      if (keeper.isWaiting()) {
+        keeper.tryAgain();
+      }
     } catch (StorageException e) {
       failed(e);
     }

@@ -310,6 +310,19 @@ class RaftLoopTest {
     assertThat(out.take(out.sent, Message.AppendResponse.class)).hasSize(2);
   }
 
+  @Test
+  void aTickMayBeDeferredOnlyWhileTheLeaderIsHeard() {
+    assertThat(raft.mayDeferTick()).isFalse();
+    fromPeer(new Message.Heartbeat(2, 1, 2, 1, 0));
+    assertThat(raft.mayDeferTick()).isTrue();
+    ticks(1);
+    assertThat(raft.mayDeferTick()).isFalse();
+
+    fromPeer(new Message.Heartbeat(2, 1, 2, 1, 0));
+    give(new RaftInput.Gone(2));
+    assertThat(raft.mayDeferTick()).isFalse();
+  }
+
   private long commitAtStart() {
     List<ReplicaInput.RaftChanged> views = out.take(out.replica, ReplicaInput.RaftChanged.class);
     return views.get(views.size() - 1).view().commitAtStart();

@@ -130,8 +130,8 @@ class ReplicaWatchesTest {
     solo.ask(open(1, 0, PLENTY));
     solo.ticks(99);
     solo.events.clear();
-    solo.nowMillis += 100;
     solo.ask(write("a", "1"));
+    solo.nowMillis += 100;
     List<Entry> proposals = solo.proposed();
     solo.replica.handle(
         new ReplicaInput.Committed(

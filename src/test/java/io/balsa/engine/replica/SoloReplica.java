@@ -235,7 +235,9 @@ public final class SoloReplica implements Outbox {
   public void ticks(int count) {
     for (int i = 0; i < count; i++) {
       nowMillis += TICK_MILLIS;
-      give(new ReplicaInput.Tick());
+      if (nowMillis * 1_000_000 >= replica.nextTickNanos(0)) {
+        give(new ReplicaInput.Tick());
+      }
     }
   }
 

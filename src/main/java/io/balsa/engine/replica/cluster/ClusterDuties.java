@@ -83,19 +83,29 @@ public final class ClusterDuties {
         leadingTerm = state.view().term();
         leadingSinceNanos = state.nowNanos();
       }
-      int common = state.options().release;
-      for (MemberInfo member : state.membership().present()) {
-        if (!isMissingFounder(member)) {
-          common = Math.min(common, versionOf(member.id()));
-        }
+      if (!cluster.isVersioned() && state.nowNanos() - leadingSinceNanos < FOUNDERS_NANOS) {
+        state.nextTick().by(leadingSinceNanos + FOUNDERS_NANOS);
       }
-      if (common > cluster.version() && !mayBeRolledBack(common) && upgrade.isDue(state)) {
-        proposals.accept(new Envelope.Upgrade(common));
+      if (cluster.version() < state.options().release) {
+        proposeUpgrade(proposals);
       }
-      boolean knowsTime = !state.surroundings().equals(Reply.Surroundings.UNKNOWN);
-      if (cluster.awaitsHistory() && knowsTime && history.isDue(state)) {
+      if (cluster.awaitsHistory()
+          && !state.surroundings().equals(Reply.Surroundings.UNKNOWN)
+          && history.isDue(state)) {
         proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
       }
+    }
+  }
+
+  private void proposeUpgrade(Consumer<Envelope.Notice> proposals) {
+    int common = state.options().release;
+    for (MemberInfo member : state.membership().present()) {
+      if (!isMissingFounder(member)) {
+        common = Math.min(common, versionOf(member.id()));
+      }
+    }
+    if (common > state.cluster().version() && !mayBeRolledBack(common) && upgrade.isDue(state)) {
+      proposals.accept(new Envelope.Upgrade(common));
     }
   }
 

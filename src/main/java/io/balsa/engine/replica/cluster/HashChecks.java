@@ -195,7 +195,12 @@ public final class HashChecks implements ReplicaPart {
   }
 
   private static boolean isSnapshotDue(RaftView view) {
-    return view.progress().stream().anyMatch(each -> each.state().equals("snapshot"));
+    for (Reply.Progress each : view.progress()) {
+      if (each.state().equals("snapshot")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -203,6 +208,9 @@ public final class HashChecks implements ReplicaPart {
     handOverForSnapshot();
     uncontradicted.sample(state.applied().index(), state.nowNanos());
     followTrust();
+    if (trustedIndex < state.applied().index() && isSnapshotDue(state.view())) {
+      state.nextTick().soon();
+    }
     if (state.cluster().isVersioned() && trustedIndex != toldTrustedIndex) {
       toldTrustedIndex = trustedIndex;
       state.out().toValues(new ValueInput.Trusted(trustedIndex));

@@ -46,11 +46,16 @@ public final class LeaderContact {
       applied = index;
       heard();
     }
-    if (!state.knowsLeader() || silentNanos - probedNanos < electionNanos) {
-      return false;
+    boolean probes = state.knowsLeader() && silentNanos - probedNanos >= electionNanos;
+    if (probes) {
+      probedNanos = silentNanos;
     }
-    probedNanos = silentNanos;
-    return true;
+    if (probedNanos > 0) {
+      state.nextTick().soon(); // Until a probe is answered.
+    } else if (isNeeded || silentNanos > 0) {
+      state.nextTick().by(tickNanos + electionNanos - silentNanos);
+    }
+    return probes;
   }
 
   /** The leader has answered a read round with this index. */

@@ -108,6 +108,7 @@ public final class ManagedDuties {
     if (isLeaving && !isDismissed) {
       wasVoter |= state.membership().isVoter(state.self());
       reasonToExit().ifPresent(this::dismiss);
+      state.nextTick().soon();
     }
     if (state.isStopped() || !state.knowsLeader() || state.view().transferring()) {
       return;
@@ -194,6 +195,9 @@ public final class ManagedDuties {
             view::priority,
             state.clockMillis());
     steward.next(situation, state.nowNanos()).ifPresent(this::make);
+    if (steward.isWaiting(membership)) {
+      state.nextTick().soon();
+    }
   }
 
   private void make(Move next) {

@@ -26,11 +26,12 @@ public final class Resend {
 
   /** Whether to make it now, given that it is wanted: at once in a new term, else after a while. */
   public boolean isDue(ReplicaState state) {
-    if (term == state.view().term() && state.nowNanos() - sentNanos < periodNanos) {
-      return false;
+    boolean isDue = term != state.view().term() || state.nowNanos() - sentNanos >= periodNanos;
+    if (isDue) {
+      term = state.view().term();
+      sentNanos = state.nowNanos();
     }
-    term = state.view().term();
-    sentNanos = state.nowNanos();
-    return true;
+    state.nextTick().by(sentNanos + periodNanos);
+    return isDue;
   }
 }

@@ -54,6 +54,8 @@ public final class SelfPromotion {
       notPromoted(refuse.refusal().detail());
     } else if (decision instanceof Decision.Propose proposal && resend.isDue(state)) {
       proposals.accept(proposal);
+    } else if (decision == null) {
+      state.nextTick().soon(); // It lets other learners go first.
     }
   }
 

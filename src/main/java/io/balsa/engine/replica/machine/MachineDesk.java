@@ -464,6 +464,10 @@ public final class MachineDesk implements ReplicaPart {
 
   @Override
   public void tick() {
+    if (active().isEmpty() && served.isEmpty() && early.isEmpty()) {
+      return;
+    }
+    state.nextTick().soon(); // Timers, and the time limits of the application's code.
     active().forEach(this::served); // A leader fires timers without any request.
     served.values().forEach(ServedMachine::tick);
     if (index.isHistoryFull()) {

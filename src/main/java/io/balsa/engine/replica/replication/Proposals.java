@@ -446,6 +446,11 @@ public final class Proposals {
     sent.tick(waiting.wasUneven(), nowNanos);
   }
 
+  /** Whether a {@link #tick} without further proposals would change nothing. */
+  public boolean isIdle() {
+    return size() == 0 && !sent.wasContended();
+  }
+
   /** These proposals will never be in any log. Returns those that have a caller. */
   public List<Pending> refused(List<Long> numbers) {
     List<Pending> refused = takeSent(numbers);

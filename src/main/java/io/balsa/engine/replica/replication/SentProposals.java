@@ -92,6 +92,11 @@ final class SentProposals {
     tickNanos = nowNanos;
   }
 
+  /** Whether clients have competed lately. Only ticks let that fade. */
+  boolean wasContended() {
+    return competing > 0;
+  }
+
   /** The oldest; null if there is none. */
   Proposals.Pending peek() {
     return queue.peek();

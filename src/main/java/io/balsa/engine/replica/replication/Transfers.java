@@ -42,6 +42,10 @@ public final class Transfers {
 
   private final List<Transfer> waiting = new ArrayList<>();
 
+  public boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   public boolean isFull() {
     return waiting.size() >= WAITING_MAX;
   }

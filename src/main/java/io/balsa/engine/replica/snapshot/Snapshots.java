@@ -188,6 +188,11 @@ final class Snapshots {
     return snapshot != null;
   }
 
+  /** Whether it counts ticks, or waits for the next one. */
+  boolean needsTicks() {
+    return waitTicks > 0 || startTicks > 0 || pausedAt >= 0;
+  }
+
   void tick() {
     // A snapshot has what the index has, mostly in less space.
     long bytes = Math.max(lastBytes, state.store().indexBytes());

@@ -147,8 +147,9 @@ public final class StateFiles implements ReplicaPart {
    */
   public void reclaim(LongSupplier revisionNeeded) {
     repair.step();
-    if (mayMoveValues()) {
-      sweep.step(state.machine(), snapshots.isTaking());
+    boolean hasWalked = mayMoveValues() && sweep.step(state.machine(), snapshots.isTaking());
+    if (hasWalked || snapshots.needsTicks()) {
+      state.nextTick().soon();
     }
     if (sweep.hasRetired()) {
       sweep.delete(revisionNeeded.getAsLong(), snapshots.newestAlone());
@@ -175,7 +176,7 @@ public final class StateFiles implements ReplicaPart {
   public void tick() {
     snapshots.tick();
     repair.tick();
-    sweep.tick(state.view().diskFull(), state.view().diskUse().freeBytes());
+    sweep.tick(state.view().diskFull(), state.view().diskUse().freeBytes(), state.nowNanos());
   }
 
   @Override

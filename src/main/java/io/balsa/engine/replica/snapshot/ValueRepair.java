@@ -218,6 +218,7 @@ final class ValueRepair {
     if (cases.isEmpty()) {
       return;
     }
+    state.nextTick().soon();
     for (long place : List.copyOf(waiting)) {
       if (state.nowNanos() - cases.get(place).deadlineNanos >= 0) {
         giveUp(place, cases.get(place));

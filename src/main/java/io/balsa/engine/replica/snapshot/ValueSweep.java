@@ -52,8 +52,8 @@ final class ValueSweep {
   private static final long STEP_BYTES = 256 << 10;
   private static final long ALLOWED_BYTES_MAX = 8 << 20;
   // Where clients overwrite much, the next compaction leaves little of what would be moved now.
-  private static final int PATIENCE_TICKS = 100;
-  private static final int IDLE_TICKS = 100;
+  private static final long PATIENCE_NANOS = 10_000_000_000L;
+  private static final long IDLE_NANOS = 10_000_000_000L;
   private static final int THOROUGH_DIVISOR = 16;
   // A segment is worth moving if one in so many of its bytes is dead.
   private static final int IDLE_DEAD_ONE_IN = 4;
@@ -136,7 +136,7 @@ final class ValueSweep {
   private List<Long> sparse = List.of(); // So little is alive in them that it is worth moving.
   private long sparseDeadBytes;
   private long sparseAliveBytes;
-  private int patienceTicks; // Until sparse segments are a reason for another walk.
+  private long patienceNanos; // Until sparse segments are a reason for another walk.
 
   // As it was when the last walk began; at the start what needs none, because it is retired.
   private long clientBytesBefore;
@@ -148,9 +148,12 @@ final class ValueSweep {
   private long uncountedBytes; // Dead, and not known to a walk; only where it is thorough.
   private long tickClientBytes;
   private long tickReachableBytes;
-  private int idleTicks;
+  private long idleNanos;
+  private long tickNanos;
+  private long unreviewedNanos;
   private long freeBytes;
   private boolean hasTicked; // Since the last step.
+  private boolean hasEverTicked;
 
   private final Deque<Retired> retired = new ArrayDeque<>();
   private long oldestSnapshot; // The index of the oldest one that is kept; 0 while it is not known.
@@ -200,13 +203,17 @@ final class ValueSweep {
   }
 
   /** Time passes, with a disk in this condition. */
-  void tick(boolean isFull, long diskFreeBytes) {
+  void tick(boolean isFull, long diskFreeBytes, long nowNanos) {
+    long elapsedNanos = hasEverTicked ? nowNanos - tickNanos : 0;
+    hasEverTicked = true;
+    tickNanos = nowNanos;
+    unreviewedNanos += elapsedNanos;
     isDiskFull = isFull;
     freeBytes = diskFreeBytes;
     hasTicked = true;
     allowedVersions = TICK_VERSIONS;
     allow(TICK_BYTES);
-    patienceTicks = Math.max(0, patienceTicks - 1);
+    patienceNanos = Math.max(0, patienceNanos - elapsedNanos);
   }
 
   private void allow(long bytes) {
@@ -220,8 +227,9 @@ final class ValueSweep {
    *
    * @param isSnapshotUnderWay whether one is written: it has begun with the names of all segments
    *     that its values lie in, so none is moved
+   * @return whether a walk was under way; the next tick lets it go on
    */
-  void step(StateMachine state, boolean isSnapshotUnderWay) {
+  boolean step(StateMachine state, boolean isSnapshotUnderWay) {
     allow(clientBytes() - clientBytesAllowedFor);
     clientBytesAllowedFor = clientBytes();
     if (hasTicked) {
@@ -235,6 +243,7 @@ final class ValueSweep {
         walk != null
             && census.moves
             && (isSnapshotUnderWay || allowedBytes <= 0 || values.isBehind());
+    boolean isWalking = walk != null;
     if (hasWork()) {
       long before = values.bytesEver();
       boolean hasMore = walk.step(STEP_VERSIONS, STEP_BYTES);
@@ -247,6 +256,7 @@ final class ValueSweep {
         end(state);
       }
     }
+    return isWalking;
   }
 
   /** Whether the next step can do something without new input. */
@@ -266,7 +276,8 @@ final class ValueSweep {
   private void review(Store store) {
     boolean isIdle =
         tickClientBytes == clientBytes() && tickReachableBytes == reachableBytes(store);
-    idleTicks = isIdle ? Math.min(idleTicks + 1, IDLE_TICKS) : 0;
+    idleNanos = isIdle ? idleNanos + unreviewedNanos : 0;
+    unreviewedNanos = 0;
     tickClientBytes = clientBytes();
     tickReachableBytes = reachableBytes(store);
     uncountedBytes =
@@ -285,12 +296,15 @@ final class ValueSweep {
   }
 
   private boolean isThorough() {
-    return isDiskFull || idleTicks == IDLE_TICKS;
+    return isDiskFull || idleNanos >= IDLE_NANOS;
   }
 
   /** Chooses the segments that the next walk empties, as many as the disk has room for. */
   private void chooseSparse(Store store) {
-    long room = movableBytes(store) - retired.stream().mapToLong(Retired::movedBytes).sum();
+    long room = movableBytes(store);
+    for (Retired each : retired) {
+      room -= each.movedBytes();
+    }
     sparse = new ArrayList<>();
     sparseDeadBytes = 0;
     sparseAliveBytes = 0;
@@ -314,7 +328,7 @@ final class ValueSweep {
 
   /** What is dead and worth a walk: what the last one has left to move, and what died since. */
   private long deadBytes(Store store) {
-    long left = patienceTicks == 0 || isThorough() ? sparseDeadBytes : 0;
+    long left = patienceNanos == 0 || isThorough() ? sparseDeadBytes : 0;
     return Math.max(uncountedBytes, left + diedBytes(store));
   }
 
@@ -329,7 +343,11 @@ final class ValueSweep {
   }
 
   private static long bytes(SortedMap<Long, Long> segments) {
-    return segments.values().stream().mapToLong(Long::longValue).sum();
+    long bytes = 0;
+    for (long length : segments.values()) {
+      bytes += length;
+    }
+    return bytes;
   }
 
   private void begin(Store store) {
@@ -356,7 +374,7 @@ final class ValueSweep {
     }
     counted.sort(Comparator.comparingDouble(each -> (double) each.alive() / each.length()));
     aliveBytes = census.aliveBytes();
-    patienceTicks = PATIENCE_TICKS;
+    patienceNanos = PATIENCE_NANOS;
     values.retire(dead.keySet());
     retired(dead, census.movedBytes, state);
     walk = null;

@@ -8,6 +8,7 @@ import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.membership.Membership;
 import io.balsa.mvcc.WorkLimits;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -75,7 +76,8 @@ public final class ClusterState {
 
   /** For the long answers of all sessions: a quarter of the smallest index share. */
   long longAnswerBytesMax() {
-    long share = indexBytesMax.values().stream().min(Long::compare).orElse(UNKNOWN_SHARE_BYTES);
+    long share =
+        indexBytesMax.isEmpty() ? UNKNOWN_SHARE_BYTES : Collections.min(indexBytesMax.values());
     return hasOutcomes() ? share / 4 : Long.MAX_VALUE;
   }
 

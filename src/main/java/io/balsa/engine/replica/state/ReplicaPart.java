@@ -14,7 +14,7 @@ public interface ReplicaPart {
   Reply.Refused HISTORY_REPLACED =
       new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again");
 
-  /** Time has passed. */
+  /** Time has passed. A part that waits for a time must ask for the {@link NextTick}. */
   default void tick() {}
 
   /**

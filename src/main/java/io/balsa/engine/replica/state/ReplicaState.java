@@ -23,6 +23,7 @@ public final class ReplicaState {
   private final ReplicaOptions options;
   private final Outbox out;
   private final Counts counts = new Counts();
+  private final NextTick nextTick;
   private StateMachine machine;
   private RaftView view;
   private Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
@@ -40,6 +41,7 @@ public final class ReplicaState {
     install(machine);
     this.nowNanos = nowNanos;
     this.leaderLostNanos = nowNanos;
+    this.nextTick = new NextTick(nowNanos);
     this.view =
         new RaftView(
             0,
@@ -114,6 +116,10 @@ public final class ReplicaState {
 
   public Counts counts() {
     return counts;
+  }
+
+  public NextTick nextTick() {
+    return nextTick;
   }
 
   /** This member's id. */

@@ -64,6 +64,11 @@ final class ManagedReadiness {
     wasReady = reasons.isEmpty();
   }
 
+  /** Whether it has been ready, after which it adds no more reasons. */
+  boolean wasReady() {
+    return wasReady;
+  }
+
   private int spares(Reply.Tolerance tolerance) {
     Membership membership = state.membership();
     return (int)

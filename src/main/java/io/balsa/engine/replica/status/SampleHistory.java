@@ -1,12 +1,10 @@
 package io.balsa.engine.replica.status;
 
 import io.balsa.engine.request.Reply;
-import io.balsa.engine.request.Reply.MemberStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /** What this member was like in the last ten minutes. Its memory does not grow after that. */
@@ -26,35 +24,29 @@ public final class SampleHistory {
     writes.recordValue(Math.max(0, Math.min(MICROS_MAX, nanos / 1_000)));
   }
 
-  /** Takes a sample if it is time. */
-  public void tick(long nowNanos, Supplier<MemberStatus> status) {
-    long nowMillis = nowNanos / NANOS_PER_MILLI;
-    if (!samples.isEmpty() && nowMillis - samples.getLast().atMillis() < INTERVAL_MILLIS) {
-      return;
-    }
+  /** Whether it is time for a sample. */
+  public boolean isDue(long nowNanos) {
+    return samples.isEmpty() || nowNanos - dueNanos() >= 0;
+  }
+
+  /** The time of the next sample, after the first. */
+  public long dueNanos() {
+    return (samples.getLast().atMillis() + INTERVAL_MILLIS) * NANOS_PER_MILLI;
+  }
+
+  /** The latency of the writes since the last sample, at this percentile. */
+  long writeMicros(double percentile) {
+    return writes.getTotalCount() == 0 ? 0 : writes.getValueAtPercentile(percentile);
+  }
+
+  void add(Reply.Sample sample) {
     if (samples.size() == SAMPLES_MAX) {
       samples.removeFirst();
     }
-    samples.addLast(sample(nowMillis, status.get()));
-    writes.reset();
-  }
-
-  private Reply.Sample sample(long nowMillis, MemberStatus status) {
-    return new Reply.Sample(
-        nowMillis,
-        status.term(),
-        status.leader() == null ? 0 : status.leader().id(),
-        status.revision(),
-        status.counters().readsServed(),
-        status.counters().requestsFailed(),
-        writes.getValueAtPercentile(50),
-        writes.getValueAtPercentile(99),
-        status.wal().fsyncs(),
-        status.wal().fsyncMicrosSum(),
-        status.store().liveBytes(),
-        status.store().inUseBytes(),
-        status.store().bytes() + status.disk().logBytes() + status.disk().snapshotBytes(),
-        status.memory().indexBytes() + status.memory().valueBytes());
+    samples.addLast(sample);
+    if (writes.getTotalCount() > 0) {
+      writes.reset();
+    }
   }
 
   /**

@@ -25,6 +25,7 @@ import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Collects the status of this member. */
@@ -90,6 +91,35 @@ public final class StatusReport {
     redundancy.observe(state.surroundings(), state.view().progress());
   }
 
+  /** Adds the present figures to the history. */
+  public void sample(boolean isInstalling) {
+    if (state.options().managed.isPresent() && !managed.wasReady()) {
+      of(isInstalling, state.isStopped()); // Its time limit also runs while nobody asks.
+    }
+    Store store = state.store();
+    RaftView view = state.view();
+    history.add(
+        new Reply.Sample(
+            TimeUnit.NANOSECONDS.toMillis(state.nowNanos()),
+            view.term(),
+            state.membership().members().containsKey(view.leader()) ? view.leader() : 0,
+            store.revision(),
+            state.counts().readsServed,
+            answers.failures(),
+            history.writeMicros(50),
+            history.writeMicros(99),
+            wal.fsyncs(),
+            wal.fsyncMicrosSum(),
+            store.liveBytes(),
+            inUseBytes(store),
+            values.diskBytes() + view.diskUse().logBytes() + view.diskUse().snapshotBytes(),
+            store.indexBytes() + values.memoryBytes()));
+  }
+
+  private static long inUseBytes(Store store) {
+    return store.valueBytes() + store.values() * ValueRecord.HEADER_BYTES;
+  }
+
   public Reply.MemberStatus of(boolean isInstalling, boolean isStopping) {
     Store store = state.store();
     RaftView view = state.view();
@@ -102,7 +132,7 @@ public final class StatusReport {
             store.keys(),
             store.revisions(),
             values.diskBytes(),
-            store.valueBytes() + store.values() * ValueRecord.HEADER_BYTES,
+            inUseBytes(store),
             store.liveBytes(),
             state.options().quotaBytes,
             quota.largestBytes());

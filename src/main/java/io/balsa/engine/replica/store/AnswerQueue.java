@@ -182,6 +182,19 @@ public final class AnswerQueue implements ReplicaPart {
   /** Ends what is late, and what keeps more compacted history than there is room for. */
   @Override
   public void tick() {
+    if (size() > 0) {
+      state.nextTick().soon();
+      giveUpLate();
+    }
+    if (index.isHistoryFull() || state.store().historyIndexBytes() > state.options().historyBytes) {
+      for (Job compacted : take(all, job -> job.work.isCompacted())) {
+        giveUp(compacted, OpenAnswers.COMPACTED);
+      }
+      open.closeCompacted();
+    }
+  }
+
+  private void giveUpLate() {
     long now = state.nowNanos();
     Predicate<Job> isLate = job -> job.asked.isLate(now);
     for (Job late : take(List.of(parked), isLate)) {
@@ -193,12 +206,6 @@ public final class AnswerQueue implements ReplicaPart {
     for (Job late : take(all, isLate)) {
       slow.timedOut(late.asked, now);
       giveUp(late, new Reply.Refused(Refusal.TIMEOUT, "the keys and values were not read in time"));
-    }
-    if (index.isHistoryFull() || state.store().historyIndexBytes() > state.options().historyBytes) {
-      for (Job compacted : take(all, job -> job.work.isCompacted())) {
-        giveUp(compacted, OpenAnswers.COMPACTED);
-      }
-      open.closeCompacted();
     }
   }
 

@@ -139,6 +139,9 @@ public final class Backups implements ReplicaPart {
 
   @Override
   public void tick() {
+    if (open.isEmpty()) {
+      return;
+    }
     closeIf(
         each ->
             replica.nowNanos() - each.usedNanos > IDLE_NANOS_MAX

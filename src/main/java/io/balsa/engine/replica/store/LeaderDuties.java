@@ -110,6 +110,9 @@ public final class LeaderDuties implements ReplicaPart {
         remaining.add(new Command.Remaining(due.id(), due.renewals(), due.remainingSeconds()));
       }
     }
+    if (leases.size() > 0) {
+      state.nextTick().by(leases.nextDueNanos());
+    }
     if (!remaining.isEmpty()) {
       commands.add(new Command.LeaseCheckpoint(remaining));
     }

@@ -100,6 +100,10 @@ public final class Proposer implements ReplicaPart {
   public void tick() {
     long now = state.nowNanos();
     proposals.tick(now);
+    if (proposals.isIdle()) {
+      return;
+    }
+    state.nextTick().soon();
     for (Proposals.Pending late : proposals.takeIf(pending -> pending.isLate(now))) {
       slow.timedOut(late, now);
       fail(

@@ -282,6 +282,9 @@ public final class WatchDesk implements ReplicaPart {
       due.forEach(watch -> report(watch, tickNanos, revision));
       isReportDue = due.size() == REPORTS_MAX;
     }
+    if (watches.hasDeadline()) {
+      state.nextTick().soon();
+    }
   }
 
   /** Ends watches that cannot go on; the next {@link #poll} reports progress. */
@@ -292,7 +295,11 @@ public final class WatchDesk implements ReplicaPart {
     }
     tickNanos = state.nowNanos();
     cutOffStalled(tickNanos);
-    isReportDue = true;
+    if (!open.isEmpty()) {
+      long reportNanos = open.values().iterator().next().reportedNanos + progressNanos;
+      isReportDue = tickNanos - reportNanos >= 0;
+      state.nextTick().by(reportNanos);
+    }
   }
 
   private void report(Open watch, long nowNanos, long revision) {

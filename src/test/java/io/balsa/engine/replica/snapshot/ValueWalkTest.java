@@ -35,7 +35,7 @@ class ValueWalkTest {
     boolean walked = false;
     for (int i = 0; i < times; i++) {
       state.store().apply(new Command.Write(Op.Put.of(Bytes.utf8("key"), VALUE, 0)));
-      sweep.tick(false, Long.MAX_VALUE);
+      sweep.tick(false, Long.MAX_VALUE, 0);
       sweep.step(state, false);
       walked |= sweep.hasWork();
     }
@@ -51,7 +51,7 @@ class ValueWalkTest {
     assertThat(sweep.hasWork()).isFalse();
     int complete = values.completeSegments().size();
     for (int i = 0; i < 10; i++) {
-      sweep.tick(false, Long.MAX_VALUE);
+      sweep.tick(false, Long.MAX_VALUE, 0);
       sweep.step(state, false);
     }
 
