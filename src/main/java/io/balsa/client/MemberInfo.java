@@ -10,7 +10,8 @@ import java.util.List;
  * @param id the member ID, in lower-case hexadecimal
  * @param name the name; empty if the member was added through the etcd API and has not started yet
  * @param peerUrls the URLs at which the other members reach it
- * @param clientUrls the URLs at which clients reach it; empty until it has started, and if it has no client port
+ * @param clientUrls the URLs at which clients reach it; empty until it has started, and if it has
+ *     no client port
  * @param learner whether it replicates without voting
  */
 public record MemberInfo(

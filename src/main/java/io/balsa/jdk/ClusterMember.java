@@ -34,7 +34,10 @@ public final class ClusterMember {
     return info.peerUrls();
   }
 
-  /** Returns the URLs at which clients reach it; empty until it has started, and if it has no client port. */
+  /**
+   * Returns the URLs at which clients reach it; empty until it has started, and if it has no client
+   * port.
+   */
   public List<String> clientUrls() {
     return info.clientUrls();
   }

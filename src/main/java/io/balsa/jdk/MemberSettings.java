@@ -54,8 +54,8 @@ public final class MemberSettings {
   }
 
   /**
-   * Sets the URLs on which the member serves clients, metrics and the live page. With {@code
-   * none} it opens no client port. A single member may use port 0 for an ephemeral port.
+   * Sets the URLs on which the member serves clients, metrics and the live page. With {@code none}
+   * it opens no client port. A single member may use port 0 for an ephemeral port.
    */
   public MemberSettings listenClientUrls(String... urls) {
     return set("listenClientUrls", List.of(urls));

@@ -103,7 +103,14 @@ final class SickCluster {
     members.replaceAll(
         each ->
             new Member(
-                each.id(), each.name(), each.peerUrls(), each.clientUrls(), false, false, true, false));
+                each.id(),
+                each.name(),
+                each.peerUrls(),
+                each.clientUrls(),
+                false,
+                false,
+                true,
+                false));
     return this;
   }
 
@@ -111,7 +118,8 @@ final class SickCluster {
   SickCluster withLearner(String name, boolean isGone) {
     Member voter = member(name, List.of("http://" + name + ":2379"));
     members.add(
-        new Member(voter.id(), name, voter.peerUrls(), voter.clientUrls(), false, true, true, isGone));
+        new Member(
+            voter.id(), name, voter.peerUrls(), voter.clientUrls(), false, true, true, isGone));
     return this;
   }
 

@@ -45,7 +45,14 @@ public final class SampleStatus {
                 true,
                 List.of(
                     new Reply.Member(
-                        0xa3, "n3", List.of(), List.of(), false, true, Reply.MemberState.ABSENT, "east")),
+                        0xa3,
+                        "n3",
+                        List.of(),
+                        List.of(),
+                        false,
+                        true,
+                        Reply.MemberState.ABSENT,
+                        "east")),
                 List.of(new Reply.Step(1_760_000_000_000L, "swap", "n1 took the vote of n3")),
                 Map.of("swap", 4L, "forget", 0L)),
             new Reply.Wal(7, 40, 9_000, 120, 950, 4_000, 5_000, List.of(5L, 6L, 7L)),
