@@ -338,9 +338,10 @@ class YearTest {
             + " its restore");
     fleet.start(List.of(founder));
     settled("restored the scheduled backup");
-    try (BalsaStore store = BalsaStore.connect(founder.port().base().toString());
-        Stream<Item> ballast = store.scan("ballast/")) {
-      assertThat(ballast.count()).isEqualTo(BALLAST_KEYS);
+    try (BalsaStore store = BalsaStore.connect(founder.port().base().toString())) {
+      for (int i = 0; i < BALLAST_KEYS; i++) { // One page of them all could outlast a request.
+        assertThat(store.get("ballast/" + i).orElseThrow().bytes()).hasSize(1 << 20);
+      }
     }
   }
 
