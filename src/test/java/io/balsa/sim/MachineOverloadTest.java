@@ -42,9 +42,12 @@ class MachineOverloadTest {
     }
     cluster.advance(10_000);
 
+    long waitedMillis = 0;
     for (int i = 0; i < 6; i++) { // At whichever member each arrives.
-      assertThat(cluster.millisUntil(submit(cluster.distantClient(1)))).isLessThan(1_500);
+      waitedMillis += cluster.millisUntil(submit(cluster.distantClient(1)));
     }
+    // Most take about 250 ms. One that queues behind a short backlog may take ten times as long.
+    assertThat(waitedMillis).isLessThan(6_000);
     assertThat(cluster.millisUntil(busy.put("balsa/k", "v"))).isLessThan(100);
     cluster.await(Future.all(commands));
   }
