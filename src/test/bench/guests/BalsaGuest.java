@@ -4,6 +4,7 @@ import io.balsa.jdk.MemberSettings;
 import java.util.concurrent.Callable;
 
 /** One of three static members, with a client port as ZooKeeper has one. */
+@SuppressWarnings("DefaultPackage")
 record BalsaGuest(BalsaMember balsa) implements Host.Guest {
   static Host.Guest start(Host.Place place) {
     int own = place.instance();
@@ -25,8 +26,11 @@ record BalsaGuest(BalsaMember balsa) implements Host.Guest {
     FencedLock lock = balsa.lock(name);
     return () -> {
       lock.lock();
-      lock.unlock();
-      return null;
+      try {
+        return null;
+      } finally {
+        lock.unlock();
+      }
     };
   }
 

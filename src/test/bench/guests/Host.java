@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * One instance of an application that embeds a member. It answers each line of its input with a
  * line that begins with "done", and ends at the first failed call.
  */
+@SuppressWarnings("DefaultPackage")
 final class Host {
   /** The embedded system. Each method prepares a blocking call that is then repeated. */
   interface Guest {

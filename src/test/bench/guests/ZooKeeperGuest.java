@@ -8,6 +8,7 @@ import org.apache.curator.retry.RetryUntilElapsed;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 
 /** One of three ZooKeeper servers with the timeouts of zoo_sample.cfg, and Curator on it. */
+@SuppressWarnings("DefaultPackage")
 record ZooKeeperGuest(CuratorFramework curator) implements Host.Guest {
   static Host.Guest start(Host.Place place) throws Exception {
     Properties settings = new Properties();

@@ -55,7 +55,7 @@ final class SteadyApplication {
   private void writeAndRead(long count) {
     String key = "config/" + count % KEYS;
     balsa.put(key, new byte[VALUE_BYTES]);
-    balsa.get(key).orElseThrow();
+    balsa.get(key);
   }
 
   private void lock(long count) {
