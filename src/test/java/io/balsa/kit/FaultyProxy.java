@@ -80,7 +80,7 @@ public final class FaultyProxy {
 
   private synchronized boolean isCutBy(int bytes) {
     bytesUntilCut -= bytes;
-    if (bytesUntilCut >= 0) {
+    if (bytesUntilCut >= 0 && !hangsUp) { // A socket still reads for a moment after its close.
       return false;
     }
     bytesUntilCut = Long.MAX_VALUE;
