@@ -347,7 +347,6 @@ class LayeringTest {
       List.of(
           "port.netty",
           "port.LazyApi",
-          "port.LazyTimer",
           "StartedMember",
           "member.ManagedLife",
           "member.Member",

@@ -1,5 +1,6 @@
 package io.balsa.port;
 
+import io.balsa.bus.LazyTimer;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.balsa.port;
 
+import io.balsa.bus.LazyTimer;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.port.netty.OpenStreams;
 import io.vertx.core.Vertx;

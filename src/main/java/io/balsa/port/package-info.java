@@ -13,7 +13,7 @@
  * {@code io.balsa.port.netty}.
  *
  * <p>An event loop without connections is never woken: each check has a {@link
- * io.balsa.port.LazyTimer}. An embedded member also loads no API before its first request, which
+ * io.balsa.bus.LazyTimer}. An embedded member also loads no API before its first request, which
  * waits in a {@link io.balsa.port.LazyApi}.
  *
  * <p>Every call is an {@link io.balsa.port.InboundCall}, which returns all that it holds when it is

@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.LazyTimer;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.storage.file.StorageException;
@@ -16,7 +17,6 @@ import io.vertx.core.eventbus.MessageConsumer;
  */
 final class DiskVerticle extends VerticleBase {
   private static final long RETRY_MILLIS = 250;
-  private static final long NO_TIMER = -1;
 
   private final DiskWriter disk;
   private final Addresses addresses;
@@ -25,7 +25,7 @@ final class DiskVerticle extends VerticleBase {
   private final Handler<Throwable> failed;
   private WorkerExecutor preparer;
   private MessageConsumer<DiskInput> consumer;
-  private long retry = NO_TIMER;
+  private LazyTimer retry;
   private Future<Void> preparation = Future.succeededFuture();
   private boolean over;
 
@@ -45,6 +45,7 @@ final class DiskVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     preparer = vertx.createSharedWorkerExecutor(addresses.prefix() + ".prepare", 1);
+    retry = new LazyTimer(vertx, RETRY_MILLIS).handler(this::prepare);
     consumer = mailbox.consume(vertx, this::take);
     return Future.succeededFuture();
   }
@@ -80,7 +81,7 @@ final class DiskVerticle extends VerticleBase {
   }
 
   private void prepare() {
-    if (over || retry != NO_TIMER || !preparation.isComplete() || !disk.wantsPreparation()) {
+    if (over || retry.isScheduled() || !preparation.isComplete() || !disk.wantsPreparation()) {
       return;
     }
     preparation =
@@ -90,7 +91,7 @@ final class DiskVerticle extends VerticleBase {
                 step -> {
                   handle(step);
                   if (step.full() || step.failed()) {
-                    retry = vertx.setTimer(RETRY_MILLIS, none -> prepareAgain());
+                    retry.schedule();
                   } else {
                     vertx.runOnContext(none -> prepare());
                   }
@@ -98,11 +99,6 @@ final class DiskVerticle extends VerticleBase {
                 })
             .onFailure(this::fail)
             .mapEmpty();
-  }
-
-  private void prepareAgain() {
-    retry = NO_TIMER;
-    prepare();
   }
 
   private DiskInput.Prepared prepareStep() throws StorageException {
@@ -119,7 +115,6 @@ final class DiskVerticle extends VerticleBase {
   /** First stops messages and finishes those received, then closes the thread and the disk. */
   @Override
   public Future<?> stop() {
-    vertx.cancelTimer(retry);
     return consumer
         .unregister()
         .eventually(

@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import io.balsa.bus.LazyTimer;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.storage.file.StorageException;
@@ -14,14 +15,13 @@ import io.vertx.core.eventbus.MessageConsumer;
  */
 final class ValueVerticle extends VerticleBase {
   private static final long TRY_AGAIN_MILLIS = 1_000;
-  private static final long NO_TIMER = -1;
 
   private final ValueKeeper keeper;
   private final Mailbox mailbox;
   private final StoreGate gate;
   private final Handler<Throwable> failed;
   private MessageConsumer<ValueInput> consumer;
-  private long timer = NO_TIMER;
+  private LazyTimer retry;
   private boolean over;
 
   /** One step of the keeper. */
@@ -38,6 +38,7 @@ final class ValueVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    retry = new LazyTimer(vertx, TRY_AGAIN_MILLIS).handler(() -> attempt(keeper::tryAgain));
     consumer = mailbox.consume(vertx, input -> attempt(() -> keeper.handle(input)));
     return Future.succeededFuture();
   }
@@ -52,8 +53,8 @@ final class ValueVerticle extends VerticleBase {
     }
     try {
       step.run();
-      if (timer == NO_TIMER && keeper.isWaiting()) {
-        timer = vertx.setTimer(TRY_AGAIN_MILLIS, none -> tryAgain());
+      if (keeper.isWaiting()) {
+        retry.schedule();
       }
     } catch (StorageException | RuntimeException | Error e) {
       over = true;
@@ -63,15 +64,9 @@ final class ValueVerticle extends VerticleBase {
     }
   }
 
-  private void tryAgain() {
-    timer = NO_TIMER;
-    attempt(keeper::tryAgain);
-  }
-
   /** Values that are not written yet are in the log. */
   @Override
   public Future<?> stop() {
-    vertx.cancelTimer(timer);
     over = true;
     return consumer.unregister();
   }

@@ -1,11 +1,11 @@
 package io.balsa.api.eventbus;
 
 import io.balsa.bus.Collector;
+import io.balsa.bus.LazyTimer;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.port.CallAdmission;
-import io.balsa.port.LazyTimer;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;

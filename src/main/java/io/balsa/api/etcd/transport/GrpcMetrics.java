@@ -1,7 +1,7 @@
 package io.balsa.api.etcd.transport;
 
+import io.balsa.bus.LazyTimer;
 import io.balsa.port.EventLoopState;
-import io.balsa.port.LazyTimer;
 import io.balsa.port.PortMetrics;
 import io.balsa.protocol.GrpcCode;
 import io.micrometer.core.instrument.Counter;

@@ -1,10 +1,10 @@
 package io.balsa.api.etcd.transport;
 
+import io.balsa.bus.LazyTimer;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.EventLoopState;
-import io.balsa.port.LazyTimer;
 import java.util.stream.Stream;
 
 /**

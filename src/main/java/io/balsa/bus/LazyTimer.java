@@ -1,11 +1,11 @@
-package io.balsa.port;
+package io.balsa.bus;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 
 /**
- * A timer that runs once each time it is scheduled, so that an event loop with nothing to watch is
- * not woken. It ends with its verticle. Confined to the event loop.
+ * A timer that runs once each time it is scheduled, so that a thread with nothing to watch is not
+ * woken. It ends with its verticle, and is confined to that verticle's context.
  */
 public final class LazyTimer {
   private final ContextInternal context;
@@ -32,6 +32,10 @@ public final class LazyTimer {
       context.dispatch(none -> context.owner().setTimer(millis, id -> run()));
       isScheduled = true;
     }
+  }
+
+  public boolean isScheduled() {
+    return isScheduled;
   }
 
   private void run() {
