@@ -452,7 +452,8 @@ public final class StoredValues implements Values {
     return bytes(complete) + bytes(retired) + end;
   }
 
-  private static long bytes(SortedMap<Long, Long> segments) {
+  /** The total length of these segments. */
+  public static long bytes(SortedMap<Long, Long> segments) {
     long bytes = 0;
     for (long length : segments.values()) {
       bytes += length;

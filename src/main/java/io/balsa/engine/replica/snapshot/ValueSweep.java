@@ -168,7 +168,7 @@ final class ValueSweep {
 
   private void retired(SortedMap<Long, Long> segments, long movedBytes, StateMachine state) {
     if (!segments.isEmpty()) {
-      long bytes = bytes(segments);
+      long bytes = StoredValues.bytes(segments);
       long revision = state.store().revision();
       retired.add(
           new Retired(
@@ -281,7 +281,9 @@ final class ValueSweep {
     tickClientBytes = clientBytes();
     tickReachableBytes = reachableBytes(store);
     uncountedBytes =
-        isThorough() && !hasCountedAll ? bytes(values.segments()) - tickReachableBytes : 0;
+        isThorough() && !hasCountedAll
+            ? StoredValues.bytes(values.segments()) - tickReachableBytes
+            : 0;
     if (walk == null) {
       chooseSparse(store);
     } else if (sparseAliveBytes - census.movedBytes > movableBytes(store)) {
@@ -340,14 +342,6 @@ final class ValueSweep {
     long least = values.options().deadBytesMin();
     return deadBytes
         >= (isThorough() ? Math.max(1, least / THOROUGH_DIVISOR) : Math.max(least, aliveBytes / 4));
-  }
-
-  private static long bytes(SortedMap<Long, Long> segments) {
-    long bytes = 0;
-    for (long length : segments.values()) {
-      bytes += length;
-    }
-    return bytes;
   }
 
   private void begin(Store store) {
