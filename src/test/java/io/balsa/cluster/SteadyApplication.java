@@ -55,7 +55,10 @@ final class SteadyApplication {
   private void writeAndRead(long count) {
     String key = "config/" + count % KEYS;
     balsa.put(key, new byte[VALUE_BYTES]);
-    balsa.get(key);
+    if (balsa.get(key).isEmpty()) {
+      long now = System.nanoTime();
+      System.out.println("failed " + now + " " + now + " " + key + " is missing after its put");
+    }
   }
 
   private void lock(long count) {
