@@ -3,7 +3,8 @@
 
     mvn -q -DskipTests package
     src/test/bench/compare-zookeeper.py                 # three rounds, about ten minutes
-    src/test/bench/compare-zookeeper.py --sync-ms 0 --java-options '-Xmx512m -XX:TieredStopAtLevel=1'
+    src/test/bench/compare-zookeeper.py --sync-ms 0 --java-options=-Xmx256m
+    src/test/bench/compare-zookeeper.py --tuning=-XX:TieredStopAtLevel=1
 
 Needs Linux, Maven, a C compiler and python3 3.8 or later.
 
@@ -84,7 +85,7 @@ def costs(application, seconds):
     application.ask(application.processes, "lock", 1, seconds * 1000, 200)
     figures["CPU at five locks a second (ms/s)"] = (application.cpu_seconds() - before) * 1000 / seconds
 
-    time.sleep(2)  # For the JIT compilers to finish with the locks.
+    time.sleep(2)
     before, woken = application.cpu_seconds(), wake_ups(application.processes)
     time.sleep(seconds)
     figures["CPU, idle (ms/s)"] = (application.cpu_seconds() - before) * 1000 / seconds
@@ -127,7 +128,10 @@ def build(args, work):
     paths = {"balsa": [args.jar, *logging], "zookeeper": libraries}
     if args.beside:
         paths["beside"] = [args.beside, *logging]
-    return {system: [*java, "-cp", ":".join([work, *path])] for system, path in paths.items()}
+    commands = {system: [*java, "-cp", ":".join([work, *path])] for system, path in paths.items()}
+    if args.tuning:
+        return {"balsa": commands["balsa"] + args.tuning.split(), "untuned": commands["balsa"]}
+    return commands
 
 
 def report(runs):
@@ -143,7 +147,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     built = glob.glob(os.path.join(ROOT, "target", "shaded", "balsa-shaded-*[0-9].jar"))
     parser.add_argument("--jar", type=os.path.abspath, default=max(built, default=None), help="the shaded jar")
-    parser.add_argument("--beside", type=os.path.abspath, metavar="JAR", help="of another build, to measure too")
+    other = parser.add_mutually_exclusive_group()
+    other.add_argument("--beside", type=os.path.abspath, metavar="JAR", help="of another build, to measure too")
+    other.add_argument("--tuning", metavar="OPTIONS", help="compare Balsa with and without these JVM options instead")
     parser.add_argument("--java-options", default="-Xmx512m", help="of both systems")
     parser.add_argument("--sync-ms", type=float, default=3, help="added to each fsync, as by a cloud volume")
     parser.add_argument("--rounds", type=int, default=3)
