@@ -59,7 +59,10 @@ class StuckCommandTest {
     cluster =
         servers.closeLater(
             TestCluster.prepare(3, servers.directory(), List.of(), List.of(MACHINE)));
-    cluster.members().get(0).start(released);
+    ServerProcess first = cluster.members().get(0);
+    first.start(released);
+    // The others would not wait long for it before they raise the cluster version.
+    until("the first listens", LIMIT, () -> first.logText().contains("listening for peers"));
     cluster.start();
     second = cluster.members().get(1);
     until("an active machine", LIMIT, () -> submit("1", null) == 200);
