@@ -84,8 +84,20 @@ class ManagedMemberTest {
         .toList()
         .stream()
         .map(CompletableFuture::join)
-        .peek(started::add)
+        .peek(this::keep)
         .toList();
+  }
+
+  /** Prints why a member ends by itself: its callers see only a closed port. */
+  private void keep(BalsaMember member) {
+    started.add(member);
+    member
+        .ended()
+        .exceptionally(
+            failure -> {
+              System.out.println("ManagedMemberTest: a member has ended: " + failure);
+              return null;
+            });
   }
 
   private List<BalsaMember> three() {
