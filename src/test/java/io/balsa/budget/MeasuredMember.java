@@ -1,6 +1,7 @@
 package io.balsa.budget;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.ReplicaInput;
@@ -110,6 +111,15 @@ final class MeasuredMember implements AutoCloseable {
   /** Lets a long response stop after so many parts. */
   synchronized void stallAfterParts(int parts) {
     partsLeft = parts;
+  }
+
+  /** Waits until a stall has held something back. */
+  void awaitStall() {
+    until("a message is held back", LIMIT, this::isHolding);
+  }
+
+  private synchronized boolean isHolding() {
+    return !held.isEmpty();
   }
 
   synchronized void resume() {

@@ -82,6 +82,7 @@ final class StateLoads {
     }
     member.stallAfterParts(35);
     member.member.client().range(new RangeOptions().setPrefix(Buffer.buffer("part")));
+    member.awaitStall();
   }
 
   private static Op read(String key) {
