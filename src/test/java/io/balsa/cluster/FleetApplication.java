@@ -1,6 +1,7 @@
 package io.balsa.cluster;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import java.io.IOException;
@@ -62,6 +63,9 @@ final class FleetApplication {
                 try {
                   call.accept(count);
                 } catch (BalsaException e) {
+                  if (isStopping && e.kind().equals(ErrorKinds.CLIENT_CLOSED)) {
+                    return; // The application's own stop has ended the call.
+                  }
                   System.out.println("failed " + begin + " " + System.nanoTime() + " " + e);
                 }
                 LockSupport.parkNanos(pause.toNanos());
