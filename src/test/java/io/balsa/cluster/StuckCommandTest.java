@@ -59,10 +59,9 @@ class StuckCommandTest {
     cluster =
         servers.closeLater(
             TestCluster.prepare(3, servers.directory(), List.of(), List.of(MACHINE)));
-    ServerProcess first = cluster.members().get(0);
-    first.start(released);
-    // The others would not wait long for it before they raise the cluster version.
-    until("the first listens", LIMIT, () -> first.logText().contains("listening for peers"));
+    cluster.members().forEach(member -> member.start(released));
+    cluster.members().forEach(ServerProcess::awaitReady);
+    cluster.members().subList(1, 3).forEach(member -> assertThat(member.terminate()).isZero());
     cluster.start();
     second = cluster.members().get(1);
     until("an active machine", LIMIT, () -> submit("1", null) == 200);
@@ -83,7 +82,10 @@ class StuckCommandTest {
         .contains("but n1 and n2 are past it", "1. Restart n3")
         .containsOnlyOnce("warning:");
     assertThat(ask("status").out()).contains("n3: command " + id);
-    assertThat(second.logText()).contains("machine installed name=tally versions=[1]");
+    assertThat(second.logText().lines())
+        .filteredOn(line -> line.contains("machine installed name=tally versions=[1]"))
+        .as("one of each release")
+        .hasSize(2);
     assertThat(third.endpoint().get("/metrics").text())
         .contains("balsa_warning{warning=\"machine-stuck\"} 1");
 
