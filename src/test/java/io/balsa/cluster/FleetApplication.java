@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.LockLostException;
 import io.balsa.jdk.MemberSettings;
 import java.io.IOException;
 import java.io.Reader;
@@ -62,9 +63,9 @@ final class FleetApplication {
                 long begin = System.nanoTime();
                 try {
                   call.accept(count);
-                } catch (BalsaException e) {
-                  if (isStopping && e.kind().equals(ErrorKinds.CLIENT_CLOSED)) {
-                    return; // The application's own stop has ended the call.
+                } catch (RuntimeException e) {
+                  if (isEndedByOwnStop(e)) {
+                    return;
                   }
                   System.out.println("failed " + begin + " " + System.nanoTime() + " " + e);
                 }
@@ -72,5 +73,12 @@ final class FleetApplication {
               }
             })
         .start();
+  }
+
+  /** Calls go on during the handover, so the close ends some, and releases a lock that is held. */
+  private boolean isEndedByOwnStop(RuntimeException failure) {
+    return isStopping
+        && (failure instanceof LockLostException
+            || (failure instanceof BalsaException e && e.kind().equals(ErrorKinds.CLIENT_CLOSED)));
   }
 }

@@ -56,8 +56,7 @@ final class SteadyApplication {
     String key = "config/" + count % KEYS;
     balsa.put(key, new byte[VALUE_BYTES]);
     if (balsa.get(key).isEmpty()) {
-      long now = System.nanoTime();
-      System.out.println("failed " + now + " " + now + " " + key + " is missing after its put");
+      throw new IllegalStateException(key + " is missing after its put");
     }
   }
 
