@@ -39,6 +39,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
    * @param callers gives the scheduler of the present caller, on which its call then runs
    * @param renewsToken whether another token can be had for one that is refused
    */
+  @SuppressWarnings("this-escape") // The gate asks nothing before the first call.
   protected FailoverLink(
       Supplier<Scheduler> callers,
       long requestTimeoutMillis,
