@@ -346,7 +346,7 @@ final class SimStreams {
       return;
     }
     Frame.Hello own = helloTo(hello.from());
-    if (own.mismatch(hello).isPresent() && hello.clusterId() == own.clusterId()) {
+    if (own.mismatch(hello).isPresent() && !gate.isOutsider(greeting(hello))) {
       reply(stream, own, new Ruling(Verdict.REFUSED, "receiver mismatch"));
       return;
     }

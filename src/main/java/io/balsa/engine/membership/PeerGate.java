@@ -135,6 +135,14 @@ public final class PeerGate {
         new Greeting(cluster.clusterId(), cluster.memberId(), name, Provenance.UNKNOWN), nowNanos);
   }
 
+  /**
+   * Whether a caller is judged even if it has called another member. No such caller is heard. One
+   * that was removed may reach only the successors of the members that it knows.
+   */
+  public boolean isOutsider(Greeting caller) {
+    return caller.clusterId() != self.clusterId() || isRemoved(caller.member());
+  }
+
   /** Judges a process that calls this member, or tells of itself again. */
   public Ruling called(Greeting caller, Rival rival, long nowNanos) {
     long member = caller.member();

@@ -50,6 +50,11 @@ final class Handshakes {
     announceIfNot(before);
   }
 
+  /** Whether a caller is judged even if its hello does not match. */
+  boolean isOutsider(Frame.Hello caller) {
+    return caller.version() == Wire.VERSION && gate.isOutsider(caller.greeting());
+  }
+
   /**
    * Judges a caller.
    *

@@ -4,7 +4,6 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.PeerGate.Verdict;
 import io.balsa.wire.Frame;
-import io.balsa.wire.Wire;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
@@ -200,8 +199,7 @@ final class InboundStream {
 
   private void greet(Frame.Hello hello) {
     Optional<String> mismatch = handshakes.helloTo(hello.from()).mismatch(hello);
-    boolean isForeign = hello.version() == Wire.VERSION && hello.clusterId() != options.clusterId();
-    if (mismatch.isPresent() && !isForeign) {
+    if (mismatch.isPresent() && !handshakes.isOutsider(hello)) {
       write(handshakes.helloTo(hello.from()));
       refuse(mismatch.get() + " (" + hello.name() + ")");
       return;

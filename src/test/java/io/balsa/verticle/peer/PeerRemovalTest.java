@@ -73,6 +73,21 @@ class PeerRemovalTest {
   }
 
   @Test
+  void tellsARemovedMemberThatLooksForItsPredecessor() {
+    TestPeer one = TestPeer.start(vertx, 1);
+    TestPeer three = TestPeer.start(vertx, 3);
+    TestPeer four = TestPeer.start(vertx, 4);
+    three.knows(Set.of(1L, 2L), four);
+    four.knows(three);
+    three.awaitConnected(four); // The list has arrived.
+
+    one.knows(Map.of(2L, List.of(three.url())));
+
+    until("told", () -> one.count(new RaftInput.Removed()) == 1);
+    assertThat(log.count("", "connected to peer=2")).isZero();
+  }
+
+  @Test
   void tellsAMemberOfAClusterThatItReplaces() {
     TestPeer two = TestPeer.start(vertx, 2);
     TestPeer three = TestPeer.start(vertx, 3);
