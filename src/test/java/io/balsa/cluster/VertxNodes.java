@@ -149,7 +149,7 @@ final class VertxNodes implements AutoCloseable {
     }
   }
 
-  /** Each node logs to {@code target/test.log} in its own directory. */
+  /** Each node logs to {@code target/test-1.log} in its own directory. */
   private void launch(int node) {
     File home = directory.resolve(name(node)).toFile();
     home.mkdirs();

@@ -84,20 +84,8 @@ class ManagedMemberTest {
         .toList()
         .stream()
         .map(CompletableFuture::join)
-        .peek(this::keep)
+        .peek(started::add)
         .toList();
-  }
-
-  /** Prints why a member ends by itself: its callers see only a closed port. */
-  private void keep(BalsaMember member) {
-    started.add(member);
-    member
-        .ended()
-        .exceptionally(
-            failure -> {
-              System.out.println("ManagedMemberTest: a member has ended: " + failure);
-              return null;
-            });
   }
 
   private List<BalsaMember> three() {

@@ -73,7 +73,7 @@ class PeerRemovalTest {
   }
 
   @Test
-  void tellsARemovedMemberThatLooksForItsPredecessor() {
+  void tellsARemovedMemberThatCallsTheFormerOwnerOfThisAddress() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer three = TestPeer.start(vertx, 3);
     TestPeer four = TestPeer.start(vertx, 4);
