@@ -1,5 +1,7 @@
 package io.balsa;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -15,7 +17,8 @@ public final class BalsaVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return Balsa.start(vertx, new BalsaOptions(config())).onSuccess(started -> balsa = started);
+    return Balsa.start(vertx, new BalsaOptions(config()))
+        .andThen(ifSucceeded(started -> balsa = started));
   }
 
   @Override

@@ -68,6 +68,7 @@ class LayeringTest {
                   "discovery",
                   "member")),
           entry("Balsa", List.of("client", "data.Libraries")),
+          entry("BalsaVerticle", List.of("bus.Steps")),
           entry("BalsaOptions", List.of("config", "machine", "net.TlsSource")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
@@ -118,6 +119,7 @@ class LayeringTest {
                   "data",
                   "bus.ErrorTrap",
                   "bus.OwnVertx",
+                  "bus.Steps",
                   "net.ForeignText",
                   "protocol.NodeListing",
                   "client",
@@ -215,7 +217,7 @@ class LayeringTest {
               List.of(
                   "data", "engine.request", "engine.ReplicaInput", "mvcc.auth", "mvcc.command")),
           entry("api", List.of()),
-          entry("port.netty", List.of("data", "net", "protocol")),
+          entry("port.netty", List.of("data", "bus.Steps", "net", "protocol")),
           entry("port", callsAnd("port.netty")),
           entry("api.http", callsAnd("api", "logging")),
           entry("api.eventbus", callsAnd("api")),
@@ -311,7 +313,9 @@ class LayeringTest {
                   "port",
                   "engine.membership.ManagedSettings",
                   "discovery.HazelcastOptions")),
-          entry("cli.server", List.of("data", "config", "discovery", "logging", "member")),
+          entry(
+              "cli.server",
+              List.of("data", "bus.Steps", "config", "discovery", "logging", "member")),
           entry(
               "cli",
               List.of(

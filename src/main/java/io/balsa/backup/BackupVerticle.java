@@ -1,5 +1,7 @@
 package io.balsa.backup;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.bus.Addresses;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.config.BackupConfig;
@@ -91,7 +93,9 @@ final class BackupVerticle extends VerticleBase {
 
   private void tick() {
     if (tick.isComplete()) {
-      tick = askStatus().onSuccess(this::take);
+      Future<MemberStatus> status = askStatus();
+      tick = status;
+      status.onSuccess(this::take);
     }
   }
 
@@ -282,14 +286,15 @@ final class BackupVerticle extends VerticleBase {
                 directory.pin(found, running);
                 return null;
               })
-          .onSuccess(
-              done ->
-                  LOG.warn(
-                      "pinned the backups of an earlier cluster with this ID directory={} count={} newest={} currentRevision={}",
-                      directory,
-                      found.backups().size(),
-                      found.newest().orElseThrow().fileName(),
-                      current.revision()));
+          .andThen(
+              ifSucceeded(
+                  done ->
+                      LOG.warn(
+                          "pinned the backups of an earlier cluster with this ID directory={} count={} newest={} currentRevision={}",
+                          directory,
+                          found.backups().size(),
+                          found.newest().orElseThrow().fileName(),
+                          current.revision())));
     }
 
     private Future<Void> write(MemberStatus current) {

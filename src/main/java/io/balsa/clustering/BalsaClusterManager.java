@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
@@ -181,7 +183,7 @@ public final class BalsaClusterManager implements ClusterManager {
                           node = new Node(started, options, nodeId, nodes, routes);
                           return node.join(connect);
                         }))
-            .onSuccess(none -> activate())
+            .andThen(ifSucceeded(none -> activate()))
             .recover(failure -> stop().transform(none -> Future.failedFuture(failure)));
     answer(joined, done);
   }

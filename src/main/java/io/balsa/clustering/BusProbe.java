@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,7 +31,7 @@ final class BusProbe {
   Future<Answer> ask(NodeInfo node) {
     return Future.succeededFuture()
         .compose(none -> client.connect(node.port(), node.host()))
-        .onSuccess(socket -> socket.close())
+        .andThen(ifSucceeded(socket -> socket.close()))
         .map(Answer.ACCEPTS)
         .otherwise(
             failure ->

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
@@ -34,7 +36,7 @@ record Connection(InternalClient client, Balsa member, boolean isManaged) {
     Object membership = options.toJson().getValue("membership");
     boolean isManaged = "managed".equalsIgnoreCase(String.valueOf(membership));
     return Balsa.start(vertx, options)
-        .onSuccess(member -> member.ended().onComplete(Connection::logEnd))
+        .andThen(ifSucceeded(member -> member.ended().onComplete(Connection::logEnd)))
         .map(member -> new Connection(InternalClient.of(member.client()), member, isManaged));
   }
 

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.client.Condition;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
@@ -128,7 +130,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
                                 Operation.put(
                                     key(node.name() + ORPHAN + node.modRevision()), value))
                             .then(Operation.put(keys.haNotice(node.name()), value, lease)))
-                    .onFailure(failure -> expiry.forget(lease)))
+                    .andThen(ifFailed(failure -> expiry.forget(lease))))
         .mapEmpty();
   }
 

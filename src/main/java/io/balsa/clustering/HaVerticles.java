@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.client.core.ClientErrors;
 import io.balsa.clustering.HaEntry.Verticle;
 import io.balsa.clustering.HaStore.Fate;
@@ -228,7 +230,8 @@ final class HaVerticles {
                     .owner()
                     .undeploy(verticle.id())
                     .timeout(STOP_SECONDS_MAX, TimeUnit.SECONDS))
-        .onFailure(failure -> LOG.warn("cannot undeploy verticle={}", verticle.name(), failure));
+        .andThen(
+            ifFailed(failure -> LOG.warn("cannot undeploy verticle={}", verticle.name(), failure)));
   }
 
   private void comeBack() {

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.client.BalsaException;
 import io.balsa.client.Condition;
 import io.balsa.client.ErrorKinds;
@@ -198,12 +200,13 @@ final class LeasedKeys {
         .otherwise(Operation.put(version, Buffer.buffer()));
     return sender
         .apply(txn)
-        .onFailure(
-            failure -> {
-              if (ClientErrors.isLeaseNotFound(failure)) {
-                lease.lost(living);
-              }
-            })
+        .andThen(
+            ifFailed(
+                failure -> {
+                  if (ClientErrors.isLeaseNotFound(failure)) {
+                    lease.lost(living);
+                  }
+                }))
         .compose(
             done ->
                 done.succeeded()

@@ -64,7 +64,7 @@ final class Locks {
                         : ClusterErrors.asRefused(failure)));
     return acquired
         .future()
-        .onComplete(
+        .andThen(
             none -> {
               waiting--;
               timeout.cancel();

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
@@ -77,19 +79,23 @@ final class Node {
   Future<Void> join(Function<Vertx, Future<Connection>> connect) {
     Scheduler.Pending timer = loop.scheduler().after(options.getJoinTimeoutMillis(), this::giveUp);
     ProcessName.get(loop.scheduler())
-        .onSuccess(name -> process = name)
+        .andThen(ifSucceeded(name -> process = name))
         .compose(name -> loop.onLoop(connect.apply(loop.vertx())))
-        .onSuccess(this::assemble)
+        .andThen(ifSucceeded(this::assemble))
         .compose(none -> reachMajority(Backoff.ofRounds()))
         .compose(none -> register())
         .onFailure(joined::tryFail);
     return joined
         .future()
-        .onComplete(none -> timer.cancel())
-        .onSuccess(
-            none ->
-                LOG.info(
-                    "joined cluster={} node={} nodes={}", keys.cluster(), id, nodes.ids().size()));
+        .andThen(none -> timer.cancel())
+        .andThen(
+            ifSucceeded(
+                none ->
+                    LOG.info(
+                        "joined cluster={} node={} nodes={}",
+                        keys.cluster(),
+                        id,
+                        nodes.ids().size())));
   }
 
   private void giveUp() {
@@ -141,7 +147,7 @@ final class Node {
     return new HaLeftovers(haStore, probe)
         .clear()
         .compose(cleared -> connection.memberId())
-        .onSuccess(found -> member = found)
+        .andThen(ifSucceeded(found -> member = found))
         .compose(
             found -> found == null ? Future.succeededFuture() : predecessors.retireByMember(found));
   }

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.client.lock.StandingLease;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
@@ -27,11 +29,10 @@ final class NodeLease {
   /** The lease that is not known to have ended; asks for one if there is none. */
   Future<StandingLease> get() {
     if (current == null || current.failed()) {
-      current =
-          client
-              .standingLease(ttlSeconds)
-              .onSuccess(lease -> last = lease)
-              .onSuccess(lease -> lease.ended().onFailure(why -> lost(lease)));
+      Future<StandingLease> granted =
+          client.standingLease(ttlSeconds).andThen(ifSucceeded(lease -> last = lease));
+      granted.onSuccess(lease -> lease.ended().onFailure(why -> lost(lease)));
+      current = granted;
     }
     return current;
   }

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
@@ -82,7 +84,7 @@ record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys
                         .map(retire)
                         .toList()))
         .<Void>mapEmpty()
-        .onFailure(Predecessors::report)
+        .andThen(ifFailed(Predecessors::report))
         .otherwiseEmpty();
   }
 

@@ -93,7 +93,7 @@ final class ReadBarrier {
     caughtUp = promise;
     Scheduler.Pending timer =
         loop.scheduler().after(ROUND_MILLIS_MAX, () -> promise.tryFail("the mirror is behind"));
-    return promise.future().onComplete(none -> timer.cancel());
+    return promise.future().andThen(none -> timer.cancel());
   }
 
   private void cutOff(Promise<Void> round) {

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
@@ -164,12 +166,13 @@ final class StoredMap {
         .compose(
             lease ->
                 keys.put(key, expiring, new PutOptions(options).setLeaseId(lease))
-                    .onFailure(
-                        failure -> {
-                          if (ClientErrors.isLeaseNotFound(failure)) {
-                            expiry.forget(lease);
-                          }
-                        }));
+                    .andThen(
+                        ifFailed(
+                            failure -> {
+                              if (ClientErrors.isLeaseNotFound(failure)) {
+                                expiry.forget(lease);
+                              }
+                            })));
   }
 
   Future<Void> clear() {

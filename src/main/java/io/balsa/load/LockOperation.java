@@ -69,7 +69,7 @@ final class LockOperation implements Operation {
             connection.method(LOCK),
             LockRequest.newBuilder().setName(name).setLease(holder.lease()).build().toByteArray())
         .compose(answer -> connection.call(connection.method(UNLOCK), unlock(answer)))
-        .onComplete(done -> idle.add(holder));
+        .andThen(done -> idle.add(holder));
   }
 
   private static byte[] unlock(byte[] locked) {

@@ -1,5 +1,7 @@
 package io.balsa.member;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.bus.Addresses;
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.PeerInput;
@@ -84,11 +86,12 @@ final class Incarnation {
         .compose(
             done ->
                 verticles.deployPeers(options.peers(tls), gate, discovered.map(Discovered::grants)))
-        .onSuccess(
-            done -> {
-              hasTransport = true;
-              endRenewal = tls.useForPeers(verticles.peers()::renew);
-            })
+        .andThen(
+            ifSucceeded(
+                done -> {
+                  hasTransport = true;
+                  endRenewal = tls.useForPeers(verticles.peers()::renew);
+                }))
         .compose(done -> introduceMembers(data, cluster))
         .compose(
             done ->
@@ -117,7 +120,7 @@ final class Incarnation {
     }
     return cluster
         .get()
-        .onSuccess(described -> verticles.out().toPeers(described.introduction()))
+        .andThen(ifSucceeded(described -> verticles.out().toPeers(described.introduction())))
         .mapEmpty();
   }
 

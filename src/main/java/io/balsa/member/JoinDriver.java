@@ -1,5 +1,7 @@
 package io.balsa.member;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.disk.MembershipNotes;
@@ -74,7 +76,7 @@ final class JoinDriver {
             port =
                 PeerPort.open(
                         vertx, member.options().peers(tls), grants, () -> granting, () -> shown)
-                    .onSuccess(open -> endRenewal = tls.useForPeers(open::renew));
+                    .andThen(ifSucceeded(open -> endRenewal = tls.useForPeers(open::renew)));
           }
           return port;
         };
@@ -118,7 +120,7 @@ final class JoinDriver {
         .compose(
             step -> {
               if (step instanceof JoinStep.Ask ask) {
-                return ask(ask).onSuccess(this::next);
+                return ask(ask).andThen(ifSucceeded(this::next));
               }
               last.tryComplete(step);
               return Future.succeededFuture();

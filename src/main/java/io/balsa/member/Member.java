@@ -1,5 +1,8 @@
 package io.balsa.member;
 
+import static io.balsa.bus.Steps.ifFailed;
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.backup.ScheduledBackups;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.ErrorTrap;
@@ -136,8 +139,8 @@ public final class Member {
     String owner = Text.format("member %s (data directory %s)", config.name(), config.dataDir());
     return vertx
         .executeBlocking(() -> take(owner))
-        .onSuccess(this::listenOn)
-        .onFailure(failure -> ((VertxInternal) vertx).removeCloseHook(vertxCloses))
+        .andThen(ifSucceeded(this::listenOn))
+        .andThen(ifFailed(failure -> ((VertxInternal) vertx).removeCloseHook(vertxCloses)))
         .mapEmpty();
   }
 
@@ -210,7 +213,7 @@ public final class Member {
                   .compose(done -> deployClients(member.options()))
                   .recover(failure -> stopAtOnce().transform(done -> Future.failedFuture(failure)));
             })
-        .onFailure(failure -> leaveAddresses());
+        .andThen(ifFailed(failure -> leaveAddresses()));
   }
 
   private List<Reply.Warning> warnings() {
@@ -248,7 +251,7 @@ public final class Member {
     ApiOptions api = options.api(tls, instances, new PeerMetrics(life::peerStats));
     return clients
         .deployApis(api, instances)
-        .onSuccess(done -> tls.useForClients(clients.api()::renew))
+        .andThen(ifSucceeded(done -> tls.useForClients(clients.api()::renew)))
         .compose(done -> clients.deployMetrics(api, config.listenMetricsUrls()));
   }
 
@@ -312,7 +315,7 @@ public final class Member {
               .eventually(backups::stop)
               .eventually(life::stop)
               .eventually(() -> seeds == null ? Future.succeededFuture() : seeds.close())
-              .onComplete(done -> leaveAddresses());
+              .andThen(done -> leaveAddresses());
     }
     return stopped;
   }

@@ -1,5 +1,7 @@
 package io.balsa.member;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
 import io.balsa.data.DeniedAccess;
@@ -97,7 +99,7 @@ record MemberContext(
         .recover(
             failure ->
                 close(opened)
-                    .onFailure(failure::addSuppressed)
+                    .andThen(ifFailed(failure::addSuppressed))
                     .transform(done -> Future.failedFuture(failure)));
   }
 

@@ -1,5 +1,7 @@
 package io.balsa.member;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.disk.TlsNote;
 import io.balsa.engine.membership.TlsTransition.Stage;
@@ -89,9 +91,10 @@ final class MemberTls {
                     peers.result(),
                     peerClients.result(),
                     secret.result()))
-        .onFailure(
-            failure ->
-                Stream.of(clients, peers, peerClients).forEach(each -> close(each.result())));
+        .andThen(
+            ifFailed(
+                failure ->
+                    Stream.of(clients, peers, peerClients).forEach(each -> close(each.result()))));
   }
 
   /** Null without files. */
@@ -148,11 +151,12 @@ final class MemberTls {
               return null;
             },
             false)
-        .onFailure(
-            failure ->
-                LOG.warn(
-                    "the next start will accept plain text until it meets a member reason={}",
-                    failure.getMessage()))
+        .andThen(
+            ifFailed(
+                failure ->
+                    LOG.warn(
+                        "the next start will accept plain text until it meets a member reason={}",
+                        failure.getMessage())))
         .otherwiseEmpty();
   }
 

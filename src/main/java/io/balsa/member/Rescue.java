@@ -1,5 +1,8 @@
 package io.balsa.member;
 
+import static io.balsa.bus.Steps.ifFailed;
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.backup.Progress;
@@ -103,16 +106,19 @@ final class Rescue {
         .executeBlocking(
             () -> LostMajority.recover(config.dataDir(), order, config.machines(), untilAborted),
             false)
-        .onSuccess(
-            contents ->
-                LOG.warn(
-                    "recovered from a lost majority; writes that only the lost members had are gone revision={} keys={} oldData={}",
-                    contents.revision(),
-                    contents.keys(),
-                    config.dataDir().resolve(DataDir.REPLACED)))
-        .onFailure(
-            failure ->
-                LOG.error("cannot recover from a lost majority reason={}", failure.getMessage()))
+        .andThen(
+            ifSucceeded(
+                contents ->
+                    LOG.warn(
+                        "recovered from a lost majority; writes that only the lost members had are gone revision={} keys={} oldData={}",
+                        contents.revision(),
+                        contents.keys(),
+                        config.dataDir().resolve(DataDir.REPLACED))))
+        .andThen(
+            ifFailed(
+                failure ->
+                    LOG.error(
+                        "cannot recover from a lost majority reason={}", failure.getMessage())))
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }

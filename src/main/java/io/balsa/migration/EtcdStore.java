@@ -195,14 +195,8 @@ public final class EtcdStore implements AutoCloseable {
               prepare(request, shown);
               request.headers().set("hasleader", "true");
               request.write(create);
-              return request.response();
-            })
-        .compose(
-            response -> {
-              response.handler(each -> take(each, changes, member));
-              return response
-                  .end()
-                  .transform(ended -> Future.succeededFuture(response.statusMessage()));
+              // On the event loop: a stage that the caller's thread adds could miss responses.
+              return request.response().compose(response -> read(response, changes, member));
             })
         .onComplete(
             (message, failure) ->
@@ -211,6 +205,13 @@ public final class EtcdStore implements AutoCloseable {
                         member,
                         failure == null ? message : ConnectFailure.phrase(failure, member.tls()))));
     return changes;
+  }
+
+  /** Completes with the status message when the call has ended. */
+  private Future<String> read(
+      GrpcClientResponse<WatchRequest, WatchResponse> response, Changes changes, Endpoint member) {
+    response.handler(each -> take(each, changes, member));
+    return response.end().transform(ended -> Future.succeededFuture(response.statusMessage()));
   }
 
   private void take(WatchResponse response, Changes changes, Endpoint member) {
@@ -323,9 +324,8 @@ public final class EtcdStore implements AutoCloseable {
                   prepare(request, shown);
                   request.headers().addAll(call.metadata());
                   request.end(call.message());
-                  return request.response();
-                })
-            .compose(this::result);
+                  return request.response().compose(this::result);
+                });
     try {
       return answer
           .toCompletionStage()

@@ -245,7 +245,7 @@ public abstract class InboundCall {
   /** Aborts the call unless the client takes a write in time. One write at a time. */
   public final Future<Void> inTime(Future<Void> written) {
     await(Awaited.READ_OF_ANSWER, System.nanoTime());
-    return written.onComplete(none -> stopAwaiting(Awaited.READ_OF_ANSWER));
+    return written.andThen(none -> stopAwaiting(Awaited.READ_OF_ANSWER));
   }
 
   private void await(Awaited what, long sinceNanos) {

@@ -97,8 +97,8 @@ final class DiskVerticle extends VerticleBase {
                   }
                   return null;
                 })
-            .onFailure(this::fail)
             .mapEmpty();
+    preparation.onFailure(this::fail);
   }
 
   private DiskInput.Prepared prepareStep() throws StorageException {

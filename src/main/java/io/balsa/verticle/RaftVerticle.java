@@ -72,7 +72,7 @@ final class RaftVerticle extends VerticleBase {
     turns.take(() -> raft.handle(new RaftInput.Stopping())); // Vert.x may close by itself.
     turns.takeNow(() -> raft.handle(new RaftInput.TransferLeader(Message.NOBODY)));
     vertx.runOnContext(none -> awaitHandOver(handedOver));
-    return handedOver.future().onComplete(done -> end());
+    return handedOver.future().andThen(done -> end());
   }
 
   private void end() {

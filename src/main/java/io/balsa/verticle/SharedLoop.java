@@ -1,5 +1,7 @@
 package io.balsa.verticle;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -34,7 +36,7 @@ final class SharedLoop extends VerticleBase {
 
   private Future<?> start(Deployable verticle) {
     try {
-      return verticle.deploy(context).onSuccess(done -> verticles.push(verticle));
+      return verticle.deploy(context).andThen(ifSucceeded(done -> verticles.push(verticle)));
     } catch (Exception | Error e) {
       return Future.failedFuture(e);
     }

@@ -1,5 +1,6 @@
 package io.balsa.clustering;
 
+import static io.balsa.bus.Steps.ifSucceeded;
 import static io.balsa.kit.Await.await;
 
 import io.balsa.client.BalsaClientOptions;
@@ -85,7 +86,7 @@ final class TestNodes implements AfterEachCallback {
         .with(options)
         .withClusterManager(manager)
         .buildClustered()
-        .onSuccess(started::add)
+        .andThen(ifSucceeded(started::add))
         .map(vertx -> new TestNode(vertx, manager));
   }
 

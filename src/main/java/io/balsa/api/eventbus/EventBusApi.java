@@ -97,8 +97,8 @@ public final class EventBusApi {
     long timer = vertx.setTimer(options.drainMillis(), none -> kv.abandon());
     return Future.join(unregistered)
         .eventually(() -> drained)
-        .onComplete(done -> vertx.cancelTimer(timer))
-        .onComplete(done -> collector.close())
+        .andThen(done -> vertx.cancelTimer(timer))
+        .andThen(done -> collector.close())
         .eventually(replica::close)
         .mapEmpty();
   }

@@ -1,5 +1,7 @@
 package io.balsa.api.http;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.bus.ReplicaClient;
 import io.balsa.bus.WatchHandle;
 import io.balsa.mvcc.command.Change;
@@ -274,7 +276,10 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   public Future<Void> write(Buffer part) {
     long bytes = unwrittenBytes;
     unwrittenBytes = 0;
-    return exchange.response().write(part).onSuccess(none -> pump.acknowledge(this, bytes));
+    return exchange
+        .response()
+        .write(part)
+        .andThen(ifSucceeded(none -> pump.acknowledge(this, bytes)));
   }
 
   @Override

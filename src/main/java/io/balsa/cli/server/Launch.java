@@ -1,5 +1,7 @@
 package io.balsa.cli.server;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
 import io.balsa.data.Endpoint;
@@ -166,7 +168,7 @@ public final class Launch {
       get(
           Future.all(
               configs.stream()
-                  .map(config -> starter.start(vertx, config).onSuccess(running::add))
+                  .map(config -> starter.start(vertx, config).andThen(ifSucceeded(running::add)))
                   .toList()));
       serving.run();
       get(Future.all(running.stream().map(Running::ended).toList()));

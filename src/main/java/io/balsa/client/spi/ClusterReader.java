@@ -1,5 +1,7 @@
 package io.balsa.client.spi;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.client.BalsaException;
 import io.balsa.client.MemberStatus;
 import io.balsa.client.core.Scheduler;
@@ -146,7 +148,7 @@ final class ClusterReader {
       }
     }
     return Future.join(List.copyOf(asked.values()))
-        .onSuccess(all -> asked.values().forEach(note -> note.result().run()))
+        .andThen(ifSucceeded(all -> asked.values().forEach(note -> note.result().run())))
         .mapEmpty();
   }
 
@@ -222,12 +224,13 @@ final class ClusterReader {
     }
     return Future.join(asked)
         .otherwiseEmpty()
-        .onSuccess(
-            all ->
-                asked.stream()
-                    .filter(Future::succeeded)
-                    .map(Future::result)
-                    .forEach(throughPeers::add))
+        .andThen(
+            ifSucceeded(
+                all ->
+                    asked.stream()
+                        .filter(Future::succeeded)
+                        .map(Future::result)
+                        .forEach(throughPeers::add)))
         .mapEmpty();
   }
 

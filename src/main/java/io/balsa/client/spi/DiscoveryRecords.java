@@ -1,5 +1,7 @@
 package io.balsa.client.spi;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LockOptions;
@@ -88,7 +90,7 @@ final class DiscoveryRecords implements ServiceDiscoveryBackend, Shareable {
             ttlSeconds,
             () -> published.remove(registration));
     published.put(registration, key);
-    return key.create().onFailure(none -> published.remove(registration, key));
+    return key.create().andThen(ifFailed(none -> published.remove(registration, key)));
   }
 
   @Override

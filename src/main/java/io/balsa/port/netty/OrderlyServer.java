@@ -1,5 +1,7 @@
 package io.balsa.port.netty;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServer;
@@ -40,7 +42,7 @@ final class OrderlyServer extends TcpHttpServer {
   @Override
   public synchronized Future<HttpServer> listen(ContextInternal context, SocketAddress address) {
     return super.listen(context, address)
-        .onSuccess(bound -> listening.forEach(port -> port.config().setAutoRead(true)));
+        .andThen(ifSucceeded(bound -> listening.forEach(port -> port.config().setAutoRead(true))));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.balsa.verticle.peer;
 
+import static io.balsa.bus.Steps.ifFailed;
+
 import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.net.HostLookup;
@@ -110,7 +112,7 @@ final class Dialer {
       Future<HttpClientConnection> attempt = connect(target, expectedAt);
       return attempt
           .timeout(EXPECTED_MILLIS, TimeUnit.MILLISECONDS)
-          .onFailure(late -> attempt.onSuccess(HttpClientConnection::close))
+          .andThen(ifFailed(late -> attempt.onSuccess(HttpClientConnection::close)))
           .recover(failure -> connect(peer, target, null));
     }
     return hosts

@@ -1,5 +1,7 @@
 package io.balsa.verticle.peer;
 
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.data.MalformedException;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.net.ForeignText;
@@ -111,14 +113,16 @@ final class PeerCall<Q, R, T> {
             request -> {
               request.exceptionHandler(this::failed);
               dialer.introduce(request.headers());
-              return request.send(question);
+              return request
+                  .send(question)
+                  .andThen(
+                      ifSucceeded(
+                          response -> {
+                            dialer.answered(connection, response.headers());
+                            read(response);
+                          }));
             })
-        .onFailure(this::failed)
-        .onSuccess(
-            response -> {
-              dialer.answered(connection, response.headers());
-              read(response);
-            });
+        .onFailure(this::failed);
   }
 
   private void read(GrpcClientResponse<Q, R> response) {

@@ -1,5 +1,8 @@
 package io.balsa.verticle.peer;
 
+import static io.balsa.bus.Steps.ifFailed;
+import static io.balsa.bus.Steps.ifSucceeded;
+
 import io.balsa.bus.Addresses;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Names;
@@ -136,7 +139,9 @@ public final class PeerTransport {
     }
     return server
         .listen()
-        .onSuccess(none -> LOG.info("listening for peers host={} port={}", options.host(), port()));
+        .andThen(
+            ifSucceeded(
+                none -> LOG.info("listening for peers host={} port={}", options.host(), port())));
   }
 
   /** The listening port; after {@link #listen}. */
@@ -195,7 +200,7 @@ public final class PeerTransport {
     askInTurn(
             link == null ? List.of() : link.urls(),
             url -> directory.values(url, options, borrow.puts()))
-        .onFailure(failure -> LOG.debug("no copies of values: {}", failure.getMessage()))
+        .andThen(ifFailed(failure -> LOG.debug("no copies of values: {}", failure.getMessage())))
         .otherwise(List.of())
         .onSuccess(
             values ->
