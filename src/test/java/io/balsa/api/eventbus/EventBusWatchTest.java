@@ -177,8 +177,8 @@ class EventBusWatchTest {
     watch.consumer.pause();
     puts("w/", 2_000, "v"); // More than a paused consumer holds.
     RawWatch other = RawWatch.open(bus, new JsonObject());
-    other.next("alive");
-    other.next("alive"); // The time after which the other one is cut off is over, too.
+    other.nextHeartbeat();
+    other.nextHeartbeat(); // The time after which the other one is cut off is over, too.
     watch.consumer.resume();
 
     List<Long> revisions = new ArrayList<>();

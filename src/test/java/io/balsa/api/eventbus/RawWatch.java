@@ -26,6 +26,8 @@ final class RawWatch {
   final MessageConsumer<JsonObject> consumer;
   private final RawBus bus;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+  // Apart, and always answered: one may come between any two events.
+  private final BlockingQueue<Event> heartbeats = new LinkedBlockingQueue<>();
   private final boolean takes;
   String id;
   String control;
@@ -39,8 +41,10 @@ final class RawWatch {
   }
 
   private void take(Message<JsonObject> message) {
-    events.add(new Event(message.headers().get("event"), message.body(), message));
-    if (takes) {
+    Event event = new Event(message.headers().get("event"), message.body(), message);
+    boolean isHeartbeat = event.kind().equals("alive");
+    (isHeartbeat ? heartbeats : events).add(event);
+    if (takes || isHeartbeat) {
       message.reply(null);
     }
   }
@@ -75,14 +79,7 @@ final class RawWatch {
   }
 
   Event next() throws InterruptedException {
-    Event event = events.poll(30, TimeUnit.SECONDS);
-    if (event == null) {
-      throw new AssertionError("no event in 30 s");
-    }
-    if (!event.message().headers().get("watch").equals(id) && id != null) {
-      throw new AssertionError("an event of watch " + event.message().headers().get("watch"));
-    }
-    return event;
+    return nextOf(events);
   }
 
   /** The next event of this kind; others before it are passed over. */
@@ -90,6 +87,21 @@ final class RawWatch {
     Event event = next();
     while (!event.kind().equals(kind)) {
       event = next();
+    }
+    return event;
+  }
+
+  Event nextHeartbeat() throws InterruptedException {
+    return nextOf(heartbeats);
+  }
+
+  private Event nextOf(BlockingQueue<Event> queue) throws InterruptedException {
+    Event event = queue.poll(30, TimeUnit.SECONDS);
+    if (event == null) {
+      throw new AssertionError("no event in 30 s");
+    }
+    if (!event.message().headers().get("watch").equals(id) && id != null) {
+      throw new AssertionError("an event of watch " + event.message().headers().get("watch"));
     }
     return event;
   }
