@@ -62,7 +62,7 @@ class FutureChainsTest {
     @Override
     public Void visitMethodInvocation(MethodInvocationTree call, Void none) {
       calls.add(getCurrentPath());
-      return super.visitMethodInvocation(call, none);
+      return super.visitMethodInvocation(call, null);
     }
   }
 
