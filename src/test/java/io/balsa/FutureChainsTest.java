@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,11 @@ class FutureChainsTest {
       }
     }
     assertThat(calls).anyMatch(call -> LISTENERS.contains(name(call.getLeaf())));
+  }
+
+  @AfterAll
+  static void releaseTheTrees() {
+    calls.clear();
   }
 
   private static final class Calls extends TreePathScanner<Void, Void> {

@@ -95,7 +95,7 @@ final class BackupVerticle extends VerticleBase {
     if (tick.isComplete()) {
       Future<MemberStatus> status = askStatus();
       tick = status;
-      status.onSuccess(this::take);
+      status.onSuccess(this::take); // Not andThen: what it throws must reach the context.
     }
   }
 

@@ -31,6 +31,7 @@ final class NodeLease {
     if (current == null || current.failed()) {
       Future<StandingLease> granted =
           client.standingLease(ttlSeconds).andThen(ifSucceeded(lease -> last = lease));
+      // Not in andThen: lost reads the result of this future.
       granted.onSuccess(lease -> lease.ended().onFailure(why -> lost(lease)));
       current = granted;
     }

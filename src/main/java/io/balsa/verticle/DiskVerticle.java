@@ -98,7 +98,7 @@ final class DiskVerticle extends VerticleBase {
                   return null;
                 })
             .mapEmpty();
-    preparation.onFailure(this::fail);
+    preparation.onFailure(this::fail); // Not andThen: what it throws must reach the context.
   }
 
   private DiskInput.Prepared prepareStep() throws StorageException {

@@ -115,17 +115,14 @@ final class PeerCall<Q, R, T> {
               dialer.introduce(request.headers());
               return request
                   .send(question)
-                  .andThen(
-                      ifSucceeded(
-                          response -> {
-                            dialer.answered(connection, response.headers());
-                            read(response);
-                          }));
+                  .andThen(ifSucceeded(response -> read(dialer, connection, response)));
             })
         .onFailure(this::failed);
   }
 
-  private void read(GrpcClientResponse<Q, R> response) {
+  private void read(
+      Dialer dialer, HttpClientConnection connection, GrpcClientResponse<Q, R> response) {
+    dialer.answered(connection, response.headers());
     response.exceptionHandler(this::failed);
     response.errorHandler(error -> fail(Cause.NOT_A_PEER, "not a balsa peer: " + error));
     response.handler(this::answered);
