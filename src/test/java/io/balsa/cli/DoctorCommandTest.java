@@ -2,12 +2,11 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +21,8 @@ class DoctorCommandTest {
   private String closed; // Nobody listens there.
 
   @BeforeEach
-  void serve() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      closed = "http://127.0.0.1:" + free.getLocalPort();
-    }
+  void serve() {
+    closed = Ports.freeUrl();
     url =
         StandIn.serve(
             vertx,

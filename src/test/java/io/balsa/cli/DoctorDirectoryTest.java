@@ -5,6 +5,7 @@ import static io.balsa.storage.Batches.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.StoredMember;
+import io.balsa.kit.Ports;
 import io.balsa.kit.Subprocess;
 import io.balsa.raft.message.HardState;
 import io.balsa.storage.DataDir;
@@ -14,7 +15,6 @@ import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.wal.WalOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,9 +35,7 @@ class DoctorDirectoryTest {
 
   @BeforeEach
   void writeALog() throws Exception {
-    try (ServerSocket free = new ServerSocket(0)) {
-      nobody = "http://127.0.0.1:" + free.getLocalPort();
-    }
+    nobody = Ports.freeUrl();
     segment = directory.resolve("member/wal/0000000000000001.wal");
     try (MemberStore store = open()) {
       store.append(List.of(append(new HardState(1, 0xa1, 0), entries(1, 1, 3))));

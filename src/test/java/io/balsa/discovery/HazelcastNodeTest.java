@@ -9,6 +9,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -17,8 +18,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +47,8 @@ class HazelcastNodeTest {
 
   @BeforeAll
   static void start() throws Exception {
-    port = freePort();
-    int other = freePort();
+    port = Ports.free();
+    int other = Ports.free();
     FutureTask<HazelcastNode> starting = new FutureTask<>(() -> start("n1", port, other));
     new Thread(starting).start();
     second = start("n2", other, port);
@@ -178,11 +177,5 @@ class HazelcastNodeTest {
 
   private static Endpoint url(String url) {
     return Endpoint.parse(url).orElseThrow();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -14,9 +14,9 @@ import java.util.List;
 public final class FaultyProxy {
   private final Vertx vertx;
   private final NetClient client;
-  private final int target;
   private final NetServer server;
   private final List<NetSocket> sockets = new ArrayList<>();
+  private int target;
   private boolean frozen;
   private int hangUps;
   private boolean hangsUp;
@@ -96,6 +96,12 @@ public final class FaultyProxy {
     return ends / 2;
   }
 
+  /** Closes all connections, and relays new ones to another port. It keeps its own port. */
+  public synchronized void redirect(int newTarget) {
+    target = newTarget;
+    cut();
+  }
+
   /** As a process while it ends: closes all connections, and new ones without a word. */
   public synchronized void hangUp() {
     hangsUp = true;
@@ -133,11 +139,17 @@ public final class FaultyProxy {
     client
         .connect(target, "127.0.0.1")
         .onFailure(failure -> caller.close())
-        .onSuccess(
-            callee -> {
-              join(caller, callee);
-              join(callee, caller);
-            });
+        .onSuccess(callee -> connected(caller, callee));
+  }
+
+  private synchronized void connected(NetSocket caller, NetSocket callee) {
+    if (callee.remoteAddress().port() == target) {
+      join(caller, callee);
+      join(callee, caller);
+    } else { // Redirected while it connected.
+      caller.close();
+      callee.close();
+    }
   }
 
   private synchronized void join(NetSocket from, NetSocket to) {

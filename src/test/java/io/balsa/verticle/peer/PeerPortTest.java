@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.membership.JoinGrants;
+import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.SimulatedFileSystem;
@@ -14,9 +15,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Queue;
@@ -85,17 +83,13 @@ class PeerPortTest {
   }
 
   private static PeerOptions options() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return PeerOptions.of(
-          CALLEE.memberId(),
-          "n1",
-          CALLEE.clusterId(),
-          "127.0.0.1",
-          socket.getLocalPort(),
-          1 << 20,
-          new Random(1));
-    } catch (IOException e) {
-      throw new AssertionError("finding a port", e);
-    }
+    return PeerOptions.of(
+        CALLEE.memberId(),
+        "n1",
+        CALLEE.clusterId(),
+        "127.0.0.1",
+        Ports.free(),
+        1 << 20,
+        new Random(1));
   }
 }

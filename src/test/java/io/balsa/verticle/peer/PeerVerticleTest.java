@@ -160,8 +160,8 @@ class PeerVerticleTest {
   @Test
   void comesBackWhenTheOtherSideRestarts() {
     TestPeer one = TestPeer.start(vertx, 1);
-    TestPeer two = TestPeer.start(vertx, 2);
-    int port = two.port();
+    int port = Ports.free();
+    TestPeer two = TestPeer.start(vertx, TestPeer.on(port, TestPeer.options(2)));
     one.knows(two);
     one.awaitConnected(two);
     one.send(heartbeat(1, 2, 1));
@@ -180,7 +180,7 @@ class PeerVerticleTest {
   void givesUpAnUnansweredAttemptWhenTheMemberIsHeardOf() throws IOException {
     // So patient that only the wake-up can explain a connection.
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(600_000, TestPeer.options(1)));
-    ServerSocket dying = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    ServerSocket dying = new ServerSocket(Ports.free(), 1, InetAddress.getLoopbackAddress());
     one.knows(Map.of(2L, List.of("http://127.0.0.1:" + dying.getLocalPort())));
     try (Socket unanswered = dying.accept()) {
       dying.close();
@@ -199,9 +199,7 @@ class PeerVerticleTest {
     // So slow that only the wake-up can explain a connection.
     TestPeer one =
         TestPeer.start(vertx, TestPeer.reconnecting(600_000, 600_000, TestPeer.options(1)));
-    TestPeer two = TestPeer.start(vertx, 2);
-    int port = two.port();
-    two.stop();
+    int port = Ports.free();
     one.knows(Map.of(2L, List.of("http://127.0.0.1:" + port)));
     until(
         "given up for now",

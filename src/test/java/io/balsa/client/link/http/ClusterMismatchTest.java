@@ -25,7 +25,6 @@ import io.balsa.kit.TestUsers;
 import io.balsa.protocol.HexId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,13 +97,6 @@ class ClusterMismatchTest {
           await(client.close().otherwiseEmpty());
           return isRefused;
         });
-  }
-
-  /** The same address leads to another member from now on. */
-  private void redirect(FaultyProxy proxy, TestMember member) {
-    int port = URI.create(proxy.url()).getPort();
-    proxy.stop();
-    FaultyProxy.start(vertx, port, member.port());
   }
 
   private static void assertServesForAWhile(BalsaClient client) {
@@ -188,7 +180,7 @@ class ClusterMismatchTest {
     HttpLink link = new HttpLink(vertx, options(one.url(), second.url()));
     BalsaClient client = InternalClient.over(vertx, link);
     assertServesForAWhile(client);
-    redirect(second, other);
+    second.redirect(other.port());
     assertServesForAWhile(client); // Endpoints that have agreed are not asked again.
 
     link.failover().run();
@@ -209,7 +201,7 @@ class ClusterMismatchTest {
     BalsaClient client = client(follower.url(), second.url());
     assertServesForAWhile(client);
 
-    redirect(second, other);
+    second.redirect(other.port());
 
     Await.until(() -> isMismatch(client.put("k", "v")));
     assertThat(await(other.client().get("k"))).isNull();
@@ -221,7 +213,7 @@ class ClusterMismatchTest {
     BalsaClient client = client(first.url(), one.url());
     assertServesForAWhile(client);
 
-    redirect(first, other);
+    first.redirect(other.port());
 
     Await.until(() -> isMismatch(client.get("k")));
   }

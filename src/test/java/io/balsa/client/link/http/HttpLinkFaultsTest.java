@@ -18,6 +18,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.link.ClientLimits;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.OnceKey;
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TimeLimits;
 import io.vertx.core.Future;
@@ -26,9 +27,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.NetServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -181,13 +179,13 @@ class HttpLinkFaultsTest {
   void aWriteGoesToTheNextWhereNobodyListens() {
     TestServer good = server(TestServer.WRITTEN);
 
-    assertThat(await(put(link("http://127.0.0.1:" + freePort(), good.url()), null)))
+    assertThat(await(put(link("http://127.0.0.1:" + Ports.free(), good.url()), null)))
         .isEqualTo(WRITTEN);
   }
 
   @Test
   void nothingHappensWhereNobodyListens() {
-    BalsaException failure = failure(put(shortLink("http://127.0.0.1:" + freePort()), null));
+    BalsaException failure = failure(put(shortLink("http://127.0.0.1:" + Ports.free()), null));
 
     assertThat(failure).isInstanceOf(RefusedException.class);
     assertThat(failure.status()).isEqualTo(503);
@@ -308,13 +306,5 @@ class HttpLinkFaultsTest {
     TestServer server = new TestServer(vertx, answers);
     open.add(server);
     return server;
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
   }
 }
