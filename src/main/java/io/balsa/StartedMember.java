@@ -1,6 +1,7 @@
 package io.balsa;
 
 import io.balsa.bus.MachineThreads;
+import io.balsa.bus.Placement;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.local.LocalLink;
@@ -11,6 +12,7 @@ import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.member.Member;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -32,7 +34,7 @@ final class StartedMember implements Balsa {
   private final InternalClient client;
   private final Supplier<Future<Void>> afterStop;
   private final Promise<Void> ended = Promise.promise();
-  private final Closeable hook = done -> stop().onComplete(done);
+  private final Closeable hook = done -> stopAfterWork().onComplete(done);
 
   private StartedMember(
       VertxInternal vertx, Member member, InternalClient client, Supplier<Future<Void>> afterStop) {
@@ -43,9 +45,10 @@ final class StartedMember implements Balsa {
   }
 
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
+    Placement placement = Placement.ofCaller(vertx);
     return vertx
         .executeBlocking(() -> config(options)) // Reads files.
-        .compose(config -> start((VertxInternal) vertx, config));
+        .compose(config -> start((VertxInternal) vertx, placement, config));
   }
 
   private static MemberConfig config(BalsaOptions options) throws BadSettingException {
@@ -56,9 +59,10 @@ final class StartedMember implements Balsa {
     }
   }
 
-  private static Future<Balsa> start(VertxInternal vertx, MemberConfig config) {
+  private static Future<Balsa> start(
+      VertxInternal vertx, Placement placement, MemberConfig config) {
     if (config.hazelcast().isEmpty()) {
-      return start(vertx, config, () -> Member.start(vertx, config), Future::succeededFuture);
+      return start(vertx, placement, config, null, Future::succeededFuture);
     }
     Future<HazelcastDiscovery> discovered = Member.discover(vertx, config);
     Supplier<Future<Void>> leave = () -> discovered.compose(HazelcastDiscovery::close);
@@ -68,19 +72,21 @@ final class StartedMember implements Balsa {
       return failAfter(leave.get(), Member.vertxClosed(config));
     }
     return discovered
-        .compose(
-            discovery -> start(vertx, config, () -> Member.start(vertx, config, discovery), leave))
+        .compose(discovery -> start(vertx, placement, config, discovery, leave))
         .recover(failure -> failAfter(leave.get(), failure))
         .andThen(done -> vertx.removeCloseHook(leaves));
   }
 
+  /** The discovery is null unless it is Hazelcast. */
   private static Future<Balsa> start(
       VertxInternal vertx,
+      Placement placement,
       MemberConfig config,
-      Supplier<Future<Member>> start,
+      HazelcastDiscovery discovery,
       Supplier<Future<Void>> afterStop) {
     Promise<Balsa> started = Promise.promise();
-    ContextInternal own = (ContextInternal) VertxScheduler.besideCaller(vertx); // Of the client.
+    ContextInternal own = (ContextInternal) placement.newOwnContext(); // Of the client.
+    Context handlers = placement.newHandlerContext();
     // On a new context: Vert.x would undeploy the verticles together with the verticle that starts
     // this member, and all at once. A member must stop them in order.
     vertx
@@ -88,14 +94,19 @@ final class StartedMember implements Balsa {
         .runOnContext(
             none ->
                 Future.succeededFuture()
-                    .compose(same -> start.get()) // What it throws fails the start.
-                    .compose(member -> withClient(own, config, member, afterStop))
+                    // What it throws fails the start.
+                    .compose(same -> Member.start(vertx, placement, config, discovery))
+                    .compose(member -> withClient(own, handlers, config, member, afterStop))
                     .onComplete(started));
     return started.future();
   }
 
   private static Future<Balsa> withClient(
-      ContextInternal own, MemberConfig config, Member member, Supplier<Future<Void>> afterStop) {
+      ContextInternal own,
+      Context handlers,
+      MemberConfig config,
+      Member member,
+      Supplier<Future<Void>> afterStop) {
     VertxInternal vertx = own.owner();
     return own.succeededFuture()
         .compose(
@@ -110,9 +121,8 @@ final class StartedMember implements Balsa {
             link -> {
               member.trap().guardShared(own);
               member.trap().guardShared(link.context());
-              StartedMember started =
-                  new StartedMember(
-                      vertx, member, InternalClient.over(new VertxScheduler(own), link), afterStop);
+              InternalClient client = InternalClient.over(new VertxScheduler(own, handlers), link);
+              StartedMember started = new StartedMember(vertx, member, client, afterStop);
               if (!vertx.closeFuture().add(started.hook)) {
                 throw Member.vertxClosed(config);
               }
@@ -171,12 +181,23 @@ final class StartedMember implements Balsa {
     if (MachineThreads.isCurrent()) {
       return Future.failedFuture(MachineThreads.callRefused());
     }
+    boolean isCalledByWork = client.calls().isCalledByWork();
+    Future<Void> stopped = stopAfterWork();
+    return isCalledByWork ? Future.succeededFuture() : stopped;
+  }
+
+  private Future<Void> drainClient() {
+    return Future.succeededFuture().compose(none -> client.drain()).otherwiseEmpty();
+  }
+
+  private Future<Void> stopAfterWork() {
     // A member that has lost a task or an event loop cannot stop in order, but it ends.
     Promise<Void> stopped = Promise.promise();
     ended.future().onComplete(how -> stopped.tryComplete());
     if (!stopped.future().isComplete()) {
       Future.succeededFuture()
-          .compose(none -> member.announceStop())
+          // The vote must be safe even if the process is killed while it waits for the work.
+          .compose(none -> Future.all(member.announceStop(), drainClient()))
           .compose(none -> inTime(client.close()))
           .compose(none -> member.stop())
           .eventually(afterStop)

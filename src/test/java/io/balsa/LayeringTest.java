@@ -61,8 +61,9 @@ class LayeringTest {
           entry(
               "StartedMember",
               List.of(
-                  "bus.ErrorTrap",
+                  "watchdog.ErrorTrap",
                   "bus.MachineThreads",
+                  "bus.Placement",
                   "client..",
                   "config",
                   "discovery",
@@ -85,16 +86,16 @@ class LayeringTest {
               "jdk",
               List.of(
                   "data.Libraries",
-                  "bus.ErrorTrap",
-                  "bus.Heap",
+                  "watchdog",
                   "bus.MachineThreads",
-                  "bus.OwnVertx",
-                  "bus.Watchdog",
                   "machine",
                   "client",
                   "client.core",
                   "client.recipe.KeyLatch",
                   "client.recipe.TypedMachine",
+                  "client.scope.HeldScope",
+                  "client.scope.ScopedCall",
+                  "client.scope.ScopedCalls",
                   "client.spi",
                   "doctor",
                   "Balsa",
@@ -117,8 +118,8 @@ class LayeringTest {
               "clustering",
               List.of(
                   "data",
-                  "bus.ErrorTrap",
-                  "bus.OwnVertx",
+                  "watchdog.ErrorTrap",
+                  "watchdog.OwnVertx",
                   "bus.Steps",
                   "net.ForeignText",
                   "protocol.NodeListing",
@@ -131,6 +132,7 @@ class LayeringTest {
           entry("data", List.of()),
           entry("net", List.of("data")),
           entry("logging", List.of()),
+          entry("watchdog", List.of()),
           entry("raft.message", List.of("data")),
           entry("raft..", List.of("data", "raft..")),
           entry("mvcc..", List.of("data", "mvcc..")),
@@ -215,7 +217,12 @@ class LayeringTest {
           entry(
               "bus",
               List.of(
-                  "data", "engine.request", "engine.ReplicaInput", "mvcc.auth", "mvcc.command")),
+                  "data",
+                  "watchdog.OwnVertx",
+                  "engine.request",
+                  "engine.ReplicaInput",
+                  "mvcc.auth",
+                  "mvcc.command")),
           entry("api", List.of()),
           entry("port.netty", List.of("data", "bus.Steps", "net", "protocol")),
           entry("port", callsAnd("port.netty")),
@@ -244,7 +251,7 @@ class LayeringTest {
               Stream.concat(
                       client("core", "link..", "lease", "watch", "lock", "scope", "recipe")
                           .stream(),
-                      Stream.of("doctor.ClusterFacts"))
+                      Stream.of("doctor.ClusterFacts", "watchdog.ErrorTrap"))
                   .toList()),
           entry(
               "verticle..",
@@ -257,6 +264,7 @@ class LayeringTest {
                   "engine..",
                   "wire..",
                   "bus",
+                  "watchdog",
                   "port..",
                   "api..",
                   "protocol",
@@ -273,6 +281,7 @@ class LayeringTest {
                   "engine..",
                   "wire..",
                   "bus",
+                  "watchdog",
                   "port..",
                   "api..",
                   "backup",
@@ -355,6 +364,7 @@ class LayeringTest {
           "member.ManagedLife",
           "member.Member",
           "bus",
+          "watchdog",
           "client.core.VertxScheduler",
           "client.link.bus",
           "client.link.http",
@@ -400,6 +410,7 @@ class LayeringTest {
           entry("PeerPortTest", "one thread of each kind"),
           entry("PeerVerticleTest", "one event loop"),
           entry("SharedAddressTest", "closes it"),
+          entry("SharedVertxTest", "blocks and closes it"),
           entry("TraceExportTest", "traced"),
           entry("Twins", "closes it to end members that are still starting"));
 
@@ -589,6 +600,7 @@ class LayeringTest {
         .that()
         .resideOutsideOfPackages(
             "io.balsa.bus..",
+            "io.balsa.watchdog",
             "io.balsa.net",
             "io.balsa.wire.proto..",
             "io.balsa.port..",

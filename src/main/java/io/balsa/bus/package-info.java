@@ -5,8 +5,8 @@
  * <p>The clients of a managed member send through its {@link io.balsa.bus.StandIn}, which answers
  * while no replica runs.
  *
- * <p>An {@link java.lang.Error} may cost any task or event loop. An {@link io.balsa.bus.ErrorTrap}
- * notices that, and the {@link io.balsa.bus.Watchdog} is the thread that can still act on it.
+ * <p>A {@link io.balsa.bus.Placement} keeps them, and a client, off the event loops that the
+ * application is most likely to block.
  *
  * <p>All traffic here is local to the JVM, also when the event bus is clustered. Start with {@link
  * io.balsa.bus.Addresses}, then {@link io.balsa.bus.ReplicaClient}. The event-bus API and the

@@ -52,6 +52,11 @@ import java.util.function.Function;
  * client, create it outside them. A stream is closed with the verticle that opened it, but a shared
  * client's lock is held until it is unlocked.
  *
+ * <p>Undeploying a verticle cancels its routines and scoped calls, and waits up to 30 s for their
+ * work, as {@link #close} does. Work that has not ended by then is logged, and its hold is released
+ * one TTL later. Vert.x cancels the verticle's {@code setTimer} timers at once, so work that waits
+ * for one must also end at its cancellation.
+ *
  * <p>A closed client refuses all requests as {@code client-closed}. Inside a state machine's
  * command or query, a call has no effect and fails immediately with an {@link
  * IllegalStateException}; a method that returns a stream throws it.
@@ -283,7 +288,9 @@ public interface BalsaClient {
    *
    * <p>If the work succeeds but the lock was lost meanwhile, the future fails with an {@link
    * OutcomeUnknownException} of the loss's kind. The work learns of a loss from {@link
-   * BalsaLock#ended}.
+   * BalsaLock#ended}. That also fails, as {@code client-closed}, when the client is being closed or
+   * the verticle undeployed. The lock is kept until the work ends, but the outcome of work that has
+   * listened is unknown then.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
@@ -406,9 +413,15 @@ public interface BalsaClient {
   }
 
   /**
-   * Closes the client: ends its watches and sessions, revokes its leases, which releases its locks,
-   * leaderships and registrations, and closes its connections. This method is idempotent. It
-   * succeeds even if a lease cannot be revoked; that lease expires after its TTL.
+   * Closes the client. It first cancels its routines and scoped calls, and waits up to 30 s for
+   * their work, which can still use the client. Then it ends its watches and sessions, revokes its
+   * leases, which releases its locks, leaderships and registrations, and closes its connections.
+   * This method is idempotent. It succeeds even if a lease cannot be revoked; that lease expires
+   * after its TTL.
+   *
+   * <p>Work that has not ended within the limit is logged, and no lease is revoked: they all
+   * expire. If the work's function itself calls this method, the future succeeds at once, and the
+   * client closes when the work has ended. A later stage of the work must not wait for the future.
    */
   Future<Void> close();
 }

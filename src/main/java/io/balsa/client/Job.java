@@ -7,8 +7,9 @@ import java.util.function.Function;
 /**
  * A job that succeeds at most once per period in the whole cluster, and runs on one client at a
  * time. A period is done once a run has succeeded while it held the job's lock. A run that fails,
- * crashes or loses the lock leaves its period open, so the work must be safe to repeat. Periods in
- * which no client tried are not made up for.
+ * crashes or loses the lock leaves its period open, so the work must be safe to repeat. So does one
+ * that succeeds after its {@link JobRun} has told it of a cancellation. Periods in which no client
+ * tried are not made up for.
  *
  * <p>Each client finds the period by its own clock; see {@link JobOptions}. A clock that is ahead
  * starts a period early. The start of the last period that is done is in the key {@code
@@ -25,7 +26,8 @@ public interface Job {
    *
    * <p>The result is whether the work ran. The future fails as the work did; with a {@link
    * RefusedException} if the cluster was unavailable before it; and with an {@link
-   * OutcomeUnknownException} if it succeeded but may run again, because the lock was lost.
+   * OutcomeUnknownException} if it succeeded but may run again, because the lock was lost or the
+   * work knew that it was cancelled.
    */
   <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work);
 

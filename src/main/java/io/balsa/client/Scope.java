@@ -21,8 +21,8 @@ public interface Scope {
 
   /**
    * Returns a future that succeeds when the work should stop: the hold is lost or may be, or its
-   * {@link Routine} or client is being closed. It also succeeds once the work has ended, and never
-   * fails.
+   * {@link Routine} or client is being closed, or its verticle undeployed. It also succeeds once
+   * the work has ended, and never fails.
    */
   Future<Void> cancelled();
 

@@ -13,8 +13,9 @@
  * the results of futures other than {@code Future<Void>} are never null. A null argument does not
  * always throw a {@link java.lang.NullPointerException}: the future may fail instead.
  *
- * <p>A client keeps its locks and leases on the event loop of the code that created it, or that
- * started its member.
+ * <p>If Vert.x has more than one event loop, a client renews its leases on another one than that of
+ * the code that created it, or that started its member. Stream handlers and scoped work that belong
+ * to no verticle stay off that loop too. Any other verticle may share it, so do not block.
  *
  * <h2>Batching</h2>
  *

@@ -1,10 +1,10 @@
 package io.balsa.clustering;
 
-import io.balsa.bus.OwnVertx;
 import io.balsa.client.BalsaException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
+import io.balsa.watchdog.OwnVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

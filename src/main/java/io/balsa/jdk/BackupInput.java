@@ -12,9 +12,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** A backup for a thread that blocks. It asks for a part when the previous one has been read. */
 final class BackupInput extends InputStream {
+  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30); // Of the member.
+
   private final Loop loop;
   private final ReadStream<Buffer> parts;
   private volatile boolean isClosed;
@@ -95,7 +98,7 @@ final class BackupInput extends InputStream {
     }
     while (failure == null && part != null && position == part.length()) {
       try {
-        part = loop.read(this::next).get();
+        part = loop.read(this::next).waiting(SILENCE_NANOS_MAX).get();
         position = 0;
       } catch (BalsaException e) {
         failure = e;

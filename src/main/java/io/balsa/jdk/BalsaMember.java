@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -16,17 +17,19 @@ import java.util.function.Supplier;
  * closed or has {@link #ended}.
  *
  * <p>{@link #close} also transfers leadership, and releases the ports and the data directory. No
- * acknowledged write is lost if the JVM exits without it. A managed member first waits for {@link
- * #announceStop}.
+ * acknowledged write is lost if the JVM exits without it. A managed member first {@linkplain
+ * #announceStop announces its stop}, and hands over its vote while it waits for cancelled work.
  */
 public class BalsaMember extends BalsaStore {
+  private static final long HANDOVER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
   private final Loop loop;
   private final List<Integer> clientPorts;
   private final Supplier<Future<Void>> announcement;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private BalsaMember(Loop loop, Balsa balsa) {
-    super(loop, balsa.client(), () -> loop.close(CLOSE_REASON, balsa::stop));
+    super(loop, balsa.client(), () -> loop.closeAfterWork(balsa::announceStop, balsa::stop));
     this.loop = loop;
     this.clientPorts = List.copyOf(balsa.clientPorts());
     this.announcement = balsa::announceStop;
@@ -174,7 +177,7 @@ public class BalsaMember extends BalsaStore {
    *     without {@code membership=managed}, or if the member is closed
    */
   public CompletionStage<Void> announceStop() {
-    return loop.threads().stage(loop.release(announcement));
+    return loop.threads().stage(loop.release(loop.read(announcement).waiting(HANDOVER_NANOS_MAX)));
   }
 
   /**

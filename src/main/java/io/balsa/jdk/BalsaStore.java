@@ -101,7 +101,7 @@ public class BalsaStore implements AutoCloseable {
     try {
       BalsaClient client = loop.newClient(options);
       loop.serve(client);
-      return new BalsaStore(loop, client, () -> loop.close(CLOSE_REASON, client::close));
+      return new BalsaStore(loop, client, () -> loop.closeAfterWork(() -> {}, client::close));
     } catch (RuntimeException | Error e) {
       loop.close(CLOSE_REASON, Future::succeededFuture);
       throw e;
@@ -200,7 +200,7 @@ public class BalsaStore implements AutoCloseable {
 
   private Call<Long> write(Buffer key, Buffer value, String leaseId) {
     PutOptions options = new PutOptions().setLeaseId(leaseId);
-    return loop.write(() -> client.put(key, value, options).map(PutResult::revision));
+    return write(() -> client.put(key, value, options).map(PutResult::revision));
   }
 
   /** Deletes a key, and returns whether it existed. */
@@ -224,8 +224,7 @@ public class BalsaStore implements AutoCloseable {
   }
 
   private Call<Boolean> remove(Buffer key) {
-    return loop.write(
-        () -> client.delete(key, new DeleteOptions()).map(result -> result.deleted() > 0));
+    return write(() -> client.delete(key, new DeleteOptions()).map(result -> result.deleted() > 0));
   }
 
   /** Atomically deletes all keys with a non-empty prefix, and returns their number. */
@@ -239,7 +238,7 @@ public class BalsaStore implements AutoCloseable {
   }
 
   private Call<Long> removeAll(Buffer prefix) {
-    return loop.write(() -> client.deletePrefix(prefix).map(DeleteResult::deleted));
+    return write(() -> client.deletePrefix(prefix).map(DeleteResult::deleted));
   }
 
   /** Reads all keys with a prefix into memory, in key order and at one revision. */
@@ -277,7 +276,11 @@ public class BalsaStore implements AutoCloseable {
 
   private Call<TxnResult> execute(io.balsa.client.Txn txn) {
     Supplier<Future<TxnResult>> work = () -> client.txn(txn).map(TxnResult::of);
-    return txn.isReadOnly() ? loop.read(work) : loop.write(work);
+    return txn.isReadOnly() ? loop.read(work) : write(work);
+  }
+
+  private <T> Call<T> write(Supplier<Future<T>> work) {
+    return loop.write(client.writeMillis(), work);
   }
 
   // ---- Watches
@@ -301,15 +304,17 @@ public class BalsaStore implements AutoCloseable {
     WatchOptions options = watch.options();
     Objects.requireNonNull(listener, "listener");
     return loop.open(
-        abandoned ->
-            client
-                .watch(options)
-                .map(
-                    // Declared, so that this class links without Vert.x and can report its absence.
-                    (ReadStream<WatchEvent> stream) ->
-                        Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
-                .map(Subscription::new),
-        Subscription::releaser);
+            abandoned ->
+                client
+                    .watch(options)
+                    .map(
+                        // Declared, so that this class links without Vert.x and can report its
+                        // absence.
+                        (ReadStream<WatchEvent> stream) ->
+                            Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
+                    .map(Subscription::new),
+            Subscription::releaser)
+        .inTwoSteps();
   }
 
   /** Copies all keys with a prefix into memory, and keeps the copy up to date. */
@@ -410,7 +415,7 @@ public class BalsaStore implements AutoCloseable {
 
   /** Returns the latch with this name, which is open until it is set. */
   public Latch latch(String name) {
-    return new Latch(loop, client.latch(name));
+    return new Latch(loop, client.latch(name), client.writeMillis());
   }
 
   /** Returns the election with this name, in which candidates have a TTL of 10 s. */
@@ -439,7 +444,7 @@ public class BalsaStore implements AutoCloseable {
 
   /** Returns the counter with this name, which is 0 until it is changed. */
   public Counter counter(String name) {
-    return new Counter(loop, client.counter(name));
+    return new Counter(loop, client.counter(name), client.writeMillis());
   }
 
   /**
@@ -496,7 +501,9 @@ public class BalsaStore implements AutoCloseable {
         abandoned ->
             client
                 .exactlyOnce(ttlSeconds)
-                .map(session -> new BalsaStore(loop, session, () -> loop.release(session::close))),
+                .map(
+                    session ->
+                        new BalsaStore(loop, session, () -> loop.releaseAfterWork(session::close))),
         session -> session.closer::get);
   }
 
@@ -556,14 +563,23 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
-   * Ends subscriptions, releases locks, leaderships and leases, and stops the threads. Later calls
-   * are refused as {@code client-closed}. Idempotent.
+   * Cancels routines and scoped calls, and waits up to 30 s for their work, which can still use the
+   * store. Then it ends subscriptions, releases locks, leaderships and leases, and stops the
+   * threads. Later calls are refused as {@code client-closed}. Idempotent.
+   *
+   * <p>Work that has not ended by then is logged, and nothing is released: all leases expire after
+   * their TTLs. Called on the thread of such work, this method does not wait; the store closes when
+   * the work has ended.
    */
   @Override
   public void close() {
     EventLoops.refuseToBlock();
-    Call.join(closer.get());
-    OpenLoops.awaitThreads();
+    boolean isCalledByWork = client.calls().isCalledByWork();
+    CompletableFuture<Void> closed = closer.get();
+    if (!isCalledByWork) {
+      Call.join(closed);
+      OpenLoops.awaitThreads();
+    }
   }
 
   /** Asynchronous variant of {@link #close}. */
@@ -571,6 +587,8 @@ public class BalsaStore implements AutoCloseable {
     if (MachineThreads.isCurrent()) {
       return CompletableFuture.failedFuture(MachineThreads.callRefused());
     }
-    return loop.threads().stage(closer.get());
+    boolean isCalledByWork = client.calls().isCalledByWork();
+    CompletableFuture<Void> closed = closer.get();
+    return loop.threads().stage(isCalledByWork ? CompletableFuture.completedFuture(null) : closed);
   }
 }

@@ -1,14 +1,14 @@
 package io.balsa.jdk;
 
-import io.balsa.bus.ErrorTrap;
-import io.balsa.bus.Heap;
 import io.balsa.bus.MachineThreads;
-import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.CallSite;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.config.BadSettingException;
+import io.balsa.watchdog.ErrorTrap;
+import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
@@ -35,6 +35,9 @@ final class Call<T> {
   private final Function<Future<?>, Future<T>> work;
   private final Function<T, Runnable> releaser; // Null if the result needs no release.
   private long waitNanos; // Beyond the request timeout.
+  private Future<? extends Throwable> stop; // Null for none.
+  private volatile long progressNanos;
+  private volatile boolean hasProgressed;
 
   Call(
       Loop loop,
@@ -50,6 +53,28 @@ final class Call<T> {
   /** Declares that the call may wait so long for others, before it is sent. */
   Call<T> waiting(long nanos) {
     waitNanos = Math.max(0, nanos);
+    return this;
+  }
+
+  /** Declares a deadline of its own, which may be later than the request timeout. */
+  Call<T> lasting(long millis) {
+    return waiting(TimeUnit.MILLISECONDS.toNanos(millis) - loop.timeoutNanos());
+  }
+
+  /** Declares that the call takes up to two requests, before it is sent. */
+  Call<T> inTwoSteps() {
+    return waiting(loop.timeoutNanos());
+  }
+
+  /** A call that takes any number of requests has completed one; its deadline begins anew. */
+  void noteProgress() {
+    progressNanos = System.nanoTime();
+    hasProgressed = true;
+  }
+
+  /** Abandons the call when the future completes, and fails it with that result. */
+  Call<T> until(Future<? extends Throwable> reason) {
+    stop = reason;
     return this;
   }
 
@@ -168,6 +193,9 @@ final class Call<T> {
       fail.accept(loop.closedError());
       return outcome;
     }
+    if (stop != null) {
+      stop.onSuccess(fail::accept);
+    }
     Sent sent = new Sent(fail);
     loop.addCloseHook(sent);
     Promise<Void> abandoned = Promise.promise();
@@ -196,8 +224,8 @@ final class Call<T> {
   }
 
   /**
-   * Ends a call that the event loop cannot end. A healthy loop keeps the exact deadline, which for
-   * a session or a long list is later than the request timeout.
+   * Ends a call that is past its deadline, if the event loop may be unable to. A healthy loop keeps
+   * the deadline itself, and knows the outcome better.
    */
   private final class Sent implements Loop.Timed {
     private final Consumer<Throwable> fail;
@@ -215,7 +243,7 @@ final class Call<T> {
 
     @Override
     public long check() {
-      long nanos = System.nanoTime() - sentNanos;
+      long nanos = System.nanoTime() - (hasProgressed ? progressNanos : sentNanos);
       if (nanos < waitNanos || nanos - waitNanos < loop.timeoutNanos()) {
         return Watchdog.ROUND_NANOS;
       }

@@ -10,10 +10,12 @@ import java.util.concurrent.CompletionStage;
 public class Counter {
   private final Loop loop;
   private final io.balsa.client.Counter counter;
+  private final long writeMillis;
 
-  Counter(Loop loop, io.balsa.client.Counter counter) {
+  Counter(Loop loop, io.balsa.client.Counter counter, long writeMillis) {
     this.loop = loop;
     this.counter = counter;
+    this.writeMillis = writeMillis;
   }
 
   /** Reads the value. */
@@ -28,31 +30,31 @@ public class Counter {
 
   /** Atomically increments the value, and returns the new value. */
   public long increment() {
-    return loop.write(counter::increment).get();
+    return loop.write(writeMillis, counter::increment).get();
   }
 
   /** Asynchronous variant of {@link #increment()}. */
   public CompletionStage<Long> incrementAsync() {
-    return loop.write(counter::increment).stage();
+    return loop.write(writeMillis, counter::increment).stage();
   }
 
   /** Atomically adds a delta, which may be negative, and returns the new value. */
   public long add(long delta) {
-    return loop.write(() -> counter.add(delta)).get();
+    return loop.write(writeMillis, () -> counter.add(delta)).get();
   }
 
   /** Asynchronous variant of {@link #add(long)}. */
   public CompletionStage<Long> addAsync(long delta) {
-    return loop.write(() -> counter.add(delta)).stage();
+    return loop.write(writeMillis, () -> counter.add(delta)).stage();
   }
 
   /** Atomically sets the value if it equals {@code expected}, and returns whether it did. */
   public boolean compareAndSet(long expected, long value) {
-    return loop.write(() -> counter.compareAndSet(expected, value)).get();
+    return loop.write(writeMillis, () -> counter.compareAndSet(expected, value)).get();
   }
 
   /** Asynchronous variant of {@link #compareAndSet(long, long)}. */
   public CompletionStage<Boolean> compareAndSetAsync(long expected, long value) {
-    return loop.write(() -> counter.compareAndSet(expected, value)).stage();
+    return loop.write(writeMillis, () -> counter.compareAndSet(expected, value)).stage();
   }
 }

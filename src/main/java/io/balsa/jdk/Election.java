@@ -65,7 +65,9 @@ public class Election {
             loop,
             name,
             giveUp ->
-                client.campaign(name, value, options, giveUp).map(won -> new Leadership(loop, won)))
+                client
+                    .campaign(name, value, options, giveUp)
+                    .map(won -> new Leadership(loop, won, client.writeMillis())))
         .acquire();
   }
 

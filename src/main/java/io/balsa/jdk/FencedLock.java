@@ -3,6 +3,8 @@ package io.balsa.jdk;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
+import io.balsa.client.scope.ScopedCall;
+import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -39,12 +41,14 @@ import java.util.function.Function;
  * held until it is lost or the client is closed.
  */
 public class FencedLock implements Lock {
+  private final ScopedCalls calls;
   private final ThreadHolds holds;
   private final ThreadHolds.Name name;
   private final Contender<Hold> contender;
 
   FencedLock(
       Loop loop, InternalClient client, ThreadHolds holds, ThreadHolds.Name name, long ttlSeconds) {
+    this.calls = client.calls();
     this.holds = holds;
     this.name = name;
     String text = Objects.requireNonNull(name.text(), "name");
@@ -66,7 +70,8 @@ public class FencedLock implements Lock {
 
   /**
    * Runs work on this thread while it holds the lock, waiting as long as necessary, and unlocks
-   * however the work ends. The work is not interrupted by a loss: see {@link Hold}.
+   * however the work ends. The work is not interrupted by a loss: see {@link Hold}. Closing the
+   * store waits for the work, which learns of that as of a loss.
    *
    * @throws E what the work throws
    * @throws BalsaException if the cluster is unavailable, or of the kind {@code interrupted} if the
@@ -80,10 +85,15 @@ public class FencedLock implements Lock {
   /** Like {@link #run}, and returns the result of the work. */
   public <T, E extends Exception> T call(Computation<Hold, T, E> work) throws E {
     Objects.requireNonNull(work, "work");
-    if (!reenter()) {
-      enter(contender.acquire().get());
+    ScopedCall call = beginCall();
+    try {
+      if (!reenter()) {
+        enter(contender.acquire().until(call.cancelled()).get());
+      }
+      return runAndUnlock(call, work);
+    } finally {
+      call.end();
     }
-    return runAndUnlock(work);
   }
 
   /**
@@ -93,11 +103,21 @@ public class FencedLock implements Lock {
   public <E extends Exception> boolean tryRun(Duration wait, Work<Hold, E> work) throws E {
     Computation<Hold, Void, E> computation = withoutResult(work);
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
-    if (!reenter() && contender.tryAcquire(nanos).get().map(this::enter).isEmpty()) {
-      return false;
+    ScopedCall call = beginCall();
+    try {
+      if (!reenter()
+          && contender.tryAcquire(nanos).until(call.cancelled()).get().map(this::enter).isEmpty()) {
+        return false;
+      }
+      runAndUnlock(call, computation);
+      return true;
+    } finally {
+      call.end();
     }
-    runAndUnlock(computation);
-    return true;
+  }
+
+  private ScopedCall beginCall() {
+    return calls.begin("lock=" + name());
   }
 
   private static <E extends Exception> Computation<Hold, Void, E> withoutResult(
@@ -109,10 +129,15 @@ public class FencedLock implements Lock {
     };
   }
 
-  private <T, E extends Exception> T runAndUnlock(Computation<Hold, T, E> work) throws E {
+  private <T, E extends Exception> T runAndUnlock(ScopedCall call, Computation<Hold, T, E> work)
+      throws E {
+    ThreadHolds.Counted current = current();
+    Hold hold = current.hold();
+    boolean isReentered = current.count() > 1 || holds.get(name.other()) != null;
     T result;
     try {
-      result = work.call(current().hold());
+      result = HeldWork.run(call, isReentered ? hold.reentered() : hold, work);
+      HeldWork.checkNotCancelled(name(), hold);
     } catch (Throwable failure) {
       try {
         unlockAfterWork();
@@ -142,7 +167,9 @@ public class FencedLock implements Lock {
    */
   public <T> CompletionStage<T> callAsync(Function<Hold, ? extends CompletionStage<T>> work) {
     Objects.requireNonNull(work, "work");
-    return AsyncScope.run(name(), lockAsync().toCompletableFuture(), work);
+    ScopedCall call = beginCall();
+    CompletionStage<Hold> acquired = contender.acquire().until(call.cancelled()).stage();
+    return HeldWork.runAsync(name(), call, acquired.toCompletableFuture(), work);
   }
 
   /**

@@ -37,13 +37,17 @@ public record Finding(
     INFO
   }
 
+  // It takes several rounds of requests, each of which may wait for a silent member.
+  private static final long DIAGNOSIS_MILLIS_MAX = 60_000;
+
   static Call<List<Finding>> all(Loop loop, InternalClient client) {
     return loop.read(
-        () ->
-            client
-                .examine(/* followsClientUrls= */ false)
-                .map(facts -> ClusterDoctor.judge(facts, new JavaCalls()))
-                .map(findings -> findings.stream().map(Finding::of).toList()));
+            () ->
+                client
+                    .examine(/* followsClientUrls= */ false)
+                    .map(facts -> ClusterDoctor.judge(facts, new JavaCalls()))
+                    .map(findings -> findings.stream().map(Finding::of).toList()))
+        .lasting(DIAGNOSIS_MILLIS_MAX);
   }
 
   private static Finding of(io.balsa.doctor.Finding finding) {

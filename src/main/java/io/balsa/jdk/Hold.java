@@ -6,6 +6,7 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Expiring;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -38,7 +39,7 @@ public class Hold implements AutoCloseable {
         lock.fencingToken(),
         new Condition(lock.held()),
         new Tenure(loop, (Expiring) lock, lock.ended(), lock::unlock),
-        loop.write(lock::downgrade));
+        loop.write(0, lock::downgrade));
   }
 
   /**
@@ -57,21 +58,26 @@ public class Hold implements AutoCloseable {
 
   /**
    * Returns whether this hold is neither released nor known to be lost. Sends no request, and is
-   * false as soon as the lease is overdue by this process's clock.
+   * false as soon as the lease is overdue by this process's clock. In {@link FencedLock#run} and
+   * its relatives it is also false once the store is being closed, so that the work can stop.
    */
   public boolean isHeld() {
-    return tenure.isActive();
+    return tenure.isHeld();
   }
 
   /**
    * Returns a stage that completes with the cause when the hold is lost or may have been, like
-   * {@link Lease#lost}. It does not complete if the hold is released in time.
+   * {@link Lease#lost}. It does not complete if the hold is released in time. In {@link
+   * FencedLock#run} and its relatives it also completes when the store is being closed.
    */
   public CompletionStage<BalsaException> lost() {
     return tenure.lost();
   }
 
-  /** Releases the hold to the next waiter. Succeeds if it was lost or released already. */
+  /**
+   * Releases the hold to the next waiter. Succeeds if it was lost or released already. It does
+   * nothing for work that has reentered a lock.
+   */
   @Override
   public void close() {
     tenure.release();
@@ -82,12 +88,25 @@ public class Hold implements AutoCloseable {
     return tenure.releaseAsync();
   }
 
+  /** The same hold for work that has reentered it. Only the outermost holder can release it. */
+  Hold reentered() {
+    return new Hold(fencingToken, held, tenure, downgrade) {
+      @Override
+      public void close() {}
+
+      @Override
+      public CompletionStage<Void> closeAsync() {
+        return CompletableFuture.completedFuture(null);
+      }
+    };
+  }
+
   /** Lets readers hold beside this writer. A loss is left for its release to report. */
   void downgrade() {
     try {
       downgrade.getUninterruptibly();
     } catch (BalsaException e) {
-      if (isHeld() && !ClientErrors.is(e, ErrorKinds.LOCK_LOST)) {
+      if (tenure.isActive() && !ClientErrors.is(e, ErrorKinds.LOCK_LOST)) {
         throw e;
       }
     }

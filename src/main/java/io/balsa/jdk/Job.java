@@ -62,7 +62,9 @@ public class Job {
    * another instance does. An instance takes over from one whose run ends without success. What the
    * work throws is logged, and it runs again after a delay that grows from 1 to 32 s.
    *
-   * <p>Work that stops because it was cancelled must throw, or its period may count as done.
+   * <p>A run that returns after it has learnt of its cancellation leaves its period open. It learns
+   * from its {@link JobRun}, or from an interrupt that it consumes. Work that restores the
+   * interrupt status when it stops early must throw.
    */
   public Routine schedule(Work<JobRun, ?> work) {
     Objects.requireNonNull(work, "work");
@@ -79,7 +81,7 @@ public class Job {
    * @throws E what the work throws
    * @throws io.balsa.client.RefusedException if the cluster is unavailable; the work has not run
    * @throws io.balsa.client.OutcomeUnknownException if the work has returned but may run again,
-   *     because the lock was lost
+   *     because the lock was lost or the work knew that it was cancelled
    */
   @SuppressWarnings("FutureReturnValueIgnored") // The outcome is joined.
   public <E extends Exception> boolean runIfDue(Work<JobRun, E> work) throws E {
@@ -89,6 +91,7 @@ public class Job {
     Promise<Void> done = Promise.promise();
     CompletableFuture<Boolean> outcome =
         loop.write(
+                0,
                 () ->
                     job.runIfDue(
                         run -> {
@@ -101,9 +104,10 @@ public class Job {
     JobRun run = Call.join(begun);
     if (run != null) {
       try {
-        work.run(run);
+        Scope.run(run, work);
       } catch (Throwable failure) {
-        loop.run(() -> done.fail(failure));
+        // Not what it threw: an error that comes out of the loop counts as the client's own.
+        loop.run(() -> done.fail("the work has thrown"));
         Call.join(outcome.exceptionally(same -> false)); // Until the lock is released.
         throw failure;
       }

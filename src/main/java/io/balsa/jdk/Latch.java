@@ -13,20 +13,22 @@ import java.util.concurrent.TimeUnit;
 public class Latch {
   private final Loop loop;
   private final KeyLatch latch;
+  private final long writeMillis;
 
-  Latch(Loop loop, KeyLatch latch) {
+  Latch(Loop loop, KeyLatch latch, long writeMillis) {
     this.loop = loop;
     this.latch = latch;
+    this.writeMillis = writeMillis;
   }
 
   /** Closes an open latch with a count of 1 or more; returns false if it is closed already. */
   public boolean trySet(long count) {
-    return loop.write(() -> latch.trySet(count)).get();
+    return loop.write(writeMillis, () -> latch.trySet(count)).get();
   }
 
   /** Asynchronous variant of {@link #trySet}. */
   public CompletionStage<Boolean> trySetAsync(long count) {
-    return loop.write(() -> latch.trySet(count)).stage();
+    return loop.write(writeMillis, () -> latch.trySet(count)).stage();
   }
 
   /** Reads the count, which is 0 while the latch is open. */
@@ -41,12 +43,12 @@ public class Latch {
 
   /** Decrements the count unless it is 0, and returns the new count. */
   public long countDown() {
-    return loop.write(latch::countDown).get();
+    return loop.write(writeMillis, latch::countDown).get();
   }
 
   /** Asynchronous variant of {@link #countDown}. */
   public CompletionStage<Long> countDownAsync() {
-    return loop.write(latch::countDown).stage();
+    return loop.write(writeMillis, latch::countDown).stage();
   }
 
   /** Waits until the latch is open. */

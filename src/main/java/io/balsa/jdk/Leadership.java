@@ -8,8 +8,9 @@ import java.util.concurrent.CompletionStage;
 public class Leadership extends Hold {
   private final Loop loop;
   private final io.balsa.client.Leadership leadership;
+  private final long writeMillis;
 
-  Leadership(Loop loop, io.balsa.client.Leadership leadership) {
+  Leadership(Loop loop, io.balsa.client.Leadership leadership, long writeMillis) {
     super(
         leadership.fencingToken(),
         new Condition(leadership.held()),
@@ -17,6 +18,7 @@ public class Leadership extends Hold {
         null);
     this.loop = loop;
     this.leadership = leadership;
+    this.writeMillis = writeMillis;
   }
 
   /**
@@ -33,6 +35,6 @@ public class Leadership extends Hold {
   }
 
   private Call<Void> write(Buffer value) {
-    return loop.write(() -> leadership.proclaim(value));
+    return loop.write(writeMillis, () -> leadership.proclaim(value));
   }
 }

@@ -4,7 +4,8 @@ import io.balsa.client.BalsaException;
 
 /**
  * Thrown when a thread reenters or unlocks a lock that it has lost. Another holder may have run
- * concurrently. The cause is the reason for the loss.
+ * concurrently. The cause is the reason for the loss. A scoped call also throws it if its work has
+ * returned after the hold told it that the store is being closed.
  */
 public final class LockLostException extends IllegalMonitorStateException {
   private static final long serialVersionUID = 1L;

@@ -1,8 +1,5 @@
 package io.balsa.jdk;
 
-import io.balsa.bus.Heap;
-import io.balsa.bus.OwnVertx;
-import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.ErrorKinds;
@@ -10,7 +7,11 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.OwnVertx;
+import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -170,6 +171,8 @@ final class Loop {
       probeNanos = Watchdog.awakeNanos();
       run(() -> client.admin().status().onComplete(any -> isProbing = false));
       shortages = Heap.shortages();
+    } else if (isProbing && own.isStalled()) { // The probe may be waiting for its turn.
+      probeNanos = Watchdog.awakeNanos();
     } else if (isProbing
         && Watchdog.awakeNanos() - probeNanos - PROBE_GRACE_NANOS > timeoutNanos()) {
       report(new OutOfMemoryError("no call has ended since the heap was full"));
@@ -193,8 +196,16 @@ final class Loop {
     return new Call<>(this, false, abandoned -> work.get(), null);
   }
 
-  <T> Call<T> write(Supplier<Future<T>> work) {
-    return new Call<>(this, true, abandoned -> work.get(), null);
+  /** A call that may change the store, with its deadline; 0 for the request timeout. */
+  <T> Call<T> write(long millis, Supplier<Future<T>> work) {
+    return new Call<T>(this, true, abandoned -> work.get(), null).lasting(millis);
+  }
+
+  /** A read of any number of pages. The work reports each item, so that a page has the deadline. */
+  <T> Call<T> readPages(Function<Runnable, Future<T>> work) {
+    AtomicReference<Call<T>> call = new AtomicReference<>();
+    call.set(read(() -> work.apply(call.get()::noteProgress)));
+    return call.get();
   }
 
   /**
@@ -225,8 +236,16 @@ final class Loop {
 
   /** Releases something. Succeeds if this is closed meanwhile, which releases everything. */
   CompletableFuture<Void> release(Supplier<Future<Void>> work) {
-    return read(work)
-        .send()
+    return release(read(work));
+  }
+
+  /** The same for a call that first waits for cancelled work. */
+  CompletableFuture<Void> releaseAfterWork(Supplier<Future<Void>> work) {
+    return release(read(work).waiting(TimeUnit.MILLISECONDS.toNanos(ScopedCalls.WAIT_MILLIS)));
+  }
+
+  CompletableFuture<Void> release(Call<Void> call) {
+    return call.send()
         .exceptionallyCompose(
             failure ->
                 isClosed()
@@ -261,6 +280,24 @@ final class Loop {
         CONFLICT,
         ErrorKinds.CLIENT_CLOSED,
         isLost() ? lossReason : Objects.toString(closeReason.get(), BalsaStore.CLOSE_REASON));
+  }
+
+  /**
+   * As {@link #close}, once the work of scoped calls has ended. That may make calls until then.
+   *
+   * @param first precedes the wait, on the context
+   */
+  CompletableFuture<Void> closeAfterWork(Runnable first, Supplier<Future<Void>> last) {
+    if (client.calls().isEmpty()) {
+      return close(BalsaStore.CLOSE_REASON, last);
+    }
+    return releaseAfterWork(
+            () -> {
+              first.run();
+              return client.drain();
+            })
+        .exceptionally(stalled -> null)
+        .thenCompose(none -> close(BalsaStore.CLOSE_REASON, last));
   }
 
   /** Refuses further calls, runs the last work, and stops Vert.x. Only the first call counts. */

@@ -26,7 +26,7 @@ public class MachineClient<C, R> {
   /**
    * Submits a command, and returns its result, which may be null. The command is applied once,
    * however often it is retried. Its outcome is unknown only if the cluster does not report it
-   * within 30 s, or within the TTL of an {@link BalsaStore#exactlyOnce} session.
+   * within 60 s, or within the TTL of an {@link BalsaStore#exactlyOnce} session.
    *
    * <p>Deduplication needs a session, which cannot be opened while the store's quota, index or disk
    * is full. The command is then sent without one, so that it can free space, and is applied at
@@ -36,12 +36,12 @@ public class MachineClient<C, R> {
    * @throws io.balsa.client.OutcomeUnknownException if it may have been applied
    */
   public R submit(C command) {
-    return loop.write(machine.prepareCommand(command)).get();
+    return loop.write(machine.commandMillis(), machine.prepareCommand(command)).get();
   }
 
   /** Asynchronous variant of {@link #submit}. Concurrent commands may be applied in any order. */
   public CompletionStage<R> submitAsync(C command) {
-    return loop.write(machine.prepareCommand(command)).stage();
+    return loop.write(machine.commandMillis(), machine.prepareCommand(command)).stage();
   }
 
   /**
@@ -62,12 +62,12 @@ public class MachineClient<C, R> {
    * is not a class without type arguments.
    */
   public <T> T submitTyped(Returns<T> command) {
-    return loop.write(machine.prepareTypedCommand(command)).get();
+    return loop.write(machine.commandMillis(), machine.prepareTypedCommand(command)).get();
   }
 
   /** Asynchronous variant of {@link #submitTyped}. */
   public <T> CompletionStage<T> submitTypedAsync(Returns<T> command) {
-    return loop.write(machine.prepareTypedCommand(command)).stage();
+    return loop.write(machine.commandMillis(), machine.prepareTypedCommand(command)).stage();
   }
 
   /** Like {@link #query}, with the types and checks of {@link #submitTyped}. */

@@ -114,7 +114,8 @@ public class Members {
   }
 
   private Call<List<ClusterMember>> change(Supplier<Future<Membership>> work) {
-    return loop.write(() -> work.get().map(Members::of));
+    // Some changes read the members first.
+    return loop.write(0, () -> work.get().map(Members::of)).inTwoSteps();
   }
 
   private static List<ClusterMember> of(Membership cluster) {

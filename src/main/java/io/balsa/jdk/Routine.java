@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Work that the client starts again and again, through any outage: that of {@link
- * Election#whileLeading} or {@link Job#schedule}. It is closed with its client.
+ * Election#whileLeading} or {@link Job#schedule}. It is closed with its client, which waits for a
+ * run in progress.
  *
  * <p>Each run has a daemon thread, which is interrupted when its scope is {@linkplain
  * Scope#isCancelled cancelled}. The runs of a routine never overlap.
@@ -69,6 +70,6 @@ public class Routine implements AutoCloseable {
             routine ->
                 routine == null
                     ? CompletableFuture.completedFuture(null)
-                    : loop.release(routine::close));
+                    : loop.releaseAfterWork(routine::close));
   }
 }

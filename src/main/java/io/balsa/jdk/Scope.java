@@ -1,7 +1,7 @@
 package io.balsa.jdk;
 
-import io.balsa.bus.Watchdog;
-import io.balsa.client.core.Expiring;
+import io.balsa.client.scope.HeldScope;
+import io.balsa.watchdog.Watchdog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -15,23 +15,22 @@ import java.util.concurrent.TimeUnit;
  */
 public class Scope {
   private final Loop loop;
-  private final io.balsa.client.Scope scope;
+  private final HeldScope scope;
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   private final CountDownLatch latch = new CountDownLatch(1);
+  private volatile boolean isListening; // The work waits for its cancellation.
 
   /** Must be called on the loop. */
   Scope(Loop loop, io.balsa.client.Scope scope) {
     this.loop = loop;
-    this.scope = scope;
+    this.scope = (HeldScope) scope;
     Runnable cancel = new Cancellation();
     loop.addCloseHook(cancel);
-    scope
-        .cancelled()
-        .onComplete(
-            none -> {
-              loop.removeCloseHook(cancel);
-              cancel.run();
-            });
+    this.scope.onCancellation(
+        () -> {
+          loop.removeCloseHook(cancel);
+          cancel.run();
+        });
   }
 
   /** Follows the close of the client, and an expiry that the event loop has not reported. */
@@ -54,7 +53,7 @@ public class Scope {
   }
 
   private long remainingMillis() {
-    return ((Expiring) scope).remainingMillis();
+    return scope.remainingMillis();
   }
 
   /** Returns the fencing token, which is larger for each later holder. */
@@ -72,11 +71,15 @@ public class Scope {
    * client is being closed. Sends no request.
    */
   public boolean isCancelled() {
-    return scope.isCancelled() || loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0;
+    if (loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0) {
+      scope.tell();
+    }
+    return scope.isCancelled();
   }
 
   /** Returns a stage that completes when the work should stop, or has ended. */
   public CompletionStage<Void> cancelled() {
+    isListening = true;
     return loop.threads().stage(cancelled);
   }
 
@@ -88,7 +91,29 @@ public class Scope {
    */
   public void awaitCancellation() throws InterruptedException {
     EventLoops.refuseToBlock();
+    isListening = true;
     latch.await();
+  }
+
+  /** Runs the work on this thread, and notes whether it knew of a cancellation when it ended. */
+  static <S extends Scope, E extends Exception> void run(S scope, Work<S, E> work) throws E {
+    Scope own = scope;
+    boolean hasReturned = false;
+    own.scope.call().enterThread();
+    try {
+      work.run(scope);
+      hasReturned = true;
+    } finally {
+      own.scope.call().leaveThread();
+      if (own.latch.getCount() == 0 && (own.isListening || !hasReturned)) {
+        own.scope.tell();
+      }
+    }
+  }
+
+  /** The work has consumed the interrupt that cancelled it. */
+  void noteInterrupt() {
+    scope.tell();
   }
 
   /** Runs a quick action on the loop when it is cancelled; at once if it is. */

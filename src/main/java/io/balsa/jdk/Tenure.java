@@ -1,10 +1,10 @@
 package io.balsa.jdk;
 
 import io.balsa.bus.MachineThreads;
-import io.balsa.bus.Watchdog;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.Expiring;
+import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Future;
 import java.lang.ref.Reference;
 import java.util.Optional;
@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,10 @@ final class Tenure implements Loop.Timed {
   private final Loop loop;
   private final Supplier<Future<Void>> revoke;
   private final CompletableFuture<BalsaException> lost = new CompletableFuture<>();
+  private final CompletableFuture<BalsaException> cancelled = new CompletableFuture<>();
   private final Expiring lease;
+  private volatile boolean isListening; // The holder waits for a loss.
+  private volatile boolean isTold; // The holder has found it cancelled.
   private volatile boolean isReleased;
   private volatile Owner owner; // Null unless it belongs to a thread.
   private volatile Guard guard; // Null unless a warning may be due.
@@ -122,6 +126,27 @@ final class Tenure implements Loop.Timed {
     return !isReleased && loss().isEmpty();
   }
 
+  /** As the holder sees it: cancelled work must stop, although it keeps its hold until then. */
+  boolean isHeld() {
+    if (cancelled.isDone()) {
+      isTold = true;
+      return false;
+    }
+    return isActive();
+  }
+
+  /** Asks the work under it to stop. */
+  void cancel(BalsaException why) {
+    if (!isReleased) {
+      cancelled.complete(why);
+    }
+  }
+
+  /** The cancellation, if the holder has learnt of it, and so may have stopped early. */
+  Optional<BalsaException> knownCancellation() {
+    return Optional.ofNullable(isTold || isListening ? cancelled.getNow(null) : null);
+  }
+
   /** Why it was lost before its release, if it was. */
   Optional<BalsaException> loss() {
     if (!isReleased
@@ -137,7 +162,8 @@ final class Tenure implements Loop.Timed {
   }
 
   CompletionStage<BalsaException> lost() {
-    return loop.threads().stage(lost);
+    isListening = true;
+    return loop.threads().stage(lost.applyToEither(cancelled, Function.identity()));
   }
 
   void release() {

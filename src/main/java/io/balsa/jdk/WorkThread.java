@@ -8,6 +8,7 @@ final class WorkThread {
   private final Loop loop;
   private Thread thread; // Guarded by this. Null outside of the work.
   private Scope running; // Likewise.
+  private boolean isInterrupted; // Guarded by this.
 
   WorkThread(Loop loop) {
     this.loop = loop;
@@ -30,24 +31,33 @@ final class WorkThread {
     enter(Thread.currentThread(), scope);
     scope.onCancellation(() -> interrupt(scope));
     try {
-      work.run(scope);
+      Scope.run(scope, work);
       return null;
     } catch (Throwable e) {
       return e;
     } finally {
-      enter(null, null);
-      Thread.interrupted(); // It must not hit the thread's next task.
+      leave();
     }
+  }
+
+  private synchronized void leave() {
+    boolean isPending = Thread.interrupted(); // It must not hit the thread's next task.
+    if (isInterrupted && !isPending) {
+      running.noteInterrupt();
+    }
+    enter(null, null);
   }
 
   private synchronized void enter(Thread current, Scope scope) {
     thread = current;
     running = scope;
+    isInterrupted = false;
   }
 
   private synchronized void interrupt(Scope cancelled) {
     if (cancelled.equals(running)) {
       thread.interrupt();
+      isInterrupted = true;
     }
   }
 

@@ -39,9 +39,10 @@
  * loop.
  *
  * <p>Deadlines and TTLs do not depend on Balsa's event loops. If one stalls, a call fails as {@code
- * timeout} within about two seconds of its request timeout, and a hold is lost on time. A member or
- * client that loses a task or a thread to an {@link java.lang.Error} closes itself, and its calls
- * fail as {@code client-closed} with the reason.
+ * timeout} within about two seconds of its deadline, and a hold is lost on time. A member or client
+ * that loses a task or a thread of its own to an {@link java.lang.Error} closes itself, and its
+ * calls fail as {@code client-closed} with the reason. An error of the application's work does not
+ * count.
  *
  * <h2>Batching and failover</h2>
  *

@@ -59,6 +59,7 @@ final class Incarnation {
     this.verticles =
         new MemberVerticles(
             member.vertx(),
+            member.placement(),
             addresses,
             store.identity().memberId(),
             member.config().timing().heartbeatMillis(),

@@ -1,7 +1,6 @@
 package io.balsa.member;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.ErrorTrap;
 import io.balsa.bus.StandIn;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
@@ -10,6 +9,7 @@ import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.PeerStats;
+import io.balsa.watchdog.ErrorTrap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -5,9 +5,8 @@ import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.backup.ScheduledBackups;
 import io.balsa.bus.Addresses;
-import io.balsa.bus.ErrorTrap;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.bus.Watchdog;
+import io.balsa.bus.Placement;
 import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
@@ -25,6 +24,8 @@ import io.balsa.port.ApiOptions;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.ClientVerticles;
 import io.balsa.verticle.peer.PeerMetrics;
+import io.balsa.watchdog.ErrorTrap;
+import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -56,6 +57,7 @@ public final class Member {
   private static final long ABANDON_MILLIS_MAX = 2_000;
 
   private final Vertx vertx;
+  private final Placement placement;
   private volatile MemberConfig config; // Gets its ports when the addresses are taken.
   private final Discovery discovery; // Null if the configuration lists the members.
   // Not the context of a verticle, whose thread may end before the last verticle has stopped.
@@ -75,8 +77,9 @@ public final class Member {
   private volatile ClientVerticles clients; // Null until the life has started.
   private Future<Void> stopped;
 
-  private Member(Vertx vertx, MemberConfig config, Discovery discovery) {
+  private Member(Vertx vertx, Placement placement, MemberConfig config, Discovery discovery) {
     this.vertx = vertx;
+    this.placement = placement;
     this.config = config;
     this.discovery = discovery;
     this.context = vertx.getOrCreateContext();
@@ -92,12 +95,22 @@ public final class Member {
    *     with a message for people, and then everything is closed
    */
   public static Future<Member> start(Vertx vertx, MemberConfig config) {
-    return start(new Member(vertx, config, null));
+    return start(vertx, config, null);
   }
 
   /** The same where the others are discovered. */
   public static Future<Member> start(Vertx vertx, MemberConfig config, Discovery discovery) {
-    return start(new Member(vertx, config, discovery));
+    return start(vertx, Placement.besideCaller(vertx), config, discovery);
+  }
+
+  /**
+   * The same in an application's Vert.x.
+   *
+   * @param discovery null if the configuration lists the others
+   */
+  public static Future<Member> start(
+      Vertx vertx, Placement placement, MemberConfig config, Discovery discovery) {
+    return start(new Member(vertx, placement, config, discovery));
   }
 
   /**
@@ -197,6 +210,7 @@ public final class Member {
               MemberContext member =
                   new MemberContext(
                       vertx,
+                      placement,
                       context,
                       config,
                       tls,
@@ -231,7 +245,9 @@ public final class Member {
   }
 
   private Future<Void> deployClients(MemberOptions options) {
-    clients = new ClientVerticles(vertx, life.addresses(), trap, /* isLazy= */ config.isEmbedded());
+    clients =
+        new ClientVerticles(
+            vertx, placement, life.addresses(), trap, /* isLazy= */ config.isEmbedded());
     return (config.eventBus() == MemberConfig.EventBus.OFF
             ? ((ContextInternal) context).<Void>succeededFuture()
             : clients.deployEventBusApi(options.eventBus(), bookings))

@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import static io.balsa.bus.Steps.ifFailed;
 
+import io.balsa.bus.Placement;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
 import io.balsa.data.DeniedAccess;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
  */
 record MemberContext(
     Vertx vertx,
+    Placement placement,
     Context context,
     MemberConfig config,
     MemberTls tls,

@@ -2,11 +2,12 @@ package io.balsa.verticle;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
-import io.balsa.bus.ErrorTrap;
+import io.balsa.bus.Placement;
 import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
+import io.balsa.watchdog.ErrorTrap;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -27,11 +28,12 @@ public final class ClientVerticles {
   /**
    * @param isLazy whether each API is loaded at its first request, and not before its port opens
    */
-  public ClientVerticles(Vertx vertx, Addresses addresses, ErrorTrap trap, boolean isLazy) {
+  public ClientVerticles(
+      Vertx vertx, Placement placement, Addresses addresses, ErrorTrap trap, boolean isLazy) {
     this.isLazy = isLazy;
     this.vertx = vertx;
     this.addresses = addresses;
-    this.deployments = new Deployments(vertx, trap::guardShared);
+    this.deployments = new Deployments(vertx, placement, trap::guardShared);
   }
 
   public Future<Void> deployEventBusApi(EventBusOptions options, Bookings bookings) {

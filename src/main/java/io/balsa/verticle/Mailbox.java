@@ -1,9 +1,10 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.Heap;
 import io.balsa.bus.QuietConsumer;
-import io.balsa.bus.Watchdog;
+import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.Watchdog;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -15,19 +16,25 @@ import java.util.concurrent.TimeUnit;
  * The address of one of the engine's verticles. Without heap, the event bus may drop a message or
  * stop delivering, and tell no exception handler. The engine relies on each batch, so the mailbox
  * remembers those under way, and delivers nothing after a gap. Any thread.
+ *
+ * <p>A message is lost if later messages or tasks have overtaken it, and the heap was short while
+ * it was under way. Without a shortage, an interceptor of the application has held it back.
  */
 final class Mailbox {
-  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int PROBES_MAX = 4; // A delivery may take several turns of the context.
+
+  private record Sent(Object input, int shortages) {}
 
   private final String address;
-  private final int shortages = Heap.look();
-  private final Queue<Object> underWay = new ConcurrentLinkedQueue<>(); // The bus holds them too.
-  private volatile boolean isCounting;
-  private volatile boolean isHandling;
+  private final Queue<Sent> underWay = new ConcurrentLinkedQueue<>(); // The bus holds them too.
+  private volatile Context consumer; // Null until it is registered.
+  private volatile boolean isProbing;
   private volatile boolean hasGap;
   private volatile boolean isClosed;
-  private Object oldest; // This and the next are the watchdog's.
-  private long oldestSinceNanos;
+  private Sent suspect; // This and the next two are the watchdog's.
+  private int probes;
+  private long probeNanos;
 
   Mailbox(String address) {
     this.address = address;
@@ -36,62 +43,79 @@ final class Mailbox {
   /** The lock keeps the bus and the queue in the same order. */
   synchronized void send(Vertx vertx, Object input) {
     if (!isClosed) {
-      if (isCounting) {
-        underWay.add(input);
+      if (consumer != null) {
+        underWay.add(new Sent(input, Heap.shortages()));
       }
       Addresses.send(vertx, address, input);
     }
   }
 
-  /** Registers its consumer, which also gets what others send to the address. */
+  /** Registers its consumer on the calling context. It also gets what others send there. */
   synchronized <T> MessageConsumer<T> consume(Vertx vertx, Handler<T> handler) {
-    isCounting = true;
-    return QuietConsumer.<T>of(vertx, address, input -> deliver(input, handler));
-  }
-
-  private <T> void deliver(T input, Handler<T> handler) {
-    isHandling = true;
-    try {
-      if (!hasGap && !isClosed && isInOrder(input)) {
-        handler.handle(input);
-      }
-    } finally {
-      isHandling = false;
-    }
+    consumer = vertx.getOrCreateContext();
+    return QuietConsumer.<T>of(
+        vertx,
+        address,
+        input -> {
+          if (!hasGap && !isClosed && isInOrder(input)) {
+            handler.handle(input);
+          }
+        });
   }
 
   @SuppressWarnings("ReferenceEquality") // Equal inputs are different messages.
   private boolean isInOrder(Object input) {
-    Object next = underWay.peek();
-    if (next == input) {
-      underWay.poll();
-    } else if (next != null && isUnderWay(input)) {
-      // Without a shortage, an interceptor of the application has held a message back.
-      hasGap = Heap.look() != shortages;
-      while (underWay.poll() != input) {}
+    Sent next = underWay.peek();
+    if (next != null && (next.input() == input || isUnderWay(input))) {
+      hasGap = next.input() != input && Heap.look() != next.shortages();
+      while (underWay.remove().input() != input) {}
     }
     return !hasGap;
   }
 
   @SuppressWarnings("ReferenceEquality") // As above.
   private boolean isUnderWay(Object input) {
-    for (Object sent : underWay) {
-      if (sent == input) {
+    for (Sent sent : underWay) {
+      if (sent.input() == input) {
         return true;
       }
     }
     return false;
   }
 
-  /** Whether a message was lost, or is overdue, since the heap was full. On the watchdog. */
+  /** Ask repeatedly, on the watchdog. A consumer that is merely stalled answers no probe. */
   @SuppressWarnings("ReferenceEquality") // As above.
   boolean hasLostMessage() {
-    Object next = Heap.shortages() == shortages || isHandling ? null : underWay.peek();
-    if (next == null || next != oldest) {
-      oldest = next;
-      oldestSinceNanos = Watchdog.awakeNanos();
+    Sent oldest = underWay.peek();
+    if (oldest != suspect) {
+      suspect = oldest;
+      probes = 0;
     }
-    return hasGap || Watchdog.awakeNanos() - oldestSinceNanos > STUCK_NANOS;
+    if (oldest == null || oldest.shortages() == Heap.shortages() || isProbing) {
+      return hasGap;
+    }
+    if (probes == 0 || Watchdog.awakeNanos() - probeNanos > PROBE_NANOS) {
+      if (probes == PROBES_MAX) {
+        return true;
+      }
+      probe();
+    }
+    return hasGap;
+  }
+
+  private void probe() {
+    boolean isSent = false;
+    try {
+      isProbing = true;
+      consumer.runOnContext(none -> isProbing = false);
+      isSent = true;
+    } finally {
+      if (!isSent) { // The heap is still full.
+        isProbing = false;
+      }
+    }
+    probes++;
+    probeNanos = Watchdog.awakeNanos();
   }
 
   /** Neither sends nor delivers from now on. */

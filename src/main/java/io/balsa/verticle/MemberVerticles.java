@@ -1,8 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.ErrorTrap;
-import io.balsa.bus.Watchdog;
+import io.balsa.bus.Placement;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
@@ -19,6 +18,8 @@ import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.trace.TracedOutbox;
 import io.balsa.verticle.trace.Traces;
+import io.balsa.watchdog.ErrorTrap;
+import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -66,6 +67,7 @@ public final class MemberVerticles {
    */
   public MemberVerticles(
       Vertx vertx,
+      Placement placement,
       Addresses addresses,
       long member,
       long tickMillis,
@@ -75,7 +77,7 @@ public final class MemberVerticles {
     this.vertx = vertx;
     this.addresses = addresses;
     this.trap = new ErrorTrap(vertx, failed);
-    this.deployments = new Deployments(vertx, trap::guard);
+    this.deployments = new Deployments(vertx, placement, trap::guard);
     this.tickMillis = tickMillis;
     this.failed = cause -> fail(cause, failed);
     this.traces = Traces.of(vertx, member);

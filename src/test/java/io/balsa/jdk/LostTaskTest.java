@@ -3,6 +3,7 @@ package io.balsa.jdk;
 import static io.balsa.jdk.Stores.done;
 import static io.balsa.jdk.Stores.failure;
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,15 +14,23 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Await;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
+import io.balsa.machine.Codec;
+import io.balsa.machine.Machine;
+import io.balsa.machine.MachineType;
+import io.balsa.machine.State;
+import io.balsa.watchdog.Heap;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -104,6 +113,19 @@ class LostTaskTest {
     ((ContextInternal) context).nettyEventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
+  /** Harms nobody, but looks like a full heap. */
+  private static void shortenHeap() {
+    int before = Heap.look();
+    assertThatThrownBy(() -> assertThat(new long[Integer.MAX_VALUE - 8]).isNull())
+        .isInstanceOf(OutOfMemoryError.class);
+    assertThat(Heap.look()).isGreaterThan(before);
+  }
+
+  private void assertServes() {
+    never("it ends", Duration.ofMillis(600), () -> member.ended().toCompletableFuture().isDone());
+    member.put("k", "v");
+  }
+
   private void assertEndedFor(String reason) {
     assertThat(failure(member.ended())).hasMessageContaining(reason);
     assertThatThrownBy(() -> member.get("k"))
@@ -153,17 +175,173 @@ class LostTaskTest {
   @Test
   void aBatchForTheDiskThatIsLostToAFullHeapIsNeverSkipped() {
     start(Stores.settings(directory));
-    assertThatThrownBy(() -> assertThat(new long[Integer.MAX_VALUE - 8]).isNull())
-        .isInstanceOf(OutOfMemoryError.class);
     CompletableFuture<Void> dropped = drop(DiskInput.Append.class::isInstance);
     CompletionStage<Long> lost = member.putAsync("lost", "v");
     done(dropped);
+    shortenHeap();
 
     CompletionStage<Long> next = member.putAsync("next", "v");
 
     assertThat(failure(lost)).isInstanceOf(OutcomeUnknownException.class);
     assertThat(failure(next)).isInstanceOf(BalsaException.class);
     assertEndedFor("lost a message");
+  }
+
+  @Test
+  void aStalledLoopIsNoEvidenceOfALostMessage() {
+    start(Stores.settings(directory));
+    Semaphore resume = new Semaphore(0);
+    CompletableFuture<Context> disk = contextOf(member.loop().vertx(), ".disk");
+    member.put("k", "v");
+    shortenHeap();
+    done(disk).runOnContext(none -> resume.acquireUninterruptibly());
+    try {
+      CompletableFuture<Void> sent = new CompletableFuture<>();
+      member
+          .loop()
+          .vertx()
+          .eventBus()
+          .addOutboundInterceptor(
+              delivery -> {
+                delivery.next();
+                if (delivery.body() instanceof DiskInput.Append) {
+                  sent.complete(null);
+                }
+              });
+      member.putAsync("queued", "v");
+      done(sent);
+      shortenHeap();
+
+      CompletableFuture<Void> ended = member.ended().toCompletableFuture();
+      never("it ends", Duration.ofSeconds(8), ended::isDone);
+    } finally {
+      resume.release();
+    }
+    assertServes();
+  }
+
+  @Test
+  void anOldShortageDoesNotTurnAHeldMessageIntoALostOne() {
+    start(Stores.settings(directory));
+    shortenHeap();
+    CompletableFuture<Void> dropped = drop(RaftInput.class::isInstance);
+    member.putAsync("held", "v");
+    done(dropped);
+
+    member.put("next", "v");
+
+    assertServes();
+  }
+
+  @Test
+  void whatWorkOrACodecThrowsGoesBackToTheApplication() {
+    OutOfMemoryError error = new OutOfMemoryError("the application's");
+    start(Stores.settings(directory).addMachine(new Slow()));
+    Codec greedy =
+        new Codec() {
+          @Override
+          public byte[] encode(Object value) {
+            return Codec.json().encode(value);
+          }
+
+          @Override
+          public <T> T decode(byte[] bytes, Class<T> type) {
+            throw error;
+          }
+        };
+    Work<JobRun, RuntimeException> work =
+        run -> {
+          throw error;
+        };
+
+    assertThatThrownBy(() -> member.job("j", Duration.ofDays(1)).runIfDue(work)).isSameAs(error);
+    assertThatThrownBy(
+            () ->
+                member
+                    .machine(new MachineType<>("slow", String.class, String.class, greedy))
+                    .submit("now"))
+        .hasMessageContaining("the application's");
+
+    assertServes();
+  }
+
+  private static final class Slow implements Machine<String, String> {
+    static final MachineType<String, String> TYPE =
+        MachineType.of("slow", String.class, String.class);
+
+    @Override
+    public MachineType<String, String> type() {
+      return TYPE;
+    }
+
+    @Override
+    public String apply(String command, State state) {
+      return command;
+    }
+  }
+
+  @Test
+  void neitherAStallNorAShortageCutsADeadlineThatIsLaterThanTheRequestTimeout() {
+    start(Stores.settings(directory).addMachine(new Slow()));
+    member.machine(Slow.TYPE).submit("warm");
+    Semaphore resume = new Semaphore(0);
+    ClientSettings remote =
+        new ClientSettings().endpoints(Stores.url(member)).requestTimeout(Duration.ofSeconds(2));
+    try (BalsaStore client = BalsaStore.connect(remote)) {
+      until("it is connected", () -> done(client.getAsync("k").handle((any, no) -> no == null)));
+      BalsaStore session = client.exactlyOnce(Duration.ofSeconds(60));
+      Routine routine = client.election("e").whileLeading("me", Scope::awaitCancellation);
+      until("it leads", () -> client.election("e").leader().isPresent());
+      client.loop().run(resume::acquireUninterruptibly);
+      List<CompletionStage<?>> patient;
+      try {
+        patient =
+            List.of(
+                client.machine(Slow.TYPE).submitAsync("later"),
+                session.putAsync("k", "v"),
+                session.counter("c").incrementAsync(),
+                session.latch("l").trySetAsync(1),
+                routine.closeAsync());
+        shortenHeap();
+
+        assertThat(failure(client.getAsync("k"))).isInstanceOf(RefusedException.class);
+      } finally {
+        resume.release();
+      }
+      patient.forEach(Stores::done);
+    }
+  }
+
+  @Test
+  void aLeaderThatTheWatchdogCancelsIsNotLoggedAsFailed() {
+    start(Stores.settings(directory));
+    Semaphore resume = new Semaphore(0);
+    Semaphore runs = new Semaphore(0);
+    Semaphore stops = new Semaphore(0);
+    try (BalsaStore client = BalsaStore.connect(Stores.url(member));
+        LogLines log = LogLines.warningsOf("io.balsa.client.scope")) {
+      Work<Scope, InterruptedException> work =
+          scope -> {
+            runs.release();
+            try {
+              new Semaphore(0).acquire();
+            } finally {
+              stops.release();
+            }
+          };
+      client.election("e", Duration.ofSeconds(2)).whileLeading("me", work);
+      until("it leads", runs::tryAcquire);
+      client.loop().run(resume::acquireUninterruptibly);
+      try {
+        until("it is interrupted", stops::tryAcquire);
+      } finally {
+        resume.release();
+      }
+
+      until("it leads again", runs::tryAcquire);
+
+      assertThat(log.find("WARN", "work failed")).isEmpty();
+    }
   }
 
   @Test

@@ -61,6 +61,20 @@ class ScopedCallsTest {
   }
 
   @Test
+  void workThatHasReenteredCannotReleaseTheOuterHold() {
+    lock.run(
+        outer -> {
+          lock.run(Hold::close);
+          lock.run(inner -> done(inner.closeAsync()));
+
+          assertThat(outer.isHeld()).isTrue();
+          assertThat(keys()).isOne();
+        });
+
+    assertThat(keys()).isZero();
+  }
+
+  @Test
   void aLossIsThrownAfterTheWorkAndDoesNotHideWhatTheWorkThrew() {
     Work<Hold, RuntimeException> lose = hold -> balsa.deletePrefix("balsa/lock/" + name + "/");
 

@@ -11,6 +11,8 @@ import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.ClusterMember;
 import io.balsa.jdk.Hold;
 import io.balsa.jdk.MemberSettings;
+import io.balsa.jdk.Scope;
+import io.balsa.jdk.Txn;
 import io.balsa.jdk.Watch;
 import io.balsa.kit.Await;
 import io.balsa.kit.Http;
@@ -363,6 +365,36 @@ class ManagedMemberTest {
     Await.await(vertx.close(), Duration.ofSeconds(3));
 
     start(settings("a", 0));
+  }
+
+  @Test
+  void aClosingMemberHandsItsVoteOverWhileItsWorkGoesOn() {
+    BalsaMember leaving = three().get(2);
+    BalsaMember d = start(settings("d", 3));
+    until("d is ready", LIMIT, () -> get(d, "/readyz").statusCode() == 200);
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    CompletableFuture<Scope> leading = new CompletableFuture<>();
+    leaving
+        .election("boss")
+        .whileLeading(
+            "me",
+            scope -> {
+              leading.complete(scope);
+              mayEnd.join();
+            });
+    until("it leads", leading::isDone);
+
+    CompletableFuture<Void> closed = leaving.closeAsync().toCompletableFuture();
+    try {
+      until("d has the vote", LIMIT, () -> voters(d).contains(d.status().id()));
+      assertThat(leaving.txn(new Txn().when(leading.join().held())).succeeded()).isTrue();
+      assertThat(closed).isNotDone();
+    } finally {
+      mayEnd.complete(null);
+    }
+
+    closed.join();
+    assertThat(d.election("boss").leader()).isEmpty();
   }
 
   @Test

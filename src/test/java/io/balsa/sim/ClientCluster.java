@@ -133,7 +133,12 @@ public final class ClientCluster {
     return InternalClient.over(scheduler, link);
   }
 
-  /** The same on a scheduler of its own, which calls an action for each timer that fires. */
+  /** A verticle in the process of those clients. */
+  public SimVerticle verticle() {
+    return new SimVerticle(scheduler);
+  }
+
+  /** A client on a scheduler of its own, which calls an action for each timer that fires. */
   public InternalClient client(Link link, Runnable onTimer) {
     ClientScheduler own = ClientScheduler.exact(timeline, random.nextLong());
     own.onTimer(onTimer);

@@ -36,7 +36,9 @@ enum ClientFlaw {
   /** A reader, or a request for a permit, overlooks the first key that it reads. */
   OVERLOOKS_A_KEY("was not told|token"),
   /** Each attempt of a session gets a deadline of its own. */
-  RESTARTS_ITS_DEADLINE("took");
+  RESTARTS_ITS_DEADLINE("took"),
+  /** A shutdown releases a hold as it cancels the work. {@link Rollouts} plants it. */
+  RELEASES_AT_CANCELLATION("two holders");
 
   /** A pattern for the violation that shows it. */
   final String symptom;

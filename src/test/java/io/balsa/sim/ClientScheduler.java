@@ -1,11 +1,13 @@
 package io.balsa.sim;
 
 import io.balsa.client.core.Scheduler;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The process of a shipped client: one event loop, with a clock that drifts, and pauses. */
@@ -21,6 +23,7 @@ final class ClientScheduler implements Scheduler {
   private long pausedUntil = Long.MIN_VALUE / 2;
   private long pausedNanos;
   private long wallOffsetMillis;
+  private SimVerticle verticle; // Null unless the code of one is running.
   private Runnable onTimer = () -> {};
 
   ClientScheduler(Timeline timeline, long seed) {
@@ -81,7 +84,18 @@ final class ClientScheduler implements Scheduler {
 
   @Override
   public boolean isCurrent() {
-    return true;
+    return verticle == null;
+  }
+
+  /** Calls code as that of a verticle. */
+  <T> T within(SimVerticle caller, Supplier<T> code) {
+    SimVerticle outer = verticle;
+    verticle = caller;
+    try {
+      return code.get();
+    } finally {
+      verticle = outer;
+    }
   }
 
   @Override
@@ -114,7 +128,7 @@ final class ClientScheduler implements Scheduler {
 
   @Override
   public Scheduler ofCaller() {
-    return this;
+    return verticle == null ? this : verticle;
   }
 
   @Override
@@ -128,7 +142,7 @@ final class ClientScheduler implements Scheduler {
   }
 
   @Override
-  public Pending onEnd(Runnable action) {
+  public Pending onEnd(Supplier<Future<?>> action) {
     return Pending.NONE;
   }
 }

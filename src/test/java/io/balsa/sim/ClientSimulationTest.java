@@ -77,6 +77,17 @@ class ClientSimulationTest {
     assertThat(world.jobRuns).isPositive();
   }
 
+  @Test
+  @Tag("extended")
+  void holdsOutlastTheirWorkThroughClosesAndUndeployments() {
+    ClientWorld world = new ClientWorld(12, ClientFlaw.NONE);
+
+    world.run();
+
+    assertThat(world.rollouts.awaited).isPositive();
+    assertThat(world.rollouts.overdue).isPositive();
+  }
+
   /** The seeds before it find nothing and take a second each. */
   private static long firstSeed(ClientFlaw flaw) {
     return switch (flaw) {
@@ -84,6 +95,7 @@ class ClientSimulationTest {
       case IGNORES_ITS_KEY -> 4;
       case DOES_NOT_USE_UP_CREATION -> 79;
       case OVERLOOKS_A_KEY -> 2;
+      case RELEASES_AT_CANCELLATION -> 3;
       default -> 1;
     };
   }

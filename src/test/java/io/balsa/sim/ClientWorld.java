@@ -23,12 +23,13 @@ import java.util.stream.Stream;
  * fills the quota. Every fourth seed has only broken locks, so that a holder must know of it within
  * a second. Every third ends with a restore, and every fifth has the cluster version of 0.3.0.
  * Those with a remainder of 2 or 5 by 7 add readers and a semaphore, and those with 3, 5 or 6 the
- * scoped calls.
+ * scoped calls and {@link Rollouts}.
  */
 final class ClientWorld {
   private static final int OLD_RELEASE = 3;
   private static final int RECOVERY_SECONDS_MAX = 30;
   private static final int SETTLE_SECONDS_MAX = 60;
+  private static final int ROLLOUT_SECONDS_MAX = 30; // An undeployment may precede the last close.
   // An election, the next renewal, and the margin before the revocation.
   private static final long RESTORE_NOTICE_NANOS = 7 * Timeline.SECONDS;
 
@@ -48,6 +49,7 @@ final class ClientWorld {
   final ClientCounts counts = new ClientCounts(this);
   final Set<Future<?>> pending = new HashSet<>();
   final Map<String, String> failures = new TreeMap<>(); // The last of each kind.
+  final Rollouts rollouts;
   long jobRuns;
   private final long seed;
   private final Random random;
@@ -92,6 +94,7 @@ final class ClientWorld {
         .forEach(disturbances::add);
     operator = new ClientOperator(cluster, random.nextLong());
     cluster.add(operator);
+    rollouts = new Rollouts(this, cluster, ~seed);
   }
 
   /** Futures swallow what their handlers throw, so a violation is thrown by the timeline. */
@@ -106,6 +109,11 @@ final class ClientWorld {
             throw new Violation(violation);
           });
     }
+  }
+
+  /** Whether no fault can cost a lease. */
+  boolean isCalm() {
+    return isCalm;
   }
 
   boolean hasSharedLocks() {
@@ -144,9 +152,16 @@ final class ClientWorld {
   void run() {
     processes.forEach(process -> process.scheduler.after(2_000, process::begin));
     timeline.after(4 * Timeline.SECONDS, this::disturb);
+    if (hasScopes()) {
+      timeline.after(2 * Timeline.SECONDS, rollouts::begin);
+    }
     cluster.runFaults();
     isDisturbed = false;
     awaitSettled();
+    rollouts.end();
+    runUntil(
+        SETTLE_SECONDS_MAX + ROLLOUT_SECONDS_MAX,
+        () -> rollouts.haveAllClosed() ? List.of() : List.of("a shutdown never ends"));
     // The longest stall, or a write of ballast that it has held back.
     timeline.runUntil(timeline.now() + ClientLink.STALL_MILLIS_MAX * Timeline.MILLIS);
     operator.free();
@@ -263,7 +278,8 @@ final class ClientWorld {
     if (!pending.isEmpty()) {
       found.add(pending.size() + " calls never end");
     }
-    for (String queue : ClientProcess.QUEUES) {
+    for (String queue :
+        Stream.concat(ClientProcess.QUEUES.stream(), Rollouts.QUEUES.stream()).toList()) {
       stored(queue).forEach((key, owner) -> found.add("orphaned key " + key + " of " + owner));
     }
     Map<String, String> mirrored = stored(ClientProcess.MIRRORED);

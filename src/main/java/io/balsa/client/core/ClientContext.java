@@ -86,10 +86,10 @@ public final class ClientContext {
   }
 
   /** Every call of the application passes here. */
-  private static <T> Future<T> entered(Supplier<Future<T>> call) {
+  private <T> Future<T> entered(Supplier<Future<T>> call) {
     return MachineThreads.isCurrent()
         ? Future.failedFuture(MachineThreads.callRefused())
-        : CallSite.mark(call.get());
+        : CallSite.mark(scheduler.forApplication(call.get()));
   }
 
   /** A promise whose future completes on the caller's context, if the caller has one. */
@@ -98,8 +98,8 @@ public final class ClientContext {
   }
 
   /** The same outcome on the caller's context, and with the caller's stack trace. */
-  public static <T> Future<T> toCaller(Future<T> future) {
-    return CallSite.mark(onCaller(future));
+  public <T> Future<T> toCaller(Future<T> future) {
+    return CallSite.mark(scheduler.forApplication(onCaller(future)));
   }
 
   private static <T> Future<T> onCaller(Future<T> future) {
@@ -109,7 +109,7 @@ public final class ClientContext {
   }
 
   /**
-   * The scheduler on which streams deliver to the caller: its own, or the client's if it has none.
+   * The scheduler on which streams deliver to the caller: its own, if it has one.
    *
    * @throws IllegalStateException inside a machine's command or query, which may open no stream
    */

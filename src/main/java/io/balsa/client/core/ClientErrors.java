@@ -98,6 +98,16 @@ public final class ClientErrors {
     return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the client is closed: " + reason);
   }
 
+  /** Refuses a scoped call of a verticle that is being undeployed. */
+  public static RefusedException undeployed() {
+    return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the calling verticle is undeployed");
+  }
+
+  /** Cancels the run of a routine. */
+  public static RefusedException routineClosed() {
+    return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the routine is closed");
+  }
+
   /** With a stack trace: it is a mistake of the caller, and often thrown. */
   public static RefusedException invalid(String detail) {
     RefusedException invalid = refused(INVALID, ErrorKinds.INVALID, detail);
@@ -189,6 +199,14 @@ public final class ClientErrors {
         loss.kind(),
         "the lock was lost while the work ran, so another holder may have run too: "
             + loss.getMessage());
+  }
+
+  /** The same for work that knew of its cancellation. */
+  public static OutcomeUnknownException cancelledWork(BalsaException why) {
+    return unknown(
+        why.status(),
+        why.kind(),
+        "the work was cancelled, and may be incomplete: " + why.getMessage());
   }
 
   /** The same for a job whose period stays open. */

@@ -3,6 +3,7 @@ package io.balsa.client.core;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Runs actions one at a time, and is the client's only source of time and randomness. */
@@ -34,8 +35,16 @@ public interface Scheduler {
   /** Runs an action after at least 1 ms. Cancel it on this scheduler. */
   Pending after(long millis, Runnable action);
 
-  /** The scheduler of the calling verticle; this one if the caller has none. */
+  /** The scheduler of the calling verticle, or else the one for handlers outside of verticles. */
   Scheduler ofCaller();
+
+  /**
+   * The same outcome, whose handlers do not run as a part of this scheduler: what they throw is the
+   * application's.
+   */
+  default <T> Future<T> forApplication(Future<T> outcome) {
+    return outcome;
+  }
 
   /** Calls a handler of the application. What it throws is reported, and not thrown. */
   <T> void dispatch(T item, Handler<T> handler);
@@ -43,8 +52,11 @@ public interface Scheduler {
   /** Whether this is the scheduler of a verticle that was undeployed. */
   boolean hasEnded();
 
-  /** Runs an action when {@link #hasEnded} becomes true; at once if it is. */
-  Pending onEnd(Runnable action);
+  /**
+   * Runs an action when {@link #hasEnded} becomes true; at once if it is. The undeployment waits
+   * for its result.
+   */
+  Pending onEnd(Supplier<Future<?>> action);
 
   /** Runs an action now if the caller is on this scheduler, and else in a later turn. */
   default void run(Runnable action) {

@@ -2,6 +2,7 @@ package io.balsa.client.core;
 
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -10,34 +11,32 @@ import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** A Vert.x context as a scheduler. */
 public final class VertxScheduler implements Scheduler {
   private final ContextInternal context;
+  private final ContextInternal handlers;
 
   /** Of an existing context. */
   public VertxScheduler(Context context) {
+    this(context, context);
+  }
+
+  /**
+   * Of a client's own context.
+   *
+   * @param handlers runs the application's code for callers that have no context
+   */
+  public VertxScheduler(Context context, Context handlers) {
     this.context = (ContextInternal) context;
+    this.handlers = (ContextInternal) handlers;
   }
 
   /** Of a new context: that of the calling verticle would end with the verticle. */
   public static VertxScheduler create(Vertx vertx) {
     return new VertxScheduler(((VertxInternal) vertx).createEventLoopContext());
-  }
-
-  /**
-   * A new context on the caller's event loop, so that calls between the two wake no other thread.
-   * It does not end with the calling verticle.
-   */
-  public static Context besideCaller(Vertx vertx) {
-    VertxInternal internal = (VertxInternal) vertx;
-    return internal
-        .contextBuilder()
-        .withEventLoop(internal.getOrCreateContext().nettyEventLoop())
-        .withCloseFuture(internal.closeFuture())
-        .withClassLoader(Thread.currentThread().getContextClassLoader())
-        .build();
   }
 
   /** Of the caller's context, which is created if there is none. */
@@ -84,7 +83,29 @@ public final class VertxScheduler implements Scheduler {
   @Override
   public Scheduler ofCaller() {
     ContextInternal caller = ContextInternal.current();
-    return caller == null || caller.equals(context) ? this : new VertxScheduler(caller);
+    ContextInternal chosen = caller == null ? handlers : caller;
+    return chosen.equals(context) ? this : new VertxScheduler(chosen);
+  }
+
+  /**
+   * The thread stays the same, so that a caller who blocks for the outcome depends on no further
+   * event loop. Calls and streams that the handlers begin belong to the other context.
+   */
+  @Override
+  public <T> Future<T> forApplication(Future<T> outcome) {
+    if (ContextInternal.current() != null || handlers.equals(context) || outcome.isComplete()) {
+      return outcome;
+    }
+    Promise<T> promise = Promise.promise();
+    outcome.onComplete(
+        done -> {
+          if (context.nettyEventLoop().inEventLoop()) {
+            handlers.dispatch(done, promise::handle);
+          } else {
+            promise.handle(done);
+          }
+        });
+    return promise.future();
   }
 
   @Override
@@ -98,17 +119,13 @@ public final class VertxScheduler implements Scheduler {
   }
 
   @Override
-  public Pending onEnd(Runnable action) {
+  public Pending onEnd(Supplier<Future<?>> action) {
     if (!context.isDeployment()) {
       return Pending.NONE;
     }
-    Closeable hook =
-        done -> {
-          action.run();
-          done.succeed();
-        };
+    Closeable hook = done -> action.get().onComplete(any -> done.succeed());
     if (!context.closeFuture().add(hook)) {
-      action.run();
+      action.get();
     }
     return () -> context.closeFuture().remove(hook);
   }

@@ -329,7 +329,7 @@ public final class KeptLease implements Lease, Expiring {
 
   @Override
   public Future<Void> ended() {
-    return ClientContext.toCaller(ended.future());
+    return clientContext.toCaller(ended.future());
   }
 
   @Override

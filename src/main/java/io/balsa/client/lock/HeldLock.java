@@ -6,7 +6,6 @@ import io.balsa.client.Condition;
 import io.balsa.client.Leadership;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
-import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Expiring;
 import io.balsa.client.link.Channel;
@@ -48,7 +47,7 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
 
   @Override
   public Future<Void> ended() {
-    return ClientContext.toCaller(key.ended());
+    return channel.context().toCaller(key.ended());
   }
 
   @Override

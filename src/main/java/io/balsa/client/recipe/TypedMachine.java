@@ -37,6 +37,11 @@ public final class TypedMachine<C, R> implements MachineClient<C, R> {
     this.type = type;
   }
 
+  /** The deadline of a command. */
+  public long commandMillis() {
+    return Math.max(commands.timeoutMillis(), channel.writer().timeoutMillis());
+  }
+
   @Override
   public Future<R> submit(C command) {
     return prepareCommand(command).get();
@@ -136,12 +141,12 @@ public final class TypedMachine<C, R> implements MachineClient<C, R> {
       Buffer result, Class<T> results, Function<String, BalsaException> failure) {
     try {
       return Future.succeededFuture(type.codec().decode(result.getBytes(), results));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) { // The codec is the application's.
       return Future.failedFuture(failure.apply(reason(e)));
     }
   }
 
-  private static String reason(RuntimeException thrown) {
+  private static String reason(Throwable thrown) {
     return thrown.getMessage() == null ? thrown.toString() : thrown.getMessage();
   }
 }

@@ -1,7 +1,7 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.Condition;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.GetOptions;
 import io.balsa.client.Job;
@@ -13,7 +13,6 @@ import io.balsa.client.Routine;
 import io.balsa.client.Txn;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
@@ -21,7 +20,6 @@ import io.balsa.client.link.LinkCalls;
 import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.lock.Locks;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -51,35 +49,17 @@ final class PeriodicJob implements Job {
   private final Periods periods;
   private final LockOptions options;
 
-  private record Run(HeldScope scope, long periodStartMillis) implements JobRun, Expiring {
-    @Override
-    public long remainingMillis() {
-      return scope.remainingMillis();
+  private static final class Run extends HeldScope implements JobRun {
+    private final long periodStartMillis;
+
+    Run(ClientContext clientContext, ScopedCall call, BalsaLock lock, long periodStartMillis) {
+      super(clientContext, call, lock);
+      this.periodStartMillis = periodStartMillis;
     }
 
     @Override
-    public BalsaException expiry() {
-      return scope.expiry();
-    }
-
-    @Override
-    public long fencingToken() {
-      return scope.fencingToken();
-    }
-
-    @Override
-    public Condition held() {
-      return scope.held();
-    }
-
-    @Override
-    public Future<Void> cancelled() {
-      return scope.cancelled();
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return scope.isCancelled();
+    public long periodStartMillis() {
+      return periodStartMillis;
     }
   }
 
@@ -105,18 +85,23 @@ final class PeriodicJob implements Job {
 
   @Override
   public <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work) {
-    Attempt attempt = new Attempt(scheduler.ofCaller(), work);
-    return clientContext.call(
-        () ->
+    Scheduler caller = scheduler.ofCaller();
+    Attempt attempt = new Attempt(caller, work);
+    return scopes.once(
+        "job=" + name,
+        caller,
+        options.getTtlSeconds(),
+        call ->
             awaitNearPeriod()
-                .compose(none -> attempt.run(Future.succeededFuture(), Promise.promise().future()))
-                .recover(
-                    failure ->
-                        failure instanceof Rounds.WorkFailure
-                            ? Future.failedFuture(failure.getCause())
-                            : ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-                                ? Future.succeededFuture(false)
-                                : Future.failedFuture(failure)));
+                .compose(none -> attempt.run(call, Future.succeededFuture()))
+                .recover(PeriodicJob::outcomeOfTrigger));
+  }
+
+  private static Future<Boolean> outcomeOfTrigger(Throwable failure) {
+    if (ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)) {
+      return Future.succeededFuture(false);
+    }
+    return Future.failedFuture(failure instanceof WorkFailure ? failure.getCause() : failure);
   }
 
   /** A trigger that is set for the start of a period may fire a little before it. */
@@ -131,7 +116,7 @@ final class PeriodicJob implements Job {
   public <T> Routine schedule(Function<JobRun, Future<T>> work) {
     Scheduler caller = clientContext.schedulerOfCaller();
     Attempt attempt = new Attempt(caller, work);
-    return scopes.repeat("job=" + name, caller, attempt::runOncePerPeriod);
+    return scopes.repeat("job=" + name, caller, options.getTtlSeconds(), attempt::runOncePerPeriod);
   }
 
   private long period() {
@@ -175,11 +160,11 @@ final class PeriodicJob implements Job {
     }
 
     /** Gives the time until it should be called again. */
-    Future<Long> runOncePerPeriod(Future<?> stop) {
+    Future<Long> runOncePerPeriod(ScopedCall call) {
       Future<?> ran =
           period() == done
               ? Future.succeededFuture()
-              : run(stop, stop).onSuccess(either -> done = tried);
+              : run(call, call.cancelled()).onSuccess(either -> done = tried);
       return ran.map(
           none ->
               period() == done
@@ -192,7 +177,7 @@ final class PeriodicJob implements Job {
      *
      * @param stopWaiting as the {@code stop} of a lock
      */
-    Future<Boolean> run(Future<?> stopWaiting, Future<?> cancel) {
+    Future<Boolean> run(ScopedCall call, Future<?> stopWaiting) {
       tried = period();
       return isDone(tried)
           .compose(
@@ -201,24 +186,30 @@ final class PeriodicJob implements Job {
                       ? Future.succeededFuture(false)
                       : locks
                           .lock(() -> lockPrefix, HolderLimit.EXCLUSIVE, options, stopWaiting)
-                          .map(lock -> HeldScope.of(clientContext, lock).cancelAt(cancel))
-                          .compose(scope -> runUnder(scope).eventually(() -> scope.release())));
+                          .map(lock -> new Run(clientContext, call, lock, period()))
+                          .compose(run -> runUnder(run).eventually(() -> run.release())));
     }
 
-    private Future<Boolean> runUnder(HeldScope scope) {
-      tried = period();
-      Run run = new Run(scope, tried);
+    private Future<Boolean> runUnder(Run run) {
+      tried = run.periodStartMillis();
       return isDone(tried)
           .compose(
               isDone -> {
                 if (isDone) {
                   return Future.succeededFuture(false);
                 }
-                return scope
-                    .call(caller, () -> work.apply(run).<Void>mapEmpty())
-                    .recover(failure -> Future.failedFuture(new Rounds.WorkFailure(failure)))
-                    .compose(none -> record(run));
+                return run.run(caller, () -> work.apply(run).<Void>mapEmpty())
+                    .compose(
+                        none -> record(run),
+                        failure -> Future.failedFuture(withCause(failure, run)));
               });
+    }
+
+    /** A run that returns after it has learnt of its cancellation leaves its period open. */
+    private Throwable withCause(Throwable failure, Run run) {
+      return failure instanceof WorkFailure && failure.getCause() == null
+          ? WorkFailure.cancelled(ClientErrors.notRecorded(name, run.loss()))
+          : failure;
     }
 
     private Future<Boolean> record(Run run) {
@@ -226,17 +217,16 @@ final class PeriodicJob implements Job {
       Txn txn = new Txn().when(run.held()).then(Operation.put(doneKey, start));
       return clientContext
           .retry(
-              () -> channel.sendPlain(LinkCalls.txn(txn).as(Effect.LEASE)),
-              () -> !run.scope().hasEnded())
+              () -> channel.sendPlain(LinkCalls.txn(txn).as(Effect.LEASE)), () -> !run.hasEnded())
           .transform(
               written -> {
                 if (written.succeeded() && written.result().succeeded()) {
                   return Future.succeededFuture(true);
                 }
                 BalsaException why =
-                    written.cause() instanceof BalsaException known && !run.scope().hasEnded()
+                    written.cause() instanceof BalsaException known && !run.hasEnded()
                         ? known
-                        : run.scope().loss();
+                        : run.loss();
                 return Future.failedFuture(ClientErrors.notRecorded(name, why));
               });
     }

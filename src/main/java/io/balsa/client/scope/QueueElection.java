@@ -1,5 +1,6 @@
 package io.balsa.client.scope;
 
+import io.balsa.client.BalsaLock;
 import io.balsa.client.Election;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
@@ -20,8 +21,6 @@ import java.util.function.Function;
 record QueueElection(
     Scopes scopes, ClientContext clientContext, Locks locks, String name, String prefix)
     implements Election {
-  private static final long PAUSE_MILLIS = 1_000; // Work that ends at once must not spin.
-
   @Override
   public Future<Leadership> campaign(Buffer value, LockOptions options) {
     return locks.campaign(prefix, value, options, Promise.promise().future());
@@ -37,23 +36,19 @@ record QueueElection(
     return scopes.repeat(
         "election=" + name,
         caller,
-        stop ->
+        ttl.getTtlSeconds(),
+        call ->
             locks
-                .campaign(prefix, candidate, ttl, stop)
-                .compose(
-                    won -> lead(HeldScope.of(clientContext, won).cancelAt(stop), caller, work)));
+                .campaign(prefix, candidate, ttl, call.cancelled())
+                .map(won -> new HeldScope(clientContext, call, (BalsaLock) won))
+                .compose(scope -> lead(scope, caller, work)));
   }
 
-  /** Work that fails after it was cancelled has only stopped. */
   private static <T> Future<Long> lead(
       HeldScope scope, Scheduler caller, Function<Scope, Future<T>> work) {
     return scope
-        .call(caller, () -> work.apply(scope))
-        .transform(
-            done ->
-                done.succeeded() || scope.isCancelled()
-                    ? Future.succeededFuture(PAUSE_MILLIS)
-                    : Future.<Long>failedFuture(new Rounds.WorkFailure(done.cause())))
+        .run(caller, () -> work.apply(scope))
+        .map(Rounds.PAUSE_MILLIS)
         .eventually(() -> scope.release());
   }
 

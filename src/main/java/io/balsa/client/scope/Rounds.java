@@ -8,32 +8,29 @@ import io.balsa.client.core.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Repeats a round of waiting for a hold and working under it, until it is closed. */
 final class Rounds implements Routine {
   private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
-  private static final long CLOSE_MILLIS = 30_000;
 
-  /** A failure of the application's work, as opposed to one of the cluster. */
-  static final class WorkFailure extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    WorkFailure(Throwable cause) {
-      super(null, cause, false, false);
-    }
-  }
+  /** Between two runs, where the first may have ended at once. */
+  static final long PAUSE_MILLIS = 1_000;
 
   private final ClientContext clientContext;
   private final Scheduler scheduler;
   private final String name;
-  private final Function<Future<?>, Future<Long>> round;
+  private final BooleanSupplier isOwnerEnding;
+  private final Supplier<ScopedCall> calls;
+  private final Function<ScopedCall, Future<Long>> round;
   private final Backoff ofWork = Backoff.ofWork();
   private final Backoff ofCluster = Backoff.ofFailures();
   private final Promise<Void> ended = Promise.promise();
-  private Promise<Void> stop; // Of the round under way; null between two.
+  private volatile ScopedCall call; // Of the round under way; null between two.
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private boolean isClosed;
   private boolean isInOutage;
@@ -42,13 +39,21 @@ final class Rounds implements Routine {
    * Not started yet.
    *
    * @param name for the log
-   * @param round gets a future that completes if it should stop, and gives the milliseconds until
-   *     the next round
+   * @param isOwnerEnding whether its client is being closed, or its verticle undeployed
+   * @param calls begins the call of a round
+   * @param round gives the milliseconds until the next round
    */
-  Rounds(ClientContext clientContext, String name, Function<Future<?>, Future<Long>> round) {
+  Rounds(
+      ClientContext clientContext,
+      String name,
+      BooleanSupplier isOwnerEnding,
+      Supplier<ScopedCall> calls,
+      Function<ScopedCall, Future<Long>> round) {
     this.clientContext = clientContext;
     this.scheduler = clientContext.scheduler();
     this.name = name;
+    this.isOwnerEnding = isOwnerEnding;
+    this.calls = calls;
     this.round = round;
   }
 
@@ -57,22 +62,44 @@ final class Rounds implements Routine {
     return ended.future();
   }
 
+  private boolean isEnding() {
+    return isClosed || isOwnerEnding.getAsBoolean();
+  }
+
   /** Begins a round. On the scheduler. */
   void start() {
-    if (isClosed || clientContext.isClosed()) {
+    if (isEnding()) {
       ended.tryComplete();
       return;
     }
-    stop = Promise.promise();
-    round.apply(stop.future()).onComplete(this::next);
+    call = calls.get();
+    round.apply(call).onComplete(this::next);
   }
 
   private void next(AsyncResult<Long> outcome) {
-    stop = null;
-    if (isClosed || clientContext.isClosed()) {
+    ScopedCall over = call;
+    call = null;
+    if (outcome.cause() instanceof WorkFailure failure) {
+      log(failure);
+    }
+    if (isEnding()) {
       ended.tryComplete();
     } else {
       timer = scheduler.after(delayMillis(outcome), this::start);
+    }
+    over.end();
+  }
+
+  private void log(WorkFailure failure) {
+    Throwable thrown = failure.getCause();
+    if (failure.isCancellation()) {
+      if (thrown != null && !(thrown instanceof InterruptedException)) {
+        LOG.info("work stopped after its cancellation {} reason=\"{}\"", name, thrown.toString());
+      }
+    } else if (isEnding()) {
+      LOG.warn("work failed {}", name, thrown);
+    } else {
+      LOG.warn("work failed, and will run again {}", name, thrown);
     }
   }
 
@@ -87,40 +114,48 @@ final class Rounds implements Routine {
       return ofCluster.nextMillis(scheduler.random());
     }
     ofCluster.reset();
-    if (outcome.succeeded()) {
-      ofWork.reset();
-      return outcome.result();
+    if (outcome.cause() instanceof WorkFailure failure && !failure.isCancellation()) {
+      return ofWork.nextMillis(scheduler.random());
     }
-    LOG.warn("work failed, and will run again {}", name, outcome.cause().getCause());
-    return ofWork.nextMillis(scheduler.random());
+    ofWork.reset();
+    return outcome.succeeded() ? outcome.result() : PAUSE_MILLIS;
   }
 
-  /** Begins no further round, and stops the present one. On the scheduler. */
+  /** Begins no further round, and cancels the present one. On the scheduler. */
   void stop() {
     isClosed = true;
     timer.cancel();
-    if (stop == null) {
+    if (call == null) {
       ended.tryComplete();
     } else {
-      stop.tryComplete();
+      call.cancel(ClientErrors.routineClosed());
     }
   }
 
   @Override
   public Future<Void> close() {
+    ScopedCall running = call;
+    boolean isCalledByWork = running != null && running.runsOnThisThread();
     return clientContext.release(
         () -> {
           stop();
-          Promise<Void> closed = Promise.promise();
-          Scheduler.Pending limit =
-              scheduler.after(CLOSE_MILLIS, () -> closed.tryFail(stillRunning()));
-          ended().onComplete(none -> closed.tryComplete());
-          return closed.future().andThen(done -> limit.cancel());
+          return isCalledByWork ? Future.succeededFuture() : awaitEnd();
         });
+  }
+
+  private Future<Void> awaitEnd() {
+    Promise<Void> closed = Promise.promise();
+    Scheduler.Pending limit =
+        scheduler.after(ScopedCalls.WAIT_MILLIS, () -> closed.tryFail(stillRunning()));
+    ended().onComplete(none -> closed.tryComplete());
+    return closed.future().andThen(done -> limit.cancel());
   }
 
   private Throwable stillRunning() {
     return ClientErrors.unanswered(
-        name + ": the work has not stopped within " + CLOSE_MILLIS + " ms, and keeps its hold");
+        name
+            + ": the work has not stopped within "
+            + ScopedCalls.WAIT_MILLIS
+            + " ms, and keeps its hold");
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.client.scope;
 
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Election;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.Job;
 import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
@@ -12,46 +13,81 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.lock.Locks;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The scoped calls of one client. Any thread. */
 public final class Scopes {
   private final Channel channel;
   private final ClientContext clientContext;
   private final Locks locks;
+  private final ScopedCalls calls;
   private final Set<Rounds> routines = new LinkedHashSet<>(); // On the scheduler.
 
-  public Scopes(Channel channel, Locks locks) {
+  public Scopes(Channel channel, Locks locks, ScopedCalls calls) {
     this.channel = channel;
     this.clientContext = channel.context();
     this.locks = locks;
+    this.calls = calls;
   }
 
   /**
    * As {@link io.balsa.client.BalsaClient#withLock}.
    *
-   * @param acquire is called on the client's scheduler
+   * @param acquire is called on the client's scheduler, with the {@code stop} of a lock
    */
   public <T> Future<T> withLock(
-      Supplier<Future<BalsaLock>> acquire, Function<BalsaLock, Future<T>> work) {
+      String name,
+      long ttlSeconds,
+      Function<Future<?>, Future<BalsaLock>> acquire,
+      Function<BalsaLock, Future<T>> work) {
     Objects.requireNonNull(work, "work");
     Scheduler caller = clientContext.scheduler().ofCaller();
-    return clientContext.call(
-        () ->
+    return once(
+        "lock=" + name,
+        caller,
+        ttlSeconds,
+        call ->
             acquire
-                .get()
-                .compose(
-                    lock -> {
-                      HeldScope scope = HeldScope.of(clientContext, lock);
-                      return scope
-                          .call(caller, () -> work.apply(lock))
-                          .transform(done -> scope.release(done));
-                    }));
+                .apply(call.cancelled())
+                .recover(failure -> Future.failedFuture(refusal(failure, call)))
+                .compose(lock -> runUnder(lock, call, caller, work)));
+  }
+
+  private static Throwable refusal(Throwable failure, ScopedCall call) {
+    return call.cancellation() != null && ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
+        ? call.cancellation()
+        : failure;
+  }
+
+  private <T> Future<T> runUnder(
+      BalsaLock lock, ScopedCall call, Scheduler caller, Function<BalsaLock, Future<T>> work) {
+    HeldScope scope = new HeldScope(clientContext, call, lock);
+    BalsaLock scoped = new ScopedLock(clientContext, scope, lock);
+    return scope.run(caller, () -> work.apply(scoped)).transform(done -> scope.release(done));
+  }
+
+  /** Makes one scoped call on the scheduler. Its outcome precedes the end of a shutdown. */
+  <T> Future<T> once(
+      String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<T>> steps) {
+    return clientContext.call(
+        () -> {
+          ScopedCall call = calls.begin(name, caller, ttlSeconds);
+          Promise<T> outcome = Promise.promise();
+          (call.cancellation() != null
+                  ? Future.<T>failedFuture(call.cancellation())
+                  : steps.apply(call))
+              .onComplete(
+                  done -> {
+                    outcome.handle(done);
+                    call.end();
+                  });
+          return outcome.future();
+        });
   }
 
   /** The election whose candidates' keys have this prefix. */
@@ -75,13 +111,25 @@ public final class Scopes {
   }
 
   /** Starts {@link Rounds} that end with the caller's verticle at the latest. */
-  Routine repeat(String name, Scheduler caller, Function<Future<?>, Future<Long>> round) {
-    if (clientContext.isClosed()) {
+  Routine repeat(
+      String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<Long>> round) {
+    if (calls.isClosing()) {
       throw clientContext.closedError();
     }
     Scheduler scheduler = clientContext.scheduler();
-    Rounds rounds = new Rounds(clientContext, name, round);
-    Scheduler.Pending hook = caller.onEnd(() -> scheduler.run(rounds::stop));
+    Rounds rounds =
+        new Rounds(
+            clientContext,
+            name,
+            () -> calls.isClosing() || caller.hasEnded(),
+            () -> calls.begin(name, caller, ttlSeconds),
+            round);
+    Scheduler.Pending hook =
+        caller.onEnd(
+            () -> {
+              scheduler.run(rounds::stop);
+              return Future.succeededFuture(); // A round under way has a hook of its own.
+            });
     scheduler.run(
         () -> {
           routines.add(rounds);

@@ -4,6 +4,7 @@
  * runs on the scheduler of its caller.
  *
  * <p>Start with {@link io.balsa.client.scope.Scopes}. A {@code HeldScope} is one run, and a {@code
- * Rounds} repeats runs until it is closed.
+ * Rounds} repeats runs until it is closed. {@link io.balsa.client.scope.ScopedCalls} makes a close
+ * or an undeployment wait for the work.
  */
 package io.balsa.client.scope;

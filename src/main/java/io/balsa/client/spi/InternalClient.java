@@ -20,6 +20,7 @@ import io.balsa.client.link.Link;
 import io.balsa.client.lock.StandingLease;
 import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.scope.ScopedCalls;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -60,6 +61,18 @@ public interface InternalClient extends BalsaClient {
 
   /** The request timeout. */
   long timeoutMillis();
+
+  /** The deadline of a write, which in a session may be later than the request timeout. */
+  long writeMillis();
+
+  /** The scoped calls that are under way, to which an adapter adds its own. */
+  ScopedCalls calls();
+
+  /**
+   * The first part of {@link #close}: cancels routines and scoped calls, and waits for their work.
+   * The client stays usable. Completes on the client's scheduler.
+   */
+  Future<Void> drain();
 
   /** Calls of this client that share a deadline. */
   TimedKeys until(Deadline deadline);

@@ -1,8 +1,9 @@
 package io.balsa.client.spi;
 
-import io.balsa.bus.ErrorTrap;
+import io.balsa.bus.Placement;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
+import io.balsa.watchdog.ErrorTrap;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -43,15 +44,17 @@ final class Ownership implements Closeable {
 
   /** Creates a client that the caller owns. Any thread. */
   static StandardClient create(Vertx vertx, Supplier<Link> opener) {
+    Placement placement = Placement.ofCaller(vertx);
     Ownership ownership = new Ownership((VertxInternal) vertx);
     try {
       Link link = on(ownership.home, opener);
-      // A connection lives on the loop of its first call, which is most likely this caller's.
-      Context own = VertxScheduler.besideCaller(vertx);
+      Context own = placement.newOwnContext();
       ownership.trap.guardShared(own);
       StandardClient client =
           StandardClient.create(
-              new VertxScheduler(own), link, () -> link.close().eventually(ownership::release));
+              new VertxScheduler(own, placement.newHandlerContext()),
+              link,
+              () -> link.close().eventually(ownership::release));
       ownership.client = new WeakReference<>(client);
       ownership.trap.openWithLoops();
       if (!ownership.owner.add(ownership)) {
@@ -92,10 +95,19 @@ final class Ownership implements Closeable {
     StandardClient open = client.get();
     home.runOnContext(
         none ->
-            (open == null ? release() : open.close())
-                .timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .recover(late -> open == null ? Future.succeededFuture() : open.release())
+            (open == null ? inTime(release()) : closeAfterWork(open))
                 .otherwiseEmpty()
                 .onComplete(done));
+  }
+
+  private static Future<Void> closeAfterWork(StandardClient open) {
+    return Future.succeededFuture()
+        .compose(none -> open.drain())
+        .compose(none -> inTime(open.close()))
+        .recover(late -> open.release());
+  }
+
+  private static Future<Void> inTime(Future<Void> closed) {
+    return closed.timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
   }
 }

@@ -51,6 +51,7 @@ import io.balsa.client.recipe.Numbers;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.recipe.RenewalStream;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.scope.Scopes;
 import io.balsa.client.watch.ItemStream;
 import io.balsa.client.watch.Watches;
@@ -81,15 +82,16 @@ final class StandardClient implements InternalClient {
   private final CommandSession commands;
   private final Watches watches;
   private final Locks locks;
+  private final ScopedCalls calls;
   private final Scopes scopes;
   private final Numbers numbers;
   private final Supplier<Future<Void>> release; // Called last by close.
 
   // Used on the scheduler only.
   private final Set<StandardClient> sessions = new LinkedHashSet<>();
-  private Future<Void> closed; // Null while it is open.
+  private Future<Void> closed; // Null until it begins to close.
 
-  private StandardClient(Channel channel, Supplier<Future<Void>> release) {
+  private StandardClient(Channel channel, ScopedCalls calls, Supplier<Future<Void>> release) {
     this.clientContext = channel.context();
     this.link = channel.link();
     this.channel = channel;
@@ -97,14 +99,16 @@ final class StandardClient implements InternalClient {
     this.commands = new CommandSession(clientContext, link, leases, COMMAND_TTL_SECONDS);
     this.watches = new Watches(channel);
     this.locks = new Locks(watches, leases);
-    this.scopes = new Scopes(channel, locks);
+    this.calls = calls;
+    this.scopes = new Scopes(channel, locks, calls);
     this.numbers = new Numbers(watches);
     this.release = release;
   }
 
   static StandardClient create(Scheduler scheduler, Link link, Supplier<Future<Void>> release) {
     ClientContext context = new ClientContext(scheduler);
-    StandardClient client = new StandardClient(new Channel(context, link, link), release);
+    StandardClient client =
+        new StandardClient(new Channel(context, link, link), new ScopedCalls(context), release);
     // Its leases and watches refer to the context. While it has any, its owner can close it.
     context.retain(client);
     return client;
@@ -214,8 +218,13 @@ final class StandardClient implements InternalClient {
   }
 
   @Override
+  public long writeMillis() {
+    return channel.writer().timeoutMillis();
+  }
+
+  @Override
   public Future<Void> givenUp(Lease lease) {
-    return ClientContext.toCaller(((KeptLease) lease).givenUp());
+    return clientContext.toCaller(((KeptLease) lease).givenUp());
   }
 
   @Override
@@ -252,7 +261,8 @@ final class StandardClient implements InternalClient {
 
   private BalsaClient session(ClientContext own, KeptLease lease) {
     Session session = new Session(own, link, lease);
-    StandardClient client = new StandardClient(new Channel(own, link, session), session::end);
+    StandardClient client =
+        new StandardClient(new Channel(own, link, session), calls.ofSession(own), session::end);
     sessions.add(client);
     lease.ended().onComplete(none -> sessions.remove(client));
     return client;
@@ -261,7 +271,7 @@ final class StandardClient implements InternalClient {
   @Override
   public InternalClient inSessions(long ttlSeconds) {
     Sender writer = new CommandSession(clientContext, link, leases, ttlSeconds);
-    return new StandardClient(new Channel(clientContext, link, writer), this::close);
+    return new StandardClient(new Channel(clientContext, link, writer), calls, this::close);
   }
 
   // ---- Recipes
@@ -280,7 +290,7 @@ final class StandardClient implements InternalClient {
   public <T> Future<T> withLock(
       String name, LockOptions options, Function<BalsaLock, Future<T>> work) {
     LockOptions copy = new LockOptions(options);
-    return scopes.withLock(() -> lock(name, copy), work);
+    return scopes.withLock(name, copy.getTtlSeconds(), stop -> lock(name, copy, stop), work);
   }
 
   @Override
@@ -364,15 +374,36 @@ final class StandardClient implements InternalClient {
   // ---- Closing
 
   @Override
+  public ScopedCalls calls() {
+    return calls;
+  }
+
+  @Override
+  public Future<Void> drain() {
+    Promise<Void> drained = Promise.promise(); // The caller's context may end meanwhile.
+    clientContext.scheduler().run(() -> drainOnScheduler().onComplete(drained));
+    return drained.future();
+  }
+
+  private Future<Void> drainOnScheduler() {
+    if (clientContext.failure() != null) {
+      calls.abort();
+    }
+    return calls.drain();
+  }
+
+  @Override
   public Future<Void> close() {
+    boolean isCalledByWork = calls.isCalledByWork();
     return clientContext.release(
         () -> {
+          Future<Void> drained = drainOnScheduler();
           if (closed == null) {
             Promise<Void> ended = Promise.promise();
             closed = ended.future(); // A holder that is told may close the client too.
-            end().onComplete(ended);
+            drained.compose(none -> end()).onComplete(ended);
           }
-          return closed;
+          return isCalledByWork ? Future.succeededFuture() : closed;
         });
   }
 
@@ -381,7 +412,7 @@ final class StandardClient implements InternalClient {
     RefusedException why = ClientErrors.closed(reason);
     Runnable abort =
         () -> {
-          if (closed == null) {
+          if (!clientContext.isClosed()) {
             fail(why);
             lose(why);
           }
@@ -419,6 +450,9 @@ final class StandardClient implements InternalClient {
   private Future<Void> end() {
     clientContext.close();
     scopes.end();
+    if (calls.isAtWork()) { // It may rely on any lease, so they all expire.
+      lose(clientContext.closedError());
+    }
     commands.end();
     List<Future<?>> ending = new ArrayList<>(watches.cut());
     List.copyOf(sessions).forEach(session -> ending.add(session.close()));

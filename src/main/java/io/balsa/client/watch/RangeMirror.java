@@ -282,6 +282,6 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   @Override
   public Future<Void> synced() {
-    return ClientContext.toCaller(synced.future());
+    return channel.context().toCaller(synced.future());
   }
 }

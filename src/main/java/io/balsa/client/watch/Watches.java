@@ -52,7 +52,7 @@ public final class Watches {
     ResumingWatch watch =
         new ResumingWatch(channel.context(), reader, channel.link(), options, onLoss, this::forget);
     synchronized (open) {
-      open.put(watch, reader.onEnd(watch::cut));
+      open.put(watch, reader.onEnd(() -> cutAtOnce(watch)));
     }
     reader.run(
         () ->
@@ -66,6 +66,12 @@ public final class Watches {
                 .map(watch)
                 .onComplete(placed));
     return placed.future();
+  }
+
+  /** An undeployment need not wait for it. */
+  private static Future<Void> cutAtOnce(ResumingWatch watch) {
+    watch.cut();
+    return Future.succeededFuture();
   }
 
   /** Resolves "now" to a revision, so that the watch can resume before its first event. */

@@ -88,8 +88,6 @@ class ScopesTest {
     assertThat(cluster.failure(client.withLock("a", lock -> other.delete(lock.key()))))
         .isInstanceOfSatisfying(
             OutcomeUnknownException.class, lost -> assertThat(lost.kind()).isEqualTo("lock-lost"));
-    assertThat(cluster.failure(client.withLock("a", lock -> client.close())))
-        .isInstanceOf(OutcomeUnknownException.class);
   }
 
   @Test

@@ -1,10 +1,12 @@
 package io.balsa.client.link.http;
 
+import io.balsa.bus.Placement;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.ClientLimits;
 import io.balsa.client.link.ConnectionCheck;
+import io.balsa.client.link.Effect;
 import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
 import io.balsa.net.HostLookup;
@@ -62,6 +64,7 @@ final class Connections {
   /** Each kind has its own connections. */
   enum Traffic {
     REQUEST,
+    RENEWAL,
     WATCH,
     BACKUP
   }
@@ -78,6 +81,7 @@ final class Connections {
   private final KeyProofs proofs; // Null if a user logs in.
   private final HostLookup hosts;
   private final EndpointAddresses addresses;
+  private final Traffic renewals;
   private final int connectMillis;
   private final long requestTimeoutMillis;
   private final BiConsumer<Endpoint, HttpConnection> onSilence;
@@ -104,6 +108,8 @@ final class Connections {
     this.onClose = onClose;
     this.vertx = vertx;
     owner = (ContextInternal) vertx.getOrCreateContext();
+    // A connection lives on the event loop of its first call, which the application may block.
+    renewals = Placement.isShared(vertx) ? Traffic.RENEWAL : Traffic.REQUEST;
     requestTimeoutMillis = options.getRequestTimeoutMillis();
     connectMillis = ClientLimits.connectMillis(requestTimeoutMillis, base.getConnectTimeout());
     http =
@@ -134,6 +140,14 @@ final class Connections {
     }
     hosts = new HostLookup(vertx);
     addresses = new EndpointAddresses(hosts::find, System::nanoTime);
+  }
+
+  Traffic trafficOf(Effect effect) {
+    return switch (effect) {
+      case WAIT -> Traffic.WATCH;
+      case RENEWAL -> renewals;
+      case READ, WRITE, WRITE_ONCE, LEASE -> Traffic.REQUEST;
+    };
   }
 
   /** Synchronized with {@link #close} and {@link #renew}, so that they miss no pool. */

@@ -147,7 +147,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       long limitMillis,
       AnswerAttempt.Reader<JsonObject> reader) {
     return start(
-        call.effect() == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST,
+        connections.trafficOf(call.effect()),
         endpoint,
         ask,
         limitMillis,

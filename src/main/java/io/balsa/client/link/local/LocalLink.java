@@ -3,6 +3,7 @@ package io.balsa.client.link.local;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
+import io.balsa.bus.Placement;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.client.Membership;
 import io.balsa.client.RefusedException;
@@ -10,7 +11,6 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
-import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.Inquiry;
 import io.balsa.client.link.Link;
@@ -84,7 +84,7 @@ public final class LocalLink implements Link {
       Bookings bookings,
       long requestTimeoutMillis,
       int requestBytesMax) {
-    Context home = VertxScheduler.besideCaller(vertx);
+    Context home = Placement.besideCaller(vertx).newOwnContext();
     // The replica limits the operations of a transaction.
     Requests.Limits limits = new Requests.Limits(requestBytesMax, Integer.MAX_VALUE);
     Promise<LocalLink> opened = Promise.promise();

@@ -1,4 +1,4 @@
-package io.balsa.bus;
+package io.balsa.watchdog;
 
 import java.lang.ref.SoftReference;
 

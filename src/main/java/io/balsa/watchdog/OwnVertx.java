@@ -1,4 +1,4 @@
-package io.balsa.bus;
+package io.balsa.watchdog;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.AsyncResult;
@@ -33,6 +33,8 @@ public final class OwnVertx {
   private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
   private static final long DEAD_STOP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
 
+  private static final String MARK = "balsa.own";
+
   private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
   private final Context context;
   private final EventExecutor[] loops;
@@ -56,10 +58,16 @@ public final class OwnVertx {
             .executorServiceFactory(this::newWorkers)
             .init()
             .vertx();
+    vertx.sharedData().getLocalMap(MARK).put(MARK, true);
     context = vertx.getOrCreateContext();
     loops = ErrorTrap.loopsOf(vertx);
     trap = new ErrorTrap(vertx, lost);
     trap.openWithLoops();
+  }
+
+  /** Whether a Vert.x belongs to Balsa, and so runs no handler of the application. */
+  public static boolean owns(Vertx vertx) {
+    return vertx.sharedData().getLocalMap(MARK).containsKey(MARK);
   }
 
   private ExecutorService newWorkers(ThreadFactory threads, Integer least, Integer most) {

@@ -1,4 +1,4 @@
-package io.balsa.bus;
+package io.balsa.watchdog;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
@@ -81,8 +81,8 @@ public final class ErrorTrap implements Watchdog.Check {
   }
 
   /**
-   * Catches only a lack of heap, on a context that also runs the application's handlers or serves
-   * strangers. Their other errors must not end a member.
+   * Catches only a lack of heap, on a context that serves clients. Their other errors must not end
+   * a member.
    */
   public void guardShared(Context context) {
     install(context, false);

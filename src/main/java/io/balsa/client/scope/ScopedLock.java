@@ -1,0 +1,85 @@
+package io.balsa.client.scope;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Condition;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Expiring;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+/** A lock as the work of {@code withLock} gets it: a cancellation fails its end. Any thread. */
+final class ScopedLock implements BalsaLock, Expiring {
+  private final ClientContext clientContext;
+  private final HeldScope scope;
+  private final BalsaLock lock;
+  private final Promise<Void> ended = Promise.promise();
+  private volatile boolean isListening;
+  private volatile boolean isCancelled;
+
+  /** On the scheduler. */
+  ScopedLock(ClientContext clientContext, HeldScope scope, BalsaLock lock) {
+    this.clientContext = clientContext;
+    this.scope = scope;
+    this.lock = lock;
+    lock.ended().onComplete(ended::tryComplete, ended::tryFail);
+    scope.call().cancelled().onSuccess(this::cancel);
+  }
+
+  private void cancel(BalsaException why) {
+    if (!ended.future().isComplete()) {
+      isCancelled = true;
+      tellListener();
+      ended.tryFail(ClientErrors.cancelledWork(why));
+    }
+  }
+
+  private void tellListener() {
+    if (isListening && isCancelled) {
+      scope.tell();
+    }
+  }
+
+  @Override
+  public Future<Void> ended() {
+    isListening = true;
+    tellListener();
+    return clientContext.toCaller(ended.future());
+  }
+
+  @Override
+  public String key() {
+    return lock.key();
+  }
+
+  @Override
+  public long fencingToken() {
+    return lock.fencingToken();
+  }
+
+  @Override
+  public Condition held() {
+    return lock.held();
+  }
+
+  @Override
+  public Future<Void> downgrade() {
+    return lock.downgrade();
+  }
+
+  @Override
+  public Future<Void> unlock() {
+    return lock.unlock();
+  }
+
+  @Override
+  public long remainingMillis() {
+    return scope.remainingMillis();
+  }
+
+  @Override
+  public BalsaException expiry() {
+    return scope.expiry();
+  }
+}

@@ -1,0 +1,89 @@
+package io.balsa.jdk;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.scope.ScopedCall;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Runs the work of a lock's scoped call, which a close of the store cancels and waits for. */
+@SuppressWarnings("FutureReturnValueIgnored") // All outcomes end in the result.
+final class HeldWork {
+  private HeldWork() {}
+
+  /** Runs it on this thread, unless the call is cancelled. The caller releases the hold. */
+  static <T, E extends Exception> T run(ScopedCall call, Hold hold, Computation<Hold, T, E> work)
+      throws E {
+    if (!call.beginWork()) {
+      throw Call.unchecked(call.cancellation(), new Throwable());
+    }
+    call.cancelled().onSuccess(hold.tenure()::cancel);
+    call.enterThread();
+    try {
+      return work.call(hold);
+    } finally {
+      call.leaveThread();
+    }
+  }
+
+  /** Work that knew of its cancellation may have stopped early, so its result does not count. */
+  static void checkNotCancelled(String name, Hold hold) {
+    throwIfPresent(name, hold, hold.tenure().knownCancellation());
+  }
+
+  private static void throwIfPresent(String name, Hold hold, Optional<BalsaException> cause) {
+    if (cause.isPresent()) {
+      throw new LockLostException(name, hold.fencingToken(), cause.get());
+    }
+  }
+
+  /**
+   * Runs asynchronous work, releases the hold, and ends the call. The application gets none of the
+   * stages in between: the JDK skips the function of a stage that has timed out, which would leak
+   * the hold.
+   */
+  static <T> CompletionStage<T> runAsync(
+      String name,
+      ScopedCall call,
+      CompletableFuture<Hold> acquired,
+      Function<Hold, ? extends CompletionStage<T>> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    result.whenComplete((value, failure) -> acquired.cancel(false));
+    acquired
+        .thenCompose(hold -> runAndRelease(name, call, hold, work))
+        .whenComplete(
+            (value, failure) -> {
+              call.end(); // First, because a callback of the result may close the store.
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(
+                    failure instanceof CompletionException ? failure.getCause() : failure);
+              }
+            });
+    return result;
+  }
+
+  private static <T> CompletionStage<T> runAndRelease(
+      String name, ScopedCall call, Hold hold, Function<Hold, ? extends CompletionStage<T>> work) {
+    CompletableFuture<T> done =
+        CompletableFuture.completedFuture(hold)
+            .thenCompose(same -> run(call, hold, work::apply))
+            .thenApply(
+                value -> {
+                  checkNotCancelled(name, hold);
+                  return value;
+                });
+    return done.handle((value, failure) -> hold)
+        .thenCompose(Hold::closeAsync)
+        .handle((none, notReleasedYet) -> done) // The client keeps trying.
+        .thenCompose(Function.identity())
+        .thenApply(
+            value -> {
+              throwIfPresent(name, hold, hold.loss());
+              return value;
+            });
+  }
+}
