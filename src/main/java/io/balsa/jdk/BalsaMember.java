@@ -36,8 +36,8 @@ public class BalsaMember extends BalsaStore {
   }
 
   /**
-   * Creates a member that has never started, and refuses all calls as {@code client-closed}. For
-   * the proxies of a container such as Quarkus.
+   * Creates a member that has never started, for the proxies of a container such as Quarkus, and
+   * for build steps. It behaves like {@link BalsaStore#BalsaStore()}.
    */
   protected BalsaMember() {
     this(Loop.ofClient());

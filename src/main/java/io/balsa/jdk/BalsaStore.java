@@ -64,7 +64,11 @@ public class BalsaStore implements AutoCloseable {
     this.closer = closer;
   }
 
-  /** Creates a closed client, for the proxies of a container such as Quarkus. */
+  /**
+   * Creates a client that has never started, for the proxies of a container such as Quarkus, and
+   * for build steps. It refuses all requests as {@code client-closed}. Until it is closed, it
+   * accepts routines, subscriptions and mirrors, which stay idle.
+   */
   protected BalsaStore() {
     this(Loop.ofClient());
   }
@@ -75,7 +79,12 @@ public class BalsaStore implements AutoCloseable {
     this.client = InternalClient.of(loop.newClient(new BalsaClientOptions()));
     CompletableFuture<Void> closed =
         loop.close(CLOSE_REASON + ": it was never started", client::close);
-    this.closer = () -> closed;
+    CompletableFuture<Void> idleEnd = loop.beginIdle();
+    this.closer =
+        () -> {
+          idleEnd.complete(null);
+          return closed;
+        };
   }
 
   /**
@@ -314,7 +323,8 @@ public class BalsaStore implements AutoCloseable {
                             Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
                     .map(Subscription::new),
             Subscription::releaser)
-        .inTwoSteps();
+        .inTwoSteps()
+        .orIdle(Subscription::new);
   }
 
   /** Copies all keys with a prefix into memory, and keeps the copy up to date. */

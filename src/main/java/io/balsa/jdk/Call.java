@@ -38,6 +38,7 @@ final class Call<T> {
   private Future<? extends Throwable> stop; // Null for none.
   private volatile long progressNanos;
   private volatile boolean hasProgressed;
+  private Function<Loop, T> idleResult; // Null if an idle loop refuses the call.
 
   Call(
       Loop loop,
@@ -81,6 +82,12 @@ final class Call<T> {
   /** Declares that the call has no deadline, before it is sent. */
   Call<T> endless() {
     return waiting(Long.MAX_VALUE);
+  }
+
+  /** Declares the result for an {@linkplain Loop#isIdle idle} loop, before the call is sent. */
+  Call<T> orIdle(Function<Loop, T> result) {
+    idleResult = result;
+    return this;
   }
 
   /** Blocks; an interrupt is a {@link BalsaException}, and its status is kept. */
@@ -182,6 +189,9 @@ final class Call<T> {
   /** Without a site, a failure stays as it is. */
   @SuppressWarnings("FutureReturnValueIgnored") // The caller has the outcome.
   private CompletableFuture<T> send(Executor completer, Throwable site) {
+    if (idleResult != null && loop.isIdle()) {
+      return CompletableFuture.completedFuture(idleResult.apply(loop));
+    }
     CompletableFuture<T> outcome = new CompletableFuture<>();
     Consumer<Throwable> fail =
         failure ->

@@ -101,11 +101,12 @@ public class Election {
   private Call<Subscription> subscribe(Consumer<Item> listener) {
     Objects.requireNonNull(listener, "listener");
     return loop.open(
-        abandoned ->
-            Future.succeededFuture(
-                new Subscription(
-                    Delivery.start(
-                        loop, client.leaders(name), item -> listener.accept(new Item(item))))),
-        Subscription::releaser);
+            abandoned ->
+                Future.succeededFuture(
+                    new Subscription(
+                        Delivery.start(
+                            loop, client.leaders(name), item -> listener.accept(new Item(item))))),
+            Subscription::releaser)
+        .orIdle(Subscription::new);
   }
 }

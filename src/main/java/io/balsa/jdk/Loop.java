@@ -49,6 +49,7 @@ final class Loop {
   private volatile Consumer<Throwable> onLoss =
       error -> close(BalsaStore.CLOSE_REASON, Future::succeededFuture);
   private volatile String lossReason; // Null unless an error has ended it.
+  private volatile CompletableFuture<Void> idleEnd = CompletableFuture.completedFuture(null);
   private volatile boolean isProbing;
   private int shortages = Heap.look(); // This and the next are the watchdog's.
   private long probeNanos;
@@ -273,6 +274,22 @@ final class Loop {
   /** True from the beginning of {@link #close}. */
   boolean isClosed() {
     return closeReason.get() != null || isLost();
+  }
+
+  /** Marks the loop of a store that never starts as idle, until the result is completed. */
+  CompletableFuture<Void> beginIdle() {
+    idleEnd = new CompletableFuture<>();
+    return idleEnd;
+  }
+
+  /** Whether routines and subscriptions are accepted though this is closed. They do nothing. */
+  boolean isIdle() {
+    return !idleEnd.isDone();
+  }
+
+  /** A new future that completes when this is no longer idle. */
+  CompletableFuture<Void> idleEnd() {
+    return idleEnd.copy();
   }
 
   RefusedException closedError() {

@@ -26,7 +26,7 @@ public class Routine implements AutoCloseable {
   /** The function is called on the loop. */
   Routine(Loop loop, Function<WorkThread, io.balsa.client.Routine> start) {
     MachineThreads.refuseCall();
-    if (loop.isClosed()) {
+    if (loop.isClosed() && !loop.isIdle()) {
       throw Call.unchecked(loop.closedError(), new Throwable());
     }
     WorkThread own = new WorkThread(loop);

@@ -1,6 +1,8 @@
 package io.balsa.jdk;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The registration of a listener, which receives events until the subscription is closed, across
@@ -9,10 +11,19 @@ import java.util.concurrent.CompletionStage;
  * event is delivered.
  */
 public class Subscription implements AutoCloseable {
-  private final Delivery<?> delivery;
+  private final Supplier<CompletionStage<Void>> ended;
+  private final Runnable closer;
 
   Subscription(Delivery<?> delivery) {
-    this.delivery = delivery;
+    this.ended = delivery::ended;
+    this.closer = delivery::close;
+  }
+
+  /** A subscription of an {@linkplain Loop#isIdle idle} loop, which delivers nothing. */
+  Subscription(Loop idle) {
+    CompletableFuture<Void> end = idle.idleEnd();
+    this.ended = () -> idle.threads().stage(end);
+    this.closer = () -> end.complete(null);
   }
 
   /**
@@ -21,16 +32,16 @@ public class Subscription implements AutoCloseable {
    * falls behind a compaction. A {@link Mirror} reloads instead. A failure is also logged.
    */
   public CompletionStage<Void> ended() {
-    return delivery.ended();
+    return ended.get();
   }
 
   /** Stops the delivery without blocking. Does not wait for a listener call in progress. */
   @Override
   public void close() {
-    delivery.close();
+    closer.run();
   }
 
   Runnable releaser() {
-    return delivery::close;
+    return closer;
   }
 }
