@@ -44,6 +44,12 @@ public class Mirror extends Subscription {
         });
   }
 
+  /** Stays empty, and is never current. */
+  private Mirror(Loop idle) {
+    super(idle);
+    this.items = new TreeMap<>(Arrays::compareUnsigned);
+  }
+
   static Call<Mirror> open(Loop loop, BalsaClient client, String prefix, Consumer<Event> listener) {
     WatchOptions options = Watch.prefix(prefix).options();
     Objects.requireNonNull(listener, "listener");
@@ -51,11 +57,12 @@ public class Mirror extends Subscription {
     RangeOptions probe =
         new RangeOptions().setPrefix(options.getPrefix()).setLimit(1).setKeysOnly(true);
     return loop.open(
-        abandoned ->
-            client
-                .range(probe)
-                .compose(none -> load(loop, client.mirror(options), listener, abandoned)),
-        Mirror::releaser);
+            abandoned ->
+                client
+                    .range(probe)
+                    .compose(none -> load(loop, client.mirror(options), listener, abandoned)),
+            Mirror::releaser)
+        .orIdle(Mirror::new);
   }
 
   private static Future<Mirror> load(
