@@ -3,16 +3,21 @@ package io.balsa.spring;
 import io.balsa.jdk.BalsaStore;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Adapts the application's {@link BalsaStore} to those optional parts of Spring that are present.
@@ -23,10 +28,6 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(BalsaProperties.SWITCH)
 @ConditionalOnSingleCandidate(BalsaStore.class)
 final class AdaptersAutoConfiguration {
-  // The rule of ConditionalOnEnabledHealthIndicator, which also moved in Spring Boot 4.
-  private static final String IS_HEALTH_ENABLED =
-      "'${management.health.balsa.enabled:${management.health.defaults.enabled:true}}'"
-          + " matches '(?i)true|on|yes|1'";
   private static final String BOOT_4_HEALTH =
       "org.springframework.boot.health.contributor.HealthIndicator";
   private static final String HEALTH = "balsaHealthIndicator";
@@ -37,13 +38,36 @@ final class AdaptersAutoConfiguration {
         balsa, new BalsaProperties(environment).healthTimeout(), readiness.getIfAvailable());
   }
 
+  /** The rule of ConditionalOnEnabledHealthIndicator, which also moved in Spring Boot 4. */
+  private static boolean isHealthEnabled(Environment environment) {
+    return environment
+        .resolvePlaceholders(
+            "${management.health.balsa.enabled:${management.health.defaults.enabled:true}}")
+        .matches("(?i)true|on|yes|1");
+  }
+
+  /** AOT processing always keeps the indicator, whose bean is null if a run disables it. */
+  private static final class OnHealth extends SpringBootCondition {
+    @Override
+    public ConditionOutcome getMatchOutcome(
+        ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return new ConditionOutcome(
+          SpringProperties.getFlag("spring.aot.processing")
+              || isHealthEnabled(context.getEnvironment()),
+          "needs management.health.balsa.enabled, or its default");
+    }
+  }
+
   @ConditionalOnClass(name = BOOT_4_HEALTH)
-  @ConditionalOnExpression(IS_HEALTH_ENABLED)
+  @Conditional(OnHealth.class)
   static final class Boot4Health {
     @Bean(HEALTH)
     @ConditionalOnMissingBean(name = {HEALTH, "balsaHealthContributor"})
     HealthIndicator indicator(
         BalsaStore balsa, Environment environment, ObjectProvider<MemberReadiness> readiness) {
+      if (!isHealthEnabled(environment)) {
+        return null;
+      }
       QuorumProbe probe = probe(balsa, environment, readiness);
       return () -> {
         QuorumProbe.Result result = probe.run();
@@ -54,12 +78,15 @@ final class AdaptersAutoConfiguration {
 
   @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
   @ConditionalOnMissingClass(BOOT_4_HEALTH)
-  @ConditionalOnExpression(IS_HEALTH_ENABLED)
+  @Conditional(OnHealth.class)
   static final class Boot3Health {
     @Bean(HEALTH)
     @ConditionalOnMissingBean(name = {HEALTH, "balsaHealthContributor"})
     org.springframework.boot.actuate.health.HealthIndicator indicator(
         BalsaStore balsa, Environment environment, ObjectProvider<MemberReadiness> readiness) {
+      if (!isHealthEnabled(environment)) {
+        return null;
+      }
       QuorumProbe probe = probe(balsa, environment, readiness);
       return () -> {
         QuorumProbe.Result result = probe.run();

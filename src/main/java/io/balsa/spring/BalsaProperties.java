@@ -94,13 +94,17 @@ final class BalsaProperties {
   enum Role {
     MEMBER,
     CLIENT,
-    TEMPORARY
+    TEMPORARY;
+
+    boolean isNamed(String value) {
+      return name().equalsIgnoreCase(value);
+    }
   }
 
   static Role role(Environment environment) {
     String role = environment.getProperty(SWITCH, "");
     return Stream.of(Role.values())
-        .filter(each -> each.name().equalsIgnoreCase(role))
+        .filter(each -> each.isNamed(role))
         .findFirst()
         .orElseThrow(
             () ->
@@ -181,8 +185,10 @@ final class BalsaProperties {
     return member.get("discovery", way -> way.strip().equalsIgnoreCase("hazelcast")).orElse(false);
   }
 
+  /** After AOT processing, Balsa's beans may exist though the switch is not set. */
   boolean isManaged() {
-    return Role.MEMBER.name().equalsIgnoreCase(environment.getProperty(SWITCH))
+    return Stream.of(Role.CLIENT, Role.TEMPORARY)
+            .noneMatch(role -> role.isNamed(environment.getProperty(SWITCH)))
         && member.get("membership", mode -> mode.strip().equalsIgnoreCase("managed")).orElse(false);
   }
 
