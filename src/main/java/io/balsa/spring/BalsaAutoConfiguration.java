@@ -1,5 +1,7 @@
 package io.balsa.spring;
 
+import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.ClientSettings;
@@ -108,7 +110,23 @@ public final class BalsaAutoConfiguration {
     BalsaProperties properties = new BalsaProperties(environment);
     ClientSettings settings = properties.withBundle(properties.client(), bundles::getIfAvailable);
     outliveExecutors(STORE, beans);
-    return naming("balsa.client", () -> BalsaStore.connect(settings));
+    BalsaStore client = naming("balsa.client", () -> BalsaStore.connect(settings));
+    if (isTrainingRun() && !reachesCluster(client)) {
+      LOG.info("starting no client, because {}={} and no member responds", EXIT, ON_REFRESH);
+      client.close();
+      return new BalsaStore() {};
+    }
+    return client;
+  }
+
+  /** A build may provide a cluster, for beans that read from it when they are created. */
+  private static boolean reachesCluster(BalsaStore client) {
+    try {
+      client.status();
+      return true;
+    } catch (BalsaException e) {
+      return !List.of(ErrorKinds.UNREACHABLE, ErrorKinds.TIMEOUT).contains(e.kind());
+    }
   }
 
   @Bean
