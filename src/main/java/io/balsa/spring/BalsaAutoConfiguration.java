@@ -49,8 +49,8 @@ public final class BalsaAutoConfiguration {
   private static final String EXIT = "spring.context.exit";
   private static final String ON_REFRESH = "onRefresh";
   private static final String HAZELCAST = "com.hazelcast.core.HazelcastInstance";
-  private static final String MEMBER = "balsaMember";
-  private static final String STORE = "balsaStore";
+  static final String MEMBER = "balsaMember";
+  static final String STORE = "balsaStore";
 
   BalsaAutoConfiguration() {}
 
@@ -85,7 +85,7 @@ public final class BalsaAutoConfiguration {
   }
 
   /** Such a run builds a class archive, on a host that is no part of the cluster. */
-  private static boolean isTrainingRun() {
+  static boolean isTrainingRun() {
     return ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty(EXIT));
   }
 
