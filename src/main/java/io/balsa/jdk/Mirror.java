@@ -62,6 +62,7 @@ public class Mirror extends Subscription {
                     .range(probe)
                     .compose(none -> load(loop, client.mirror(options), listener, abandoned)),
             Mirror::releaser)
+        .endless()
         .orIdle(Mirror::new);
   }
 

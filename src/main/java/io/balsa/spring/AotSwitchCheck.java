@@ -37,7 +37,7 @@ final class AotSwitchCheck
         throw refused(value, "with member or temporary, so this instance would start a member");
       }
     } else if (isAutoConfigured(beans, BalsaAutoConfiguration.STORE)) {
-      if (wantsMember) {
+      if (wantsMember && !new BalsaProperties(environment).hasEndpoints()) {
         throw refused(value, "with client, so this instance would start no member");
       } else if (!Role.CLIENT.isNamed(value)) {
         warn(value, "with client");

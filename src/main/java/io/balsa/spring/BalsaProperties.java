@@ -218,6 +218,11 @@ final class BalsaProperties {
     }
   }
 
+  /** Whether a client is told where its cluster is. */
+  boolean hasEndpoints() {
+    return client.get("endpoints", String::strip).isPresent();
+  }
+
   /** The settings of a client, without its SSL bundle. */
   ClientSettings client() {
     refuseAny(member, "client");

@@ -96,8 +96,9 @@ class BuildStepsTest {
   @Test
   void aBuildForAClientDoesNotPassForAMember() throws IOException {
     assertRefused(
-        runProcessed(List.of(CLIENT), MEMBER, noCluster()),
+        runProcessed(List.of(CLIENT), MEMBER),
         "found 'member', but AOT processing ran with client");
+    assertThat(runProcessed(List.of(CLIENT), MEMBER, noCluster()).ok()).contains(IGNORED);
   }
 
   @Test
