@@ -4,7 +4,7 @@
 name: balsa
 
 x-member: &member
-  image: balsa:0.5.0
+  image: balsa:0.6.0
   pull_policy: never
   environment:
     BALSA_MEMBERSHIP: managed

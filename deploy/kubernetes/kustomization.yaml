@@ -10,4 +10,4 @@ resources:
   - networkpolicy.yaml
 images:
   - name: balsa
-    newTag: 0.5.0
+    newTag: 0.6.0

@@ -13,7 +13,8 @@ enum Release {
   V0_1_0("8ded25f", 1),
   V0_2_0("1fb431e", 2),
   V0_3_0("e0394c80", 3),
-  V0_4_0("ee20a313", 4);
+  V0_4_0("ee20a313", 4),
+  V0_5_0("40ed63b2", 5);
 
   private final String commit;
   private final int clusterVersion;

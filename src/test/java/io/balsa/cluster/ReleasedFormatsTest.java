@@ -46,7 +46,7 @@ class ReleasedFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0.zip", "0.2.0.zip", "0.3.0.zip", "0.4.0.zip"})
+  @ValueSource(strings = {"0.1.0.zip", "0.2.0.zip", "0.3.0.zip", "0.4.0.zip", "0.5.0.zip"})
   void aDataDirectoryOpensWhole(String release) throws Exception {
     unpack(release, directory);
 
@@ -60,7 +60,7 @@ class ReleasedFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0.zip", "0.2.0.zip", "0.3.0.zip", "0.4.0.zip"})
+  @ValueSource(strings = {"0.1.0.zip", "0.2.0.zip", "0.3.0.zip", "0.4.0.zip", "0.5.0.zip"})
   void aBackupIsRestoredWhole(String release) throws Exception {
     unpack(release, directory);
     Path restored = directory.resolve("restored");

@@ -54,7 +54,7 @@ class ReleasedProgramsTest extends SampleApplications {
 
   @Test
   void theVertxWalkThroughPassesItsOwnTests() throws IOException {
-    MavenProject project = new MavenProject(checkout().resolve("src/test/application"), repository);
+    MavenProject project = new MavenProject(sources().resolve("vertx-5"), repository);
     String ports =
         "-DargLine=-Dclient.port=%d -Dpeer.port=%d".formatted(Ports.free(), Ports.free());
 
