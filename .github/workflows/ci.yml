@@ -38,7 +38,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
       - run: mvn -B -q -DskipTests install
-      - run: mvn -B -ntp verify -Dseed=${{ github.run_number }}
+      - run: mvn -B -ntp verify
 
   test:
     name: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 'run' || 'full' }}
@@ -47,7 +47,8 @@ jobs:
     container:
       image: debian:13
       options: --privileged --init
-    timeout-minutes: 180
+    # On 2 cores .ci/run takes about 25 minutes, and .ci/full about two hours.
+    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 90 || 330 }}
     env:
       LANG: C.UTF-8
       IS_FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
@@ -58,7 +59,7 @@ jobs:
           apt-get install -y --no-install-recommends ca-certificates curl git iproute2 maven openssl procps strace tzdata
       - name: Install the tools of .ci/full
         if: env.IS_FULL == 'true'
-        run: apt-get install -y --no-install-recommends chromium-driver etcd-client etcd-server faketime python3
+        run: apt-get install -y --no-install-recommends chromium-driver etcd-client etcd-server faketime haproxy nginx python3
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The released commits.

@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Output;
+import io.balsa.kit.Seed;
 import io.balsa.kit.Subprocess;
 import java.io.File;
 import java.io.IOException;
@@ -110,7 +111,8 @@ class TestKitJarTest {
         "-Dlog4j2.level=debug",
         "-cp",
         application + File.pathSeparator + String.join(File.pathSeparator, jars),
-        "io.balsa.examples.TallySimulation");
+        "io.balsa.examples.TallySimulation",
+        Long.toString(Seed.of(TestKitJarTest.class)));
   }
 
   private static String slf4j() {

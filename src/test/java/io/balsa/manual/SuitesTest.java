@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -126,6 +127,25 @@ class SuitesTest {
         .isEmpty();
   }
 
+  /** Otherwise a change could fail {@code .ci/run} by bad luck. */
+  @Test
+  void onlyAddressesAreDrawnWithoutASeed() throws IOException {
+    Pattern unseeded =
+        Pattern.compile(
+            "new (Splittable)?Random\\((System\\.\\w+\\()?\\)"
+                + "|ThreadLocalRandom\\.current\\(|Math\\.random\\(|Collections\\.shuffle\\(\\w+\\)");
+    List<String> found = new ArrayList<>();
+    for (Path file : sources("src/test/java")) {
+      if (unseeded.matcher(Files.readString(file)).find()) {
+        found.add(file.getFileName().toString());
+      }
+    }
+
+    assertThat(found)
+        .as("take random choices from Seed")
+        .containsExactlyInAnyOrder("Network.java", "Ports.java");
+  }
+
   @Test
   void everyNameInASuiteSelectsATest() {
     for (Suite suite : suites) {
@@ -139,10 +159,8 @@ class SuitesTest {
   @Test
   void everyOptionIsReadByATest() throws IOException {
     StringBuilder sources = new StringBuilder();
-    try (Stream<Path> files = Files.walk(Path.of("src/test"))) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        sources.append(Files.readString(file));
-      }
+    for (Path file : sources("src/test")) {
+      sources.append(Files.readString(file));
     }
     for (Suite suite : suites) {
       assertThat(properties("--print", "--long", suite.name()).keySet())
@@ -165,6 +183,12 @@ class SuitesTest {
 
     assertThat(output.exitCode()).isEqualTo(2);
     assertThat(output.out()).contains("no test class or suite no-such");
+  }
+
+  private static List<Path> sources(String folder) throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of(folder))) {
+      return files.filter(file -> file.toString().endsWith(".java")).toList();
+    }
   }
 
   private static boolean isRunBy(String kind, Method method) {

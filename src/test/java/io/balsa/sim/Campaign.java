@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Many simulations with one seed after the other, for a while. */
+/** Many simulations with one seed after the other. */
 final class Campaign {
   private static final int SHORTENING_TRIES_MAX = 60;
   private static final int FAILURES_MAX = 5;
@@ -28,9 +28,9 @@ final class Campaign {
     }
   }
 
+  private final SeedSeries seeds;
   private final AtomicLong nextSeed;
   private final long startNanos = System.nanoTime();
-  private final long endNanos;
   private final Coverage coverage = new Coverage();
   private final List<Failure> failures = new ArrayList<>();
   private long schedules;
@@ -38,15 +38,14 @@ final class Campaign {
   private long simulatedNanos;
   private long reportedNanos = startNanos;
 
-  private Campaign(long firstSeed, long nanos) {
-    this.nextSeed = new AtomicLong(firstSeed);
-    this.endNanos = startNanos + nanos;
+  private Campaign(SeedSeries seeds) {
+    this.seeds = seeds;
+    this.nextSeed = new AtomicLong(seeds.first());
   }
 
-  /** Runs seeds from {@code firstSeed} on for about as long as said. */
-  static Campaign run(long firstSeed, long nanos, int threads)
+  static Campaign run(SeedSeries seeds, int threads)
       throws InterruptedException, ExecutionException {
-    Campaign campaign = new Campaign(firstSeed, nanos);
+    Campaign campaign = new Campaign(seeds);
     ExecutorService executor = Executors.newFixedThreadPool(threads);
     try {
       List<Future<?>> workers = new ArrayList<>();
@@ -98,8 +97,11 @@ final class Campaign {
   }
 
   private void work() {
-    while (System.nanoTime() - endNanos < 0 && failures().size() < FAILURES_MAX) {
+    while (failures().size() < FAILURES_MAX) {
       long seed = nextSeed.getAndIncrement();
+      if (!seeds.includes(seed)) {
+        return;
+      }
       Simulation simulation = simulation(seed, null);
       Optional<Failure> failure = failure(simulation, seed);
       took(simulation, failure);

@@ -3,7 +3,6 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ErrorKinds;
-import io.balsa.kit.Seed;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -16,8 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * tries fresh seeds for so long.
  */
 class ClientSimulationTest {
-  private static final double MINUTES =
-      Double.parseDouble(System.getProperty("sim.minutes", "0.05"));
   private static final int SEEDS_MAX = 60;
 
   private static Optional<Throwable> failure(ClientWorld world) {
@@ -31,9 +28,8 @@ class ClientSimulationTest {
 
   @Test
   void freshSeeds() {
-    Long one = Long.getLong("sim.seed");
-    long first = one != null ? one : Seed.of(ClientSimulationTest.class) & Integer.MAX_VALUE;
-    long end = System.nanoTime() + (long) (MINUTES * 60e9);
+    SeedSeries seeds = SeedSeries.of(ClientSimulationTest.class, 3);
+    long first = seeds.first();
     long seed = first;
     do {
       Optional<Throwable> failure = failure(new ClientWorld(seed, ClientFlaw.NONE));
@@ -41,7 +37,7 @@ class ClientSimulationTest {
         throw new AssertionError("-Dsim.seed=" + seed + ": " + failure.get(), failure.get());
       }
       seed++;
-    } while (one == null && System.nanoTime() - end < 0);
+    } while (seeds.includes(seed));
     System.out.printf("%d seeds from %d passed%n", seed - first, first);
   }
 

@@ -110,8 +110,8 @@ class GoodputTest {
   @Test
   @Tag("slow")
   void freshSeeds() {
-    long end = System.nanoTime() + (long) (Double.parseDouble(minutes()) * 60e9);
-    long next = seed;
+    SeedSeries seeds = SeedSeries.of(GoodputTest.class, 1);
+    long next = seeds.first();
     do {
       long each = next++;
       for (Workload workload : Workload.values()) {
@@ -119,12 +119,8 @@ class GoodputTest {
         check(each, () -> bursts(each, workload));
       }
       LOADS.forEach(load -> check(each, new TimerBacklog(each, load)::run));
-    } while (System.nanoTime() - end < 0);
-    System.out.printf("%d seeds from %d passed%n", next - seed, seed);
-  }
-
-  private static String minutes() {
-    return System.getProperty("sim.minutes", "1");
+    } while (seeds.includes(next));
+    System.out.printf("%d seeds from %d passed%n", next - seeds.first(), seeds.first());
   }
 
   private static void check(long seed, Supplier<String> run) {

@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * repeats one seed, {@code -Dsim.minutes=M} tries fresh seeds for so long.
  */
 class ManagedSimulationTest {
-  private static final double MINUTES =
-      Double.parseDouble(System.getProperty("sim.minutes", "0.02"));
   private static final int FAILURES_MAX = 5;
   private static final int SEEDS_MAX = 100;
   private static final ManagedScenario LONG =
@@ -81,8 +79,8 @@ class ManagedSimulationTest {
   /** Each seed has a random life, and one of the scenarios. */
   @Test
   void freshSeeds() {
-    long first = seed();
-    long end = System.nanoTime() + (long) (MINUTES * 60e9);
+    SeedSeries seeds = SeedSeries.of(ManagedSimulationTest.class, 5);
+    long first = seeds.first();
     List<ManagedScenario> named = scenarios();
     Map<String, Integer> counts = new TreeMap<>();
     List<String> failures = new ArrayList<>();
@@ -102,9 +100,7 @@ class ManagedSimulationTest {
         }
       }
       seed++;
-    } while (Long.getLong("sim.seed") == null
-        && System.nanoTime() - end < 0
-        && failures.size() < FAILURES_MAX);
+    } while (seeds.includes(seed) && failures.size() < FAILURES_MAX);
     System.out.printf("%d seeds from %d: %s%n", seed - first, first, counts);
     assertThat(failures).isEmpty();
   }

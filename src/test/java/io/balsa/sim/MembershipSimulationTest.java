@@ -2,7 +2,6 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.kit.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code -Dsim.minutes=M} tries fresh seeds for so long.
  */
 class MembershipSimulationTest {
-  private static final double MINUTES =
-      Double.parseDouble(System.getProperty("sim.minutes", "0.05"));
   private static final int FAILURES_MAX = 5;
   private static final int SEEDS_MAX = 300;
 
@@ -35,9 +32,8 @@ class MembershipSimulationTest {
 
   @Test
   void freshSeeds() {
-    Long one = Long.getLong("sim.seed");
-    long first = one != null ? one : Seed.of(MembershipSimulationTest.class) & Integer.MAX_VALUE;
-    long end = System.nanoTime() + (long) (MINUTES * 60e9);
+    SeedSeries seeds = SeedSeries.of(MembershipSimulationTest.class, 10);
+    long first = seeds.first();
     Map<String, Integer> counts = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     long seed = first;
@@ -51,7 +47,7 @@ class MembershipSimulationTest {
       }
       world.counts.forEach((event, count) -> counts.merge(event, count, Integer::sum));
       seed++;
-    } while (one == null && System.nanoTime() - end < 0 && failures.size() < FAILURES_MAX);
+    } while (seeds.includes(seed) && failures.size() < FAILURES_MAX);
     System.out.printf("%d seeds from %d: %s%n", seed - first, first, counts);
     assertThat(failures).isEmpty();
   }

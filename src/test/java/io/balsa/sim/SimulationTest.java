@@ -2,7 +2,6 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.kit.Seed;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -14,17 +13,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The shipped engine under faults. {@code -Dsim.seed=N} repeats one seed, {@code -Dsim.minutes=M}
- * tries fresh seeds for so long on all processors. The build does so for some seconds on one.
+ * tries fresh seeds for so long on all processors. The build tries a few on one.
  */
 class SimulationTest {
-  private static final double MINUTES =
-      Double.parseDouble(System.getProperty("sim.minutes", "0.2"));
-  private static final int THREADS =
-      System.getProperty("sim.minutes") == null ? 1 : Runtime.getRuntime().availableProcessors();
   private static final long SAME_IN_EACH_BUILD = 39;
   private static final Long ONE = Long.getLong("sim.seed");
-
-  private final long seed = Seed.of(SimulationTest.class);
 
   @Test
   void freshSeeds() throws Exception {
@@ -32,10 +25,10 @@ class SimulationTest {
       repeat(ONE);
       return;
     }
-    long first = seed & Long.MAX_VALUE >>> 1;
-    System.out.printf(
-        "simulating with seeds from %d for %s minutes; one again: -Dsim.seed=N%n", first, MINUTES);
-    Campaign campaign = Campaign.run(first, (long) (MINUTES * 60e9), THREADS);
+    SeedSeries seeds = SeedSeries.of(SimulationTest.class, 4); // Every fourth has a machine.
+    System.out.printf("simulating with seeds from %d; one again: -Dsim.seed=N%n", seeds.first());
+    Campaign campaign =
+        Campaign.run(seeds, seeds.isTimed() ? Runtime.getRuntime().availableProcessors() : 1);
     System.out.println(campaign.report());
     assertThat(campaign.failures()).extracting(Campaign.Failure::report).isEmpty();
     assertThat(campaign.coverage().writesAcknowledged).isPositive();

@@ -1,0 +1,44 @@
+package io.balsa.sim;
+
+import io.balsa.kit.Seed;
+import java.util.Properties;
+
+/**
+ * The consecutive seeds that a simulation test tries. By default they are a fixed number, so a fast
+ * machine runs the same cases as a slow one. {@code -Dsim.minutes=M} goes on for that time instead,
+ * and {@code -Dsim.seed=N} selects one seed.
+ */
+final class SeedSeries {
+  private final long first;
+  private final long count;
+  private final boolean isTimed;
+  private final long endNanos;
+
+  SeedSeries(long seed, int count, Properties options) {
+    String one = options.getProperty("sim.seed");
+    String minutes = options.getProperty("sim.minutes");
+    this.first = one != null ? Long.parseLong(one) : seed & Integer.MAX_VALUE;
+    this.count = one != null ? 1 : count;
+    this.isTimed = one == null && minutes != null;
+    this.endNanos = System.nanoTime() + (isTimed ? (long) (Double.parseDouble(minutes) * 60e9) : 0);
+  }
+
+  /** Begins with the test's seed. The time runs from this call. */
+  static SeedSeries of(Class<?> test, int count) {
+    return new SeedSeries(Seed.of(test), count, System.getProperties());
+  }
+
+  long first() {
+    return first;
+  }
+
+  /** Whether it goes on for a time, and not for a number of seeds. */
+  boolean isTimed() {
+    return isTimed;
+  }
+
+  /** Whether to try this seed, after those before it. The first is always tried. */
+  boolean includes(long seed) {
+    return isTimed ? seed == first || System.nanoTime() - endNanos < 0 : seed - first < count;
+  }
+}
