@@ -179,13 +179,12 @@ class HttpLinkFaultsTest {
   void aWriteGoesToTheNextWhereNobodyListens() {
     TestServer good = server(TestServer.WRITTEN);
 
-    assertThat(await(put(link("http://127.0.0.1:" + Ports.free(), good.url()), null)))
-        .isEqualTo(WRITTEN);
+    assertThat(await(put(link(Ports.freeUrl(), good.url()), null))).isEqualTo(WRITTEN);
   }
 
   @Test
   void nothingHappensWhereNobodyListens() {
-    BalsaException failure = failure(put(shortLink("http://127.0.0.1:" + Ports.free()), null));
+    BalsaException failure = failure(put(shortLink(Ports.freeUrl()), null));
 
     assertThat(failure).isInstanceOf(RefusedException.class);
     assertThat(failure.status()).isEqualTo(503);
