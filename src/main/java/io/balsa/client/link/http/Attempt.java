@@ -15,7 +15,6 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.StreamResetException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -23,7 +22,6 @@ import java.util.function.Supplier;
 abstract class Attempt<T> implements HttpAttempt<T> {
   static final long ANSWER_BYTES_MAX = 256 << 20;
   static final long CANCEL = 8; // RFC 9113 §7.
-  private static final long REFUSED_STREAM = 7; // It was not looked at (RFC 9113 §8.7).
 
   private final Vertx vertx;
   private final Endpoint endpoint;
@@ -150,11 +148,12 @@ abstract class Attempt<T> implements HttpAttempt<T> {
         : broken(cause);
   }
 
+  /**
+   * Also after a reset with REFUSED_STREAM, despite RFC 9113 §8.7: HAProxy sends that for a request
+   * that it has passed on, if the member then closes without an answer.
+   */
   private Fault broken(Throwable cause) {
-    String detail = endpoint + ": " + Fault.reason(cause);
-    return cause instanceof StreamResetException reset && reset.getCode() == REFUSED_STREAM
-        ? Fault.notSent(detail)
-        : Fault.lost(detail).because(cause);
+    return Fault.lost(endpoint + ": " + Fault.reason(cause)).because(cause);
   }
 
   /** Reads the whole answer, or fails. */

@@ -101,6 +101,17 @@ class GoAwayTest {
   }
 
   @Test
+  void aWriteOnARefusedStreamMayHaveBeenApplied() {
+    int refusedStream = 7;
+    connect(
+        new TestServer(
+            vertx, request -> request.response().reset(refusedStream), TestServer.WRITTEN));
+
+    assertThat(failure(put())).isInstanceOf(OutcomeUnknownException.class);
+    assertThat(server.requests).hasSize(1);
+  }
+
+  @Test
   void theWritesOfABatchAreRepeated() {
     AtomicInteger batches = new AtomicInteger();
     connect(
