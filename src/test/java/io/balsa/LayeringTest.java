@@ -358,6 +358,7 @@ class LayeringTest {
   /** Who may use the {@code internal} packages of Vert.x: for contexts, close hooks and tracers. */
   private static final List<String> VERTX_INTERNAL_USERS =
       List.of(
+          "api.http.MethodOverride",
           "port.netty",
           "port.LazyApi",
           "StartedMember",

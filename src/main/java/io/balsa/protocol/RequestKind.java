@@ -57,6 +57,12 @@ public enum RequestKind {
     OPTIONS
   }
 
+  /**
+   * The header by which a POST stands for a PUT or DELETE. A proxy may send those again after an
+   * error, because HTTP calls them idempotent (RFC 9110 §9.2.2).
+   */
+  public static final String METHOD_HEADER = "Balsa-Method";
+
   private static final Map<String, RequestKind> BY_BUS_NAME =
       onEventBus().collect(Collectors.toMap(RequestKind::busName, each -> each));
 

@@ -87,13 +87,18 @@ final class HttpRouter implements Handler<HttpServerRequest> {
 
   @Override
   public void handle(HttpServerRequest request) {
-    // The router parses the host before any handler runs, and throws on an escape in it.
-    if (OriginPolicy.isHostWellFormed(request)) {
-      router.handle(request);
-    } else {
-      new Exchange(loop, metrics, request, Route.NONE, null)
-          .refuse(Problem.invalid("host: not well-formed"));
+    HttpServerRequest meant;
+    try {
+      // The router parses the host before any handler runs, and throws on an escape in it.
+      if (!OriginPolicy.isHostWellFormed(request)) {
+        throw ProblemException.invalid("host: not well-formed");
+      }
+      meant = MethodOverride.apply(request);
+    } catch (ProblemException refusal) {
+      new Exchange(loop, metrics, request, Route.NONE, null).refuse(refusal.problem());
+      return;
     }
+    router.handle(meant);
   }
 
   private void unrouted(RoutingContext context) {

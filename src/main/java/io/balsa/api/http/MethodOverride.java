@@ -1,0 +1,48 @@
+package io.balsa.api.http;
+
+import io.balsa.protocol.Problem;
+import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.core.internal.http.HttpServerRequestWrapper;
+import java.util.List;
+
+/**
+ * A POST with {@link RequestKind#METHOD_HEADER}, as the PUT or DELETE that it stands for. Routes,
+ * refusals and metrics see only that method.
+ */
+final class MethodOverride extends HttpServerRequestWrapper {
+  private static final CharSequence HEADER = HttpHeaders.createOptimized(RequestKind.METHOD_HEADER);
+
+  private final HttpMethod method;
+
+  private MethodOverride(HttpServerRequest request, HttpMethod method) {
+    super((HttpServerRequestInternal) request);
+    this.method = method;
+  }
+
+  /**
+   * The request as its sender means it.
+   *
+   * @throws ProblemException if a POST names another method, or several
+   */
+  static HttpServerRequest apply(HttpServerRequest request) {
+    if (!HttpMethod.POST.equals(request.method()) || !request.headers().contains(HEADER)) {
+      return request;
+    }
+    String named = String.join(", ", request.headers().getAll(HEADER));
+    if (!List.of("PUT", "DELETE").contains(named)) {
+      throw ProblemException.invalid(
+          HEADER + ": found " + Problem.quote(named) + ", expected PUT or DELETE");
+    }
+    return new MethodOverride(request, HttpMethod.valueOf(named));
+  }
+
+  @Override
+  public HttpMethod method() {
+    return method;
+  }
+}
