@@ -3,13 +3,17 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.OutcomeUnknownException;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Hold;
 import io.balsa.jdk.Mirror;
 import io.balsa.jdk.Watch;
 import io.balsa.kit.Await;
+import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
+import io.balsa.kit.RecordingProxy;
 import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -27,7 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -36,12 +40,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member behind real proxies, with the settings that Debian gives them. */
@@ -55,20 +61,34 @@ class ProxiesTest {
     HAPROXY
   }
 
+  /** Proxies with two upstreams. The first does each request, and dies before it answers. */
+  enum Failover {
+    NGINX,
+    NGINX_WITHOUT_RETRIES,
+    HAPROXY,
+    HAPROXY_RETRYING_READS
+  }
+
   @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
   private static final List<Process> processes = new ArrayList<>();
-  private static final Map<Proxy, Integer> ports = new EnumMap<>(Proxy.class);
+  private static final Map<Enum<?>, Integer> ports = new HashMap<>();
   private static TestMember member;
+  private static RecordingProxy dying;
 
   @BeforeAll
   static void start() throws IOException {
     Subprocess.assumeInstalled("nginx", "haproxy");
-    member = TestMember.start(vertx, TestMember.options(directory.resolve("data")));
+    member =
+        TestMember.start(vertx, TestMember.options(directory.resolve("data")).setPageWrites(true));
     member.awaitReady();
     for (Proxy proxy : Proxy.values()) {
       ports.put(proxy, Ports.free());
     }
+    for (Failover proxy : Failover.values()) {
+      ports.put(proxy, Ports.free());
+    }
+    dying = new RecordingProxy(vertx, member.port()).dying();
     run(
         "nginx.conf",
         """
@@ -78,9 +98,22 @@ class ProxiesTest {
           fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
           server { listen 127.0.0.1:%2$d; location / { proxy_pass %1$s; } }
           server { listen 127.0.0.1:%3$d http2; location / { proxy_pass %1$s; } }
+          upstream two { server 127.0.0.1:%4$d max_fails=0; server 127.0.0.1:%5$d backup; }
+          server { listen 127.0.0.1:%6$d; location / { proxy_pass http://two; } }
+          server {
+            listen 127.0.0.1:%7$d;
+            location / { proxy_pass http://two; proxy_next_upstream off; }
+          }
         }
         """
-            .formatted(member.url(), port(Proxy.NGINX), port(Proxy.NGINX_HTTP2)),
+            .formatted(
+                member.url(),
+                port(Proxy.NGINX),
+                port(Proxy.NGINX_HTTP2),
+                dying.port(),
+                member.port(),
+                port(Failover.NGINX),
+                port(Failover.NGINX_WITHOUT_RETRIES)),
         "nginx",
         "-e",
         "stderr",
@@ -96,10 +129,29 @@ class ProxiesTest {
           timeout client 50000
           timeout server 50000
         listen balsa
-          bind 127.0.0.1:%d
-          server n1 127.0.0.1:%d
+          bind 127.0.0.1:%1$d
+          server n1 127.0.0.1:%2$d
+        listen two
+          bind 127.0.0.1:%4$d
+          balance first
+          option redispatch 1
+          server dying 127.0.0.1:%3$d
+          server n1 127.0.0.1:%2$d
+        listen retrying
+          bind 127.0.0.1:%5$d
+          balance first
+          option redispatch 1
+          retry-on all-retryable-errors
+          http-request disable-l7-retry unless METH_GET
+          server dying 127.0.0.1:%3$d
+          server n1 127.0.0.1:%2$d
         """
-            .formatted(port(Proxy.HAPROXY), member.port()),
+            .formatted(
+                port(Proxy.HAPROXY),
+                member.port(),
+                dying.port(),
+                port(Failover.HAPROXY),
+                port(Failover.HAPROXY_RETRYING_READS)),
         "haproxy",
         "-f");
     ports.values().forEach(port -> until("a proxy listens on " + port, () -> listens(port)));
@@ -126,15 +178,16 @@ class ProxiesTest {
       process.destroyForcibly().waitFor();
     }
     if (member != null) {
+      dying.close();
       member.stop();
     }
   }
 
-  private static int port(Proxy proxy) {
+  private static int port(Enum<?> proxy) {
     return ports.get(proxy);
   }
 
-  private static String url(Proxy proxy) {
+  private static String url(Enum<?> proxy) {
     return "http://127.0.0.1:" + port(proxy);
   }
 
@@ -219,6 +272,69 @@ class ProxiesTest {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWriteWhoseMemberDiesIsUnknownAndNotRepeated(Failover proxy) {
+    String key = "failover/" + proxy;
+    try (BalsaStore store = BalsaStore.connect(url(proxy))) {
+      assertThatThrownBy(() -> store.put(key, "v")).isInstanceOf(OutcomeUnknownException.class);
+      assertThatThrownBy(() -> store.put(key, "v".repeat(100_000)))
+          .isInstanceOf(OutcomeUnknownException.class);
+      assertThat(await(member.client().get(key)).version()).isEqualTo(2);
+
+      assertThatThrownBy(() -> store.delete(key)).isInstanceOf(OutcomeUnknownException.class);
+      assertThat(await(member.client().get(key))).isNull();
+    }
+  }
+
+  /** What the manual says about other HTTP clients. */
+  @ParameterizedTest
+  @CsvSource({"NGINX, 2", "NGINX_WITHOUT_RETRIES, 1", "HAPROXY, 1", "HAPROXY_RETRYING_READS, 1"})
+  void onlyNginxWithItsDefaultsRepeatsAPlainPut(Failover proxy, int applied) {
+    String key = "plain/" + proxy;
+
+    Http.send("PUT", url(proxy) + "/v1/kv/" + key, "v");
+
+    assertThat(await(member.client().get(key)).version()).isEqualTo(applied);
+  }
+
+  @Test
+  void thePageWritesByPostUnlessTheMemberIsOlder() {
+    try (RecordingProxy proxy = new RecordingProxy(vertx, member.port()).repeating();
+        RecordingProxy old = new RecordingProxy(vertx, member.port()).toOldMember();
+        Browser browser = Browser.open()) {
+      editAndDelete(browser, proxy.url());
+      editAndDelete(browser, old.url());
+
+      assertThat(writes(proxy)).containsExactly("POST 200", "POST 200");
+      assertThat(writes(old)).containsExactly("POST 405", "PUT 200", "POST 405", "DELETE 200");
+    }
+  }
+
+  private static void editAndDelete(Browser browser, String url) {
+    await(member.client().put("edit/one", "a\n"));
+    browser.go(url + "/#/keys?prefix=edit/");
+    browser.click("one");
+    browser.await("edit/one");
+    browser.append("textarea", "b\n");
+    browser.click("Save");
+    browser.await("+ b");
+    browser.script("window.confirm = () => true");
+    browser.click("Delete");
+    until(() -> await(member.client().get("edit/one")) == null);
+  }
+
+  private static List<String> writes(RecordingProxy proxy) {
+    Supplier<List<String>> writes =
+        () ->
+            proxy.relayed("/v1/kv/").stream()
+                .filter(each -> !each.method().equals("GET"))
+                .map(each -> each.method() + " " + each.status())
+                .toList();
+    until(() -> writes.get().stream().filter(each -> each.endsWith("200")).count() >= 2);
+    return writes.get();
   }
 
   @ParameterizedTest

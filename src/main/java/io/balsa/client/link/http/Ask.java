@@ -1,6 +1,7 @@
 package io.balsa.client.link.http;
 
 import io.balsa.client.link.OnceKey;
+import io.balsa.protocol.RequestKind;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -40,6 +41,20 @@ final class Ask {
   /** Names a write that may be sent again; null for one that may not. */
   Ask once(OnceKey key) {
     return key == null ? this : header("idempotency-key", '"' + key.toString() + '"');
+  }
+
+  /** Whether it is a write that a proxy may send again after an error, as nginx does. */
+  boolean isRepeatableByProxy() {
+    return method.equals(HttpMethod.PUT) || method.equals(HttpMethod.DELETE);
+  }
+
+  /** The same request as a POST that names its method in a header. */
+  Ask asPost() {
+    Ask post = new Ask(HttpMethod.POST, target());
+    post.headers.addAll(headers).add(RequestKind.METHOD_HEADER, method.name());
+    post.body = body;
+    post.hasQuery = hasQuery;
+    return post;
   }
 
   HttpMethod method() {

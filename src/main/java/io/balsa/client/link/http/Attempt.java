@@ -27,11 +27,12 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   private final Endpoint endpoint;
   private final long limitMillis;
   private final Promise<T> outcome = Promise.promise();
-  private HttpClientRequest request; // Null as long as nothing was sent.
+  private HttpClientRequest request; // Null as long as nothing was sent that could be done.
   private boolean whole; // The answer is there, up to its end.
   private Scheduler.Pending timer;
   private boolean settled;
   private boolean isPatient;
+  private Runnable fallback; // Null if there is none, or it has been used.
   private boolean hasReceived; // Some of the body, since the timer was set.
 
   Attempt(Vertx vertx, Endpoint endpoint, long limitMillis) {
@@ -46,6 +47,12 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   /** Extends the time limit for as long as the body keeps arriving. */
   final Attempt<T> patient() {
     isPatient = true;
+    return this;
+  }
+
+  /** Sends another request within the same time limit, if the first one's method is refused. */
+  final Attempt<T> orElse(Supplier<Future<HttpClientRequest>> open, Buffer body) {
+    fallback = () -> open.get().onComplete(result -> connected(result, () -> body));
     return this;
   }
 
@@ -169,14 +176,31 @@ abstract class Attempt<T> implements HttpAttempt<T> {
             received(body);
           }
         });
-    response.exceptionHandler(cause -> fail(broken(cause)));
+    response.exceptionHandler(
+        cause -> {
+          if (response.request().equals(request)) { // A refused upload may still be reset.
+            fail(broken(cause));
+          }
+        });
     response.endHandler(
         none -> {
           whole = true;
           if (!settled) {
-            read(new HttpAnswer(response.statusCode(), response.headers(), body));
+            ended(new HttpAnswer(response.statusCode(), response.headers(), body));
           }
         });
+  }
+
+  private void ended(HttpAnswer reply) {
+    if (fallback == null || !reply.refusesMethod()) {
+      read(reply);
+      return;
+    }
+    Runnable next = fallback;
+    fallback = null;
+    request = null;
+    whole = false;
+    next.run();
   }
 
   /** Sees the body so far, each time that it has grown. */

@@ -13,6 +13,11 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     return status == 200;
   }
 
+  /** Whether a member does not know the request's method there, or a proxy forbids it. */
+  boolean refusesMethod() {
+    return status == 405 || (status == 403 && fault().isBadAnswer());
+  }
+
   /** The same, if it is a result of {@code /v1}. */
   HttpAnswer ok() throws FaultException {
     if (!isOk()) {

@@ -36,11 +36,12 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * A cluster over the network: its HTTP API at any of several endpoints. Calls about keys and
- * machines travel in {@link Batches}.
+ * machines travel in {@link Batches}. Every write is sent as a POST, which proxies do not repeat.
  */
 public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;
@@ -177,9 +178,27 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       long limitMillis,
       boolean isPage,
       AnswerAttempt.Reader<T> reader) {
-    String target = ask.target(memberMillis(limitMillis));
-    return attempt(endpoint, limitMillis, isPage, reader)
-        .start(request(traffic, endpoint, ask, target, limitMillis), ask.body());
+    Attempt<T> attempt = attempt(endpoint, limitMillis, isPage, reader);
+    if (!ask.isRepeatableByProxy()) {
+      return attempt.start(timedRequest(traffic, endpoint, ask, limitMillis), ask.body());
+    }
+    // Members before 0.6.0 refuse the POST. That is not remembered: behind a load balancer, the
+    // next write may reach a member that takes it.
+    long startNanos = System.nanoTime();
+    return attempt
+        .orElse(
+            () -> {
+              long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+              return timedRequest(traffic, endpoint, ask, Math.max(1, limitMillis - spentMillis));
+            },
+            ask.body())
+        .start(timedRequest(traffic, endpoint, ask.asPost(), limitMillis), ask.body());
+  }
+
+  /** A request that tells the member how long it may wait. */
+  private Future<HttpClientRequest> timedRequest(
+      Traffic traffic, Endpoint endpoint, Ask ask, long limitMillis) {
+    return request(traffic, endpoint, ask, ask.target(memberMillis(limitMillis)), limitMillis);
   }
 
   /** An attempt that is not started yet. */

@@ -94,20 +94,32 @@ export async function read(key, revision, signal) {
   }
 }
 
+/** Sends a PUT or DELETE as a POST, which a proxy does not repeat. An older member refuses that. */
+async function write(method, path, options) {
+  try {
+    return await ask(path, { ...options, method: "POST", headers: { ...options.headers, "Balsa-Method": method } });
+  } catch (problem) {
+    if (problem.status === 405 || (problem.status === 403 && !problem.kind)) {
+      return ask(path, { ...options, method });
+    }
+    throw problem;
+  }
+}
+
 /** Writes a key that does not exist. */
 export function create(key, value) {
-  return ask(keyPath(key), { method: "PUT", body: value, headers: { "If-None-Match": "*" } });
+  return write("PUT", keyPath(key), { body: value, headers: { "If-None-Match": "*" } });
 }
 
 /** Gives a key a new value, if it is still as it was read. It keeps its lease. */
 export function replace(key, item, value) {
   const lease = item.lease ? `?lease=${item.lease}` : "";
-  return ask(keyPath(key) + lease, { method: "PUT", body: value, headers: ifUnchanged(item) });
+  return write("PUT", keyPath(key) + lease, { body: value, headers: ifUnchanged(item) });
 }
 
 /** Deletes a key, if it is still as it was read. */
 export function remove(key, item) {
-  return ask(keyPath(key), { method: "DELETE", headers: ifUnchanged(item) });
+  return write("DELETE", keyPath(key), { headers: ifUnchanged(item) });
 }
 
 function ifUnchanged(item) {

@@ -1,0 +1,120 @@
+package io.balsa.kit;
+
+import static io.balsa.kit.Await.await;
+
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** An HTTP proxy to one port of this machine that records what it relays. It relays no streams. */
+public final class RecordingProxy implements AutoCloseable {
+  /** One request to the member, with its response. */
+  public record Relayed(String method, String uri, int status, int responseBytes) {}
+
+  private record Answer(int status, MultiMap headers, Buffer body) {}
+
+  private final List<Relayed> relayed = new CopyOnWriteArrayList<>();
+  private final int target;
+  private final HttpClientAgent upstream;
+  private final HttpServer server;
+  private volatile boolean repeats;
+  private volatile boolean isOld;
+  private volatile boolean dies;
+
+  /** Listens on a port that the system picks. */
+  public RecordingProxy(Vertx vertx, int target) {
+    this.target = target;
+    upstream = vertx.createHttpClient();
+    server = vertx.createHttpServer().requestHandler(this::serve);
+    await(server.listen(0, "127.0.0.1"));
+  }
+
+  public int port() {
+    return server.actualPort();
+  }
+
+  public String url() {
+    return "http://127.0.0.1:" + port();
+  }
+
+  /** Sends each PUT and DELETE twice, as nginx does when the first response is lost. */
+  public RecordingProxy repeating() {
+    repeats = true;
+    return this;
+  }
+
+  /** Closes the connection in place of each response, as a member that dies after its work. */
+  public RecordingProxy dying() {
+    dies = true;
+    return this;
+  }
+
+  /** Makes the member ignore {@code Balsa-Method} and refuse {@code maxBytes}, as 0.5.0 does. */
+  public RecordingProxy toOldMember() {
+    isOld = true;
+    return this;
+  }
+
+  /** The requests whose target begins so, in the order of their responses. */
+  public List<Relayed> relayed(String uriStart) {
+    return relayed.stream().filter(each -> each.uri().startsWith(uriStart)).toList();
+  }
+
+  private void serve(HttpServerRequest request) {
+    boolean isTwice =
+        repeats && List.of(HttpMethod.PUT, HttpMethod.DELETE).contains(request.method());
+    request
+        .body()
+        .compose(
+            body ->
+                isTwice
+                    ? relay(request, body).compose(lost -> relay(request, body))
+                    : relay(request, body))
+        .onComplete(
+            answer -> {
+              if (dies) {
+                request.connection().close();
+                return;
+              }
+              request.response().headers().setAll(answer.headers()).remove("transfer-encoding");
+              request.response().setStatusCode(answer.status()).end(answer.body());
+            },
+            failure -> request.response().setStatusCode(502).end());
+  }
+
+  private Future<Answer> relay(HttpServerRequest request, Buffer body) {
+    String uri = isOld ? request.uri().replace("maxBytes=", "maxBytes-unknown=") : request.uri();
+    return upstream
+        .request(request.method(), target, "127.0.0.1", uri)
+        .compose(
+            out -> {
+              out.headers().setAll(request.headers());
+              if (isOld) {
+                out.headers().remove("Balsa-Method");
+              }
+              return out.send(body)
+                  .compose(
+                      in -> in.body().map(all -> new Answer(in.statusCode(), in.headers(), all)));
+            })
+        .map(
+            answer -> {
+              relayed.add(
+                  new Relayed(
+                      request.method().name(), uri, answer.status(), answer.body().length()));
+              return answer;
+            });
+  }
+
+  @Override
+  public void close() {
+    await(server.close());
+    await(upstream.close());
+  }
+}
