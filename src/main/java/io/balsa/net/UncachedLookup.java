@@ -1,26 +1,34 @@
 package io.balsa.net;
 
+import io.netty.channel.ChannelException;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Resolves a host name as the JVM does, but past its cache. The cache keeps addresses for 30 s, in
- * which a rollout can replace every instance behind a name, and only a setting for the whole JVM
- * turns it off.
+ * Resolves a host name past the JVM's cache. The cache keeps addresses for 30 s or for ever, while
+ * a rollout replaces every instance behind a name, and only a setting for the whole JVM turns it
+ * off.
  *
- * <p>DNS ignores case (RFC 4343) and the cache does not, so each second has its own spelling of the
- * name. Any thread; blocks.
+ * <p>So it reads the hosts file and asks the name servers itself. The JVM resolves only the names
+ * that those do not know, and all names if its cache is off. Any thread; blocks.
  */
 public final class UncachedLookup {
   private static final String HOSTS_FILE = "jdk.net.hosts.file";
+  private static final Path SYSTEM_HOSTS = Path.of("/etc/hosts");
+  private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   // Enough to outlast the cache. Few, because a JVM may be set to cache each for ever.
   private static final int SPELLINGS = 64;
 
@@ -40,6 +48,50 @@ public final class UncachedLookup {
     if (file != null) { // The JVM asks no resolver then, and searches this file by case.
       return inHostsFile(Path.of(file), host);
     }
+    List<InetAddress> found = isCacheOff() ? List.of() : direct(host, SYSTEM_HOSTS, nameServers());
+    return found.isEmpty() ? byJvm(host) : found;
+  }
+
+  private static boolean isCacheOff() {
+    return "0".equals(Security.getProperty("networkaddress.cache.ttl"))
+        && "0".equals(Security.getProperty("networkaddress.cache.negative.ttl"));
+  }
+
+  private static NameServers nameServers() {
+    List<String> lines = new ArrayList<>(linesIfAny(RESOLV_CONF));
+    lines.add("search " + System.getenv().getOrDefault("LOCALDOMAIN", ""));
+    lines.add("options " + System.getenv().getOrDefault("RES_OPTIONS", ""));
+    return NameServers.parse(lines);
+  }
+
+  /** The addresses in a hosts file, or else those in DNS, that this JVM can use; may be empty. */
+  static List<InetAddress> direct(String host, Path hostsFile, NameServers servers) {
+    boolean withIpv6 = hasIpv6();
+    List<InetAddress> listed =
+        listed(linesIfAny(hostsFile), host).stream()
+            .filter(each -> withIpv6 || each instanceof Inet4Address)
+            .toList();
+    try {
+      return listed.isEmpty() ? servers.addresses(host, withIpv6) : listed;
+    } catch (ChannelException | IllegalStateException e) { // No socket or selector can be opened.
+      return List.of();
+    }
+  }
+
+  private static boolean hasIpv6() {
+    try {
+      DatagramChannel.open(StandardProtocolFamily.INET6).close();
+      return true;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /**
+   * DNS ignores case (RFC 4343) and the cache does not, so each second has its own spelling. That
+   * outlasts a cache of 30 s if the name has five letters.
+   */
+  private static List<InetAddress> byJvm(String host) throws UnknownHostException {
     long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
     try {
       return List.of(InetAddress.getAllByName(spelling(host, Math.floorMod(second, SPELLINGS))));
@@ -67,23 +119,36 @@ public final class UncachedLookup {
   }
 
   static List<InetAddress> inHostsFile(Path file, String host) throws UnknownHostException {
-    List<String> lines;
+    List<InetAddress> found;
     try {
-      lines = Files.readAllLines(file);
+      found = listed(Files.readAllLines(file), host);
     } catch (IOException e) {
       throw new UnknownHostException(host + ": cannot read " + file + ": " + e);
-    }
-    List<InetAddress> found = new ArrayList<>();
-    for (String line : lines) {
-      String[] words = line.replaceFirst("#.*", "").strip().split("\\s+", -1);
-      byte[] address = NetUtil.createByteArrayFromIpAddressString(words[0]);
-      if (address != null && Stream.of(words).skip(1).anyMatch(host::equalsIgnoreCase)) {
-        found.add(InetAddress.getByAddress(address));
-      }
     }
     if (found.isEmpty()) {
       throw new UnknownHostException(host + ": not in " + file);
     }
     return found;
+  }
+
+  private static List<InetAddress> listed(List<String> hostsLines, String host) {
+    List<InetAddress> found = new ArrayList<>();
+    for (String line : hostsLines) {
+      String[] words = line.replaceFirst("#.*", "").strip().split("\\s+", -1);
+      InetAddress address = NetUtil.createInetAddressFromIpAddressString(words[0]);
+      if (address != null && Stream.of(words).skip(1).anyMatch(host::equalsIgnoreCase)) {
+        found.add(address);
+      }
+    }
+    return found;
+  }
+
+  /** Empty where the system has no such file, as Windows. A comment may be in any encoding. */
+  private static List<String> linesIfAny(Path file) {
+    try {
+      return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return List.of();
+    }
   }
 }
