@@ -8,7 +8,6 @@ import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -17,8 +16,8 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** What {@link TlsSources} held when they were read, checked and ready for use. Immutable. */
 public final class TlsMaterial {
-  private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
-  private static final char[] NO_PASSWORD = {};
+  // Bouncy Castle names an EdDSA key after its curve.
+  private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "Ed25519", "Ed448");
 
   /** The unparsed content of all sources, with null for those that are not set. */
   record Reading(Content certificate, Content key, Content authorities) {
@@ -47,7 +46,7 @@ public final class TlsMaterial {
     } else {
       Identity identity = reading.certificate().identity(reading.key());
       chain = chain(files, identity);
-      keys = keys(files.certificate(), identity.key(), chain);
+      keys = SingleKeyManager.factory(identity.key(), chain);
     }
     authorities = reading.authorities() == null ? null : reading.authorities().authorities();
     trust = authorities == null ? null : trust(files.authorities(), authorities);
@@ -81,20 +80,6 @@ public final class TlsMaterial {
               : "is not the key of the certificate " + files.certificate());
     }
     return chain;
-  }
-
-  private static KeyManagerFactory keys(
-      TlsSource source, PrivateKey key, List<X509Certificate> chain) throws UnusableTlsException {
-    try {
-      KeyStore store = KeyStores.empty();
-      store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, NO_PASSWORD);
-      return keys;
-    } catch (IOException | GeneralSecurityException e) {
-      throw UnusableTlsException.of(source, e);
-    }
   }
 
   private static TrustManagerFactory trust(TlsSource source, List<X509Certificate> authorities)

@@ -3,20 +3,18 @@ package io.balsa.verticle.peer;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.net.SingleKeyManager;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -65,7 +63,7 @@ final class SecretCertificates {
    *
    * @param secrets the first is presented, and all are accepted
    */
-  SecretCertificates(List<String> secrets) throws GeneralSecurityException, IOException {
+  SecretCertificates(List<String> secrets) throws GeneralSecurityException {
     this.secrets = List.copyOf(secrets);
     KeyPair pair = newKey();
     KeyManagerFactory keys =
@@ -130,7 +128,7 @@ final class SecretCertificates {
   }
 
   /** A self-signed certificate of version 1 that never expires (RFC 5280 §4.1). */
-  static Certificate certificate(KeyPair pair, String subject) throws GeneralSecurityException {
+  static X509Certificate certificate(KeyPair pair, String subject) throws GeneralSecurityException {
     byte[] name = new X500Principal(subject).getEncoded();
     byte[] signed =
         der(
@@ -149,8 +147,9 @@ final class SecretCertificates {
     signature.update(signed);
     byte[] whole =
         der(SEQUENCE, signed, ECDSA_WITH_SHA256, der(BIT_STRING, new byte[1], signature.sign()));
-    return CertificateFactory.getInstance("X.509")
-        .generateCertificate(new ByteArrayInputStream(whole));
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509")
+            .generateCertificate(new ByteArrayInputStream(whole));
   }
 
   /** A value of less than 64 KiB. */
@@ -173,15 +172,8 @@ final class SecretCertificates {
     return value.toByteArray();
   }
 
-  static KeyManagerFactory keys(KeyPair pair, Certificate certificate)
-      throws GeneralSecurityException, IOException {
-    char[] password = "in memory".toCharArray();
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry("member", pair.getPrivate(), password, new Certificate[] {certificate});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(store, password);
-    return keys;
+  static KeyManagerFactory keys(KeyPair pair, X509Certificate certificate) {
+    return SingleKeyManager.factory(pair.getPrivate(), List.of(certificate));
   }
 
   /** The JDK adds no check of host names to an extended trust manager. */

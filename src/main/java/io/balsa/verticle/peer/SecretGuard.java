@@ -6,7 +6,6 @@ import io.balsa.port.netty.OptionalTlsServer;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,7 +44,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
    *
    * @param secrets the first is presented, and all are accepted
    */
-  public SecretGuard(List<String> secrets) throws GeneralSecurityException, IOException {
+  public SecretGuard(List<String> secrets) throws GeneralSecurityException {
     this.certificates = new SecretCertificates(secrets);
   }
 

@@ -22,19 +22,14 @@ final class KeyProofs {
       return;
     }
     X509KeyManager manager = (X509KeyManager) keys.getKeyManagers()[0];
-    for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
-      String[] aliases = manager.getClientAliases(algorithm, null);
-      if (aliases != null) {
-        try {
-          Proof latest =
-              new Proof(
-                  manager.getCertificateChain(aliases[0])[0],
-                  KeyProof.of(manager.getPrivateKey(aliases[0])));
-          proofs = proofs.isEmpty() ? List.of(latest) : List.of(latest, proofs.get(0));
-        } catch (GeneralSecurityException e) {
-          throw new IllegalStateException("a key that was checked cannot sign", e);
-        }
-      }
+    String alias = manager.chooseClientAlias(new String[] {"RSA", "EC", "EdDSA"}, null, null);
+    try {
+      Proof latest =
+          new Proof(
+              manager.getCertificateChain(alias)[0], KeyProof.of(manager.getPrivateKey(alias)));
+      proofs = proofs.isEmpty() ? List.of(latest) : List.of(latest, proofs.get(0));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("a key that was checked cannot sign", e);
     }
   }
 
