@@ -29,10 +29,17 @@ public final class Answer implements AutoCloseable {
    * @param wholeBytes its items with their values, if it is to be given in one piece
    * @param sortBytes the items of ranges that are sorted by something other than their keys
    * @param inParts measures the items of a longer answer; null refuses it
+   * @param pageBytes the keys and values of a range in the order of keys, unless it has one item.
+   *     The range ends there as at its limit
    */
-  public record Limits(long wholeBytes, long sortBytes, ItemBytes inParts) {
+  public record Limits(long wholeBytes, long sortBytes, ItemBytes inParts, long pageBytes) {
     /** In one piece, however long. */
     public static final Limits NONE = new Limits(Long.MAX_VALUE, Long.MAX_VALUE, null);
+
+    /** Ranges end only at their limits. */
+    public Limits(long wholeBytes, long sortBytes, ItemBytes inParts) {
+      this(wholeBytes, sortBytes, inParts, Long.MAX_VALUE);
+    }
   }
 
   private final Store store;
@@ -120,7 +127,9 @@ public final class Answer implements AutoCloseable {
     while (measured < plan.lookups().size()) {
       if (selections.size() == measured) {
         Result.Lookup lookup = plan.lookups().get(measured);
-        selections.add(new Selection(store, lookup.range(), lookup.view(), limits.inParts()));
+        selections.add(
+            new Selection(
+                store, lookup.range(), lookup.view(), limits.inParts(), limits.pageBytes()));
       }
       Selection selection = selections.get(measured);
       if (isInParts) {

@@ -22,9 +22,9 @@ final class Selection {
   private final Range range;
   private final View view;
   private final ItemBytes itemBytes;
-  private final long limit;
+  private long limit; // Lowered to the items so far when the page is full.
   // As in etcd: without a direction or a filter, the first keys are taken before they are sorted.
-  private final long candidatesMax;
+  private long candidatesMax;
   private final Ranking ranking; // Null in the order of keys, up or down.
 
   private KeyWalk walk;
@@ -33,6 +33,7 @@ final class Selection {
   private long candidates;
   private long count = -1; // Until it is measured.
 
+  private long pageBytesLeft;
   private long items;
   private long memoryBytes; // Of the items with their values.
   private long bytes; // By itemBytes.
@@ -45,8 +46,10 @@ final class Selection {
    *
    * @param present at which a range without a revision is read
    * @param itemBytes null if the items are not sent in parts
+   * @param pageBytes see {@link Answer.Limits}
    */
-  Selection(Store store, Range range, View present, ItemBytes itemBytes) {
+  Selection(Store store, Range range, View present, ItemBytes itemBytes, long pageBytes) {
+    this.pageBytesLeft = pageBytes;
     this.store = store;
     this.range = range;
     this.view = range.revision() <= 0 ? present : View.after(range.revision());
@@ -95,6 +98,11 @@ final class Selection {
     candidates++;
     if (ranking != null) {
       return ranking.add(version) && candidates < candidatesMax;
+    }
+    pageBytesLeft -= version.key.length() + valueLength(version);
+    if (pageBytesLeft < 0 && items > 0) {
+      limit = items;
+      candidatesMax = candidates;
     }
     if (candidates <= limit) {
       select(version);

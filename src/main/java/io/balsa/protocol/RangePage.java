@@ -14,6 +14,9 @@ import io.balsa.mvcc.command.OpResult;
  * @param revision to read at, 0 for now
  */
 public record RangePage(Bytes prefix, PageToken after, long revision) {
+  /** The field that bounds the keys and values of a page with more than one item. */
+  public static final String MAX_BYTES = "maxBytes";
+
   /**
    * The page that a client asks for.
    *

@@ -242,8 +242,9 @@ public final class Requests {
     boolean keysOnly = fields.flag("keysOnly", false);
     boolean isSerializable = isSerializable(fields);
     RangePage page = RangePage.of(prefix, after, revision(fields));
+    long maxBytes = fields.number(RangePage.MAX_BYTES, 1, Long.MAX_VALUE, Long.MAX_VALUE);
     return new Asked(
-        new Request.Read(page.read(limit, keysOnly), isSerializable),
+        new Request.Read(page.read(limit, keysOnly), isSerializable, null, maxBytes),
         reply -> ReplyJson.page((Reply.Done) reply, page, keysOnly));
   }
 

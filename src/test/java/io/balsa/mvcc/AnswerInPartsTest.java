@@ -69,6 +69,35 @@ class AnswerInPartsTest {
     assertThat(inSeveralParts).as("seed %d", seed).isGreaterThan(10);
   }
 
+  @Test
+  void aRangeEndsAtItsPageBytesAsItWouldAtALimit() {
+    for (int i = 0; i < 500; i++) {
+      change();
+      Op.Range all = Op.Range.of(KeyRange.ALL, 0, random.nextInt(20), random.nextBoolean());
+      long pageBytes = 1 + random.nextInt(100);
+      long fitting = 0;
+      long bytes = 0;
+      for (KeyValue item :
+          ((OpResult.Ranged) ((Result.Written) Whole.read(store, all)).result()).items()) {
+        bytes += item.key().length() + item.value().length();
+        fitting += bytes <= pageBytes ? 1 : 0;
+      }
+      Op limited = Op.Range.of(KeyRange.ALL, 0, Math.max(1, fitting), all.keysOnly());
+      OpResult expected = ((Result.Written) Whole.read(store, limited)).result();
+
+      Answer answer = new Answer(store, all, new Answer.Limits(-1, 0, BYTES, pageBytes));
+      while (!answer.step(effort())) {
+        change();
+      }
+
+      Result.InParts parts = (Result.InParts) answer.result();
+      assertThat(parts.with(read(answer, parts.sections().get(0))))
+          .as("seed %d", seed)
+          .isEqualTo(expected);
+      answer.close();
+    }
+  }
+
   private List<KeyValue> read(Answer answer, Result.Section section) {
     List<KeyValue> items = new ArrayList<>();
     while (items.size() < section.items()) {

@@ -139,8 +139,15 @@ public sealed interface Request {
    * @param serializable answers from this member's own state, which may be behind
    * @param inParts null refuses an answer that is too long for the member's memory with {@link
    *     io.balsa.data.Refusal#ANSWER_TOO_LARGE}
+   * @param pageBytes a range in the order of keys ends before the item that would take its keys and
+   *     values above this, but not before its first
    */
-  record Read(Op op, boolean serializable, InParts inParts) implements Request {
+  record Read(Op op, boolean serializable, InParts inParts, long pageBytes) implements Request {
+    /** A read whose ranges end only at their limits. */
+    public Read(Op op, boolean serializable, InParts inParts) {
+      this(op, serializable, inParts, Long.MAX_VALUE);
+    }
+
     /** A read whose answer comes in one piece. */
     public Read(Op op, boolean serializable) {
       this(op, serializable, null);
@@ -148,7 +155,7 @@ public sealed interface Request {
 
     /** The same, whose answer may come in parts. */
     public Read with(InParts parts) {
-      return new Read(op, serializable, parts);
+      return new Read(op, serializable, parts, pageBytes);
     }
 
     @Override

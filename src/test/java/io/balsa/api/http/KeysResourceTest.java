@@ -157,8 +157,8 @@ class KeysResourceTest {
         "GET    | after=               | after: found '', expected the next of a page of the same prefix",
         "GET    | after=!              | after: found '!', expected the next of a page of the same prefix",
         "GET    | after=AQIDBA         | after: found 'AQIDBA', expected the next of a page of the same prefix",
-        "GET    | key=a                | unknown parameter 'key', expected prefix, limit, after, keysOnly, consistency, revision, timeoutMs",
-        "GET    | Prefix=a             | unknown parameter 'Prefix', expected prefix, limit, after, keysOnly, consistency, revision, timeoutMs",
+        "GET    | key=a                | unknown parameter 'key', expected prefix, limit, after, keysOnly, consistency, revision, maxBytes, timeoutMs",
+        "GET    | Prefix=a             | unknown parameter 'Prefix', expected prefix, limit, after, keysOnly, consistency, revision, maxBytes, timeoutMs",
         "GET    | %ff=a                | query: not UTF-8: '0xff'",
         "GET    | prefix=%             | prefix: bad escape '%', expected % and two hexadecimal digits",
       })

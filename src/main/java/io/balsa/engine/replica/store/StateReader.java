@@ -48,12 +48,15 @@ public final class StateReader {
   /** Begins the answer to a read of keys that {@link #check} allows. */
   public KeyAnswer begin(Request.Read read) {
     return new KeyAnswer(
-        new Answer(store(), read.op(), limits(read.inParts())), null, ++lastAnswer);
+        new Answer(store(), read.op(), limits(read.inParts(), read.pageBytes())),
+        null,
+        ++lastAnswer);
   }
 
   /** Begins the answer to the write that was applied just now. */
   public KeyAnswer begin(Result.Unread written, WriteKind kind) {
-    return new KeyAnswer(new Answer(store(), written, limits(kind.inParts())), kind, ++lastAnswer);
+    return new KeyAnswer(
+        new Answer(store(), written, limits(kind.inParts(), Long.MAX_VALUE)), kind, ++lastAnswer);
   }
 
   /** Begins a list. Its caller is checked when it is made. */
@@ -69,11 +72,12 @@ public final class StateReader {
     return new ListAnswer(heapBytes, checked, ++lastAnswer);
   }
 
-  private Answer.Limits limits(Request.InParts inParts) {
+  private Answer.Limits limits(Request.InParts inParts, long pageBytes) {
     long max = memory.largeBytesMax();
     return inParts == null
-        ? new Answer.Limits(max, max, null)
-        : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
+        ? new Answer.Limits(max, max, null, pageBytes)
+        : new Answer.Limits(
+            Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes(), pageBytes);
   }
 
   public Reply auth(Request.AuthLook look, Credentials by) {
