@@ -100,7 +100,11 @@ final class GetCommand implements Callable<Integer> {
             .setKeysOnly(keysOnly || countOnly)
             .setLimit((int) Math.max(1, Math.min(wanted, RangeOptions.LIMIT_MAX)));
     try (Cluster cluster = options.open(spec)) {
-      print(cluster, new PageReader(page -> read(cluster, key, end, page), range), wanted);
+      PageReader pages =
+          revision == 0 && isPrefix
+              ? new PageReader(cluster.commands()::page, range)
+              : PageReader.byKeys(page -> read(cluster, key, end, page), range);
+      print(cluster, pages, wanted);
     }
     return BalsaCommand.OK;
   }
@@ -110,9 +114,6 @@ final class GetCommand implements Callable<Integer> {
    * one key or with old ones.
    */
   private Future<RangeResult> read(Cluster cluster, Buffer key, Buffer end, RangeOptions page) {
-    if (revision == 0 && isPrefix) {
-      return cluster.client().range(page);
-    }
     if (revision == 0 && isOneValue()) {
       return cluster
           .client()

@@ -19,6 +19,9 @@ import java.util.stream.StreamSupport;
 /** Pulls the items of a range from the client's stream in batches, for a thread that blocks. */
 final class Scan extends Spliterators.AbstractSpliterator<Item> {
   private static final int BATCH_ITEMS = 64;
+  private static final long BATCH_BYTES = 1 << 20; // A batch ends with the item that reaches it.
+
+  private record Batch(List<Item> items, boolean isLast) {}
 
   private final Loop loop;
   private final Supplier<ReadStream<KeyValue>> source;
@@ -32,7 +35,8 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
   private ReadStream<KeyValue> stream; // Null until the first batch.
   private final List<Item> arrived = new ArrayList<>();
   private final Promise<Void> ended = Promise.promise();
-  private Promise<List<Item>> batch;
+  private long arrivedBytes;
+  private Promise<Batch> batch;
 
   private Scan(Loop loop, Supplier<ReadStream<KeyValue>> source) {
     super(Long.MAX_VALUE, ORDERED | NONNULL);
@@ -61,9 +65,9 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
     }
     if (!unread.hasNext() && hasMore) {
       try {
-        List<Item> items = loop.read(this::nextBatch).get();
-        hasMore = items.size() == BATCH_ITEMS;
-        unread = items.iterator();
+        Batch next = loop.read(this::nextBatch).get();
+        hasMore = !next.isLast();
+        unread = next.items().iterator();
       } catch (RuntimeException e) {
         failure = e;
         throw e;
@@ -76,10 +80,9 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
     return true;
   }
 
-  /** A batch that is not full is the last. */
-  private Future<List<Item>> nextBatch() {
+  private Future<Batch> nextBatch() {
     if (ended.future().isComplete()) {
-      return ended.future().map(List.of());
+      return ended.future().map(new Batch(List.of(), true));
     }
     batch = Promise.promise();
     if (stream == null) {
@@ -93,7 +96,9 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
 
   private void add(KeyValue item) {
     arrived.add(new Item(item));
-    if (arrived.size() == BATCH_ITEMS) {
+    arrivedBytes += item.key().length() + item.value().length();
+    if (arrived.size() == BATCH_ITEMS || arrivedBytes >= BATCH_BYTES) {
+      stream.pause();
       flush();
     }
   }
@@ -101,6 +106,7 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
   private void flush() {
     List<Item> items = List.copyOf(arrived);
     arrived.clear();
-    batch.tryComplete(items);
+    arrivedBytes = 0;
+    batch.tryComplete(new Batch(items, ended.future().isComplete()));
   }
 }

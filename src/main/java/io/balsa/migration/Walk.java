@@ -11,7 +11,7 @@ import java.util.HexFormat;
 
 /** Reads all keys of a store at one revision, in order and page by page. Counts and hashes them. */
 final class Walk {
-  private static final int FIRST_PAGE_KEYS = 16;
+  private static final int GROWTH = 4; // A longer step could meet far larger values.
   private static final int PAGE_KEYS_MAX = 1_000;
   private static final long PAGE_BYTES = 1 << 20;
 
@@ -20,7 +20,7 @@ final class Walk {
   private final MessageDigest digest = Sha256.digest();
   private final Deque<KeyValue> page = new ArrayDeque<>();
   private KeySpan rest;
-  private long pageKeys = FIRST_PAGE_KEYS;
+  private long pageKeys = 1; // etcd's API cannot bound a page by bytes.
   private boolean more = true;
   private long keys;
   private long bytes;
@@ -85,8 +85,8 @@ final class Walk {
     more = response.getMore();
     if (!page.isEmpty()) {
       rest = rest.after(page.getLast().getKey());
-      pageKeys =
-          Math.max(1, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * page.size() / Math.max(1, pageBytes)));
+      long fitting = PAGE_BYTES * page.size() / Math.max(1, pageBytes);
+      pageKeys = Math.max(1, Math.min(fitting, Math.min(PAGE_KEYS_MAX, pageKeys * GROWTH)));
     }
   }
 

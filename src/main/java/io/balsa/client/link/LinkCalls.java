@@ -73,14 +73,28 @@ public final class LinkCalls {
   }
 
   public static LinkCall<RangeResult> range(RangeOptions page) {
+    return range(page, null);
+  }
+
+  /**
+   * A page whose keys and values take at most so many bytes, unless it has one item.
+   *
+   * @param maxBytes null for no bound. Members before 0.6.0 refuse any other
+   */
+  public static LinkCall<RangeResult> range(RangeOptions page, Long maxBytes) {
     RangeOptions options = new RangeOptions(page); // The result is read with them.
     Bytes prefix = Bytes.wrap(options.getPrefix().getBytes());
     return of(
         RequestKind.RANGE,
         Effect.READ,
-        new Remote<>(options::toJson, RangeResult::new),
+        new Remote<>(
+            () ->
+                maxBytes == null
+                    ? options.toJson()
+                    : options.toJson().put(RangePage.MAX_BYTES, maxBytes),
+            RangeResult::new),
         new Local<>(
-            () -> LocalFields.range(prefix, options),
+            () -> LocalFields.range(prefix, options, maxBytes),
             reply ->
                 LocalResults.page(
                     reply,

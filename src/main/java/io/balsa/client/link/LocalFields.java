@@ -10,6 +10,7 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.Txn;
 import io.balsa.data.Bytes;
 import io.balsa.protocol.Fields;
+import io.balsa.protocol.RangePage;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,8 +50,9 @@ final class LocalFields extends Fields {
     return of("key", key).optional("ifModRevision", options.getIfModRevision());
   }
 
-  static Fields range(Bytes prefix, RangeOptions options) {
+  static Fields range(Bytes prefix, RangeOptions options, Long maxBytes) {
     return of("prefix", prefix)
+        .optional(RangePage.MAX_BYTES, maxBytes)
         .with("limit", options.getLimit())
         .optional("after", options.getAfter())
         .with("keysOnly", options.isKeysOnly())

@@ -89,6 +89,11 @@ public final class CommandClient {
     return link.send(LinkCalls.query(machine, query));
   }
 
+  /** As {@link LinkCalls#range(RangeOptions, Long)}. */
+  public Future<RangeResult> page(RangeOptions page, Long maxBytes) {
+    return link.send(LinkCalls.range(page, maxBytes));
+  }
+
   /** As {@link CommandLink#range}. */
   public Future<RangeResult> range(Buffer key, Buffer end, RangeOptions page) {
     return link.range(key, end, page);

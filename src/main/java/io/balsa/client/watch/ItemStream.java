@@ -4,7 +4,6 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.link.Channel;
-import io.balsa.client.link.LinkCalls;
 
 /** All items of a range at one revision. Reads a page when the reader has taken the last one. */
 public final class ItemStream extends PlainStream<KeyValue> {
@@ -15,7 +14,7 @@ public final class ItemStream extends PlainStream<KeyValue> {
 
   public ItemStream(Channel channel, RangeOptions options) {
     super(channel.context());
-    this.pages = new PageReader(page -> channel.send(LinkCalls.range(page)), options);
+    this.pages = new PageReader(channel, options);
   }
 
   @Override

@@ -86,8 +86,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     Buffer prefix = options.getPrefix() == null ? Buffer.buffer() : options.getPrefix();
     pages =
         new PageReader(
-            page -> channel.send(LinkCalls.range(page)),
-            new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
+            channel, new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
     known.rewind();
     readPage();
   }
