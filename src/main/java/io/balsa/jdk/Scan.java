@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import java.util.function.Function;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyValue;
 import io.vertx.core.Future;
@@ -36,6 +37,7 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
   private final List<Item> arrived = new ArrayList<>();
   private final Promise<Void> ended = Promise.promise();
   private long arrivedBytes;
+  private Runnable progress;
   private Promise<Batch> batch;
 
   private Scan(Loop loop, Supplier<ReadStream<KeyValue>> source) {
@@ -51,11 +53,15 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
 
   static Call<List<Item>> all(Loop loop, BalsaClient client, String prefix) {
     Objects.requireNonNull(prefix, "prefix");
-    return loop.read(
-        () ->
-            client
-                .scan(prefix)
-                .collect(Collectors.mapping(Item::new, Collectors.toUnmodifiableList())));
+    return loop.readPages(
+        progress -> {
+          Function<KeyValue, Item> take =
+              item -> {
+                progress.run();
+                return new Item(item);
+              };
+          return client.scan(prefix).collect(Collectors.mapping(take, Collectors.toUnmodifiableList()));
+        });
   }
 
   @Override
@@ -65,7 +71,7 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
     }
     if (!unread.hasNext() && hasMore) {
       try {
-        Batch next = loop.read(this::nextBatch).get();
+        Batch next = loop.readPages(this::nextBatch).get();
         hasMore = !next.isLast();
         unread = next.items().iterator();
       } catch (RuntimeException e) {
@@ -80,7 +86,8 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
     return true;
   }
 
-  private Future<Batch> nextBatch() {
+  private Future<Batch> nextBatch(Runnable ofCall) {
+    progress = ofCall;
     if (ended.future().isComplete()) {
       return ended.future().map(new Batch(List.of(), true));
     }
@@ -96,6 +103,7 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
 
   private void add(KeyValue item) {
     arrived.add(new Item(item));
+    progress.run();
     arrivedBytes += item.key().length() + item.value().length();
     if (arrived.size() == BATCH_ITEMS || arrivedBytes >= BATCH_BYTES) {
       stream.pause();

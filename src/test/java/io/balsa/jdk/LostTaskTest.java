@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.vertx.core.Promise;
 import static io.balsa.jdk.Stores.done;
 import static io.balsa.jdk.Stores.failure;
 import static io.balsa.kit.Await.await;
@@ -309,6 +310,29 @@ class LostTaskTest {
         resume.release();
       }
       patient.forEach(Stores::done);
+    }
+  }
+
+  @Test
+  void aShortageDoesNotCutAListWhosePagesKeepComing() {
+    start(Stores.settings(directory));
+    ClientSettings remote =
+        new ClientSettings().endpoints(Stores.url(member)).requestTimeout(Duration.ofSeconds(1));
+    try (BalsaStore client = BalsaStore.connect(remote)) {
+      Loop loop = client.loop();
+      CompletionStage<Void> paging =
+          loop.readPages(
+                  progress -> {
+                    loop.vertx().setPeriodic(100, page -> progress.run());
+                    return loop.vertx().timer(4_000);
+                  })
+              .stage();
+      CompletionStage<Void> lost = loop.readPages(any -> Promise.<Void>promise().future()).stage();
+
+      shortenHeap();
+
+      assertThat(failure(lost)).hasMessageContaining("the heap was full");
+      done(paging);
     }
   }
 
