@@ -32,7 +32,7 @@
     <vertx.version>5.2.3</vertx.version>
     <!-- Older than Vert.x; only the clients that it generates are used. -->
     <vertx-grpc-plugin.version>5.0.7</vertx-grpc-plugin.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The protobuf of grpc-java. Code that is generated and compiled with it also runs with newer
          ones, but not the other way round. -->
     <protobuf.oldest>3.25.8</protobuf.oldest>
@@ -93,7 +93,7 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.2.21.Final</version>
+        <version>4.2.22.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -107,7 +107,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
-        <version>1.18.0</version>
+        <version>1.18.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -126,10 +126,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- The version that jetcd needs; that of Vert.x is older. -->
+        <!-- That of Vert.x is older than jetcd needs. -->
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
+      </dependency>
+      <dependency>
+        <!-- That of Vert.x is older than Gson needs. -->
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>2.50.0</version>
       </dependency>
       <dependency>
         <groupId>io.reactivex.rxjava3</groupId>
@@ -258,6 +264,12 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
       <version>4.33.6</version>
+    </dependency>
+    <dependency>
+      <!-- Declared, because dependent projects would get the older version of protobuf-java-util. -->
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>2.15.0</version>
     </dependency>
     <dependency>
       <groupId>at.favre.lib</groupId>
@@ -422,7 +434,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>1.5.0</version>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

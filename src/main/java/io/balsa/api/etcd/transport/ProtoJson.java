@@ -28,6 +28,8 @@ final class ProtoJson {
   // it, and a start after each dot would take quadratic time.
   private static final Pattern CLASS_NAME =
       Pattern.compile("(?<![\\w.])[a-z][a-z0-9.]*+(?<=\\.)[A-Z]\\w*+: ");
+  // Gson ends its messages with a link to its guide for Java programmers.
+  private static final Pattern GUIDE = Pattern.compile("\nSee https://\\S++$");
 
   private ProtoJson() {}
 
@@ -47,7 +49,7 @@ final class ProtoJson {
         JsonObject message = new JsonObject(json);
         return parse(kind, withoutLineBreaks(kind.getDescriptorForType(), message).encode());
       } catch (DecodeException malformed) {
-        throw new InvalidProtocolBufferException(withoutClassNames(e.getMessage()));
+        throw new InvalidProtocolBufferException(withoutJavaDetails(e.getMessage()));
       }
     }
   }
@@ -67,8 +69,8 @@ final class ProtoJson {
     return builder.build().toByteArray();
   }
 
-  private static String withoutClassNames(String message) {
-    return CLASS_NAME.matcher(message).replaceAll("");
+  private static String withoutJavaDetails(String message) {
+    return CLASS_NAME.matcher(GUIDE.matcher(message).replaceFirst("")).replaceAll("");
   }
 
   /**
