@@ -15,8 +15,8 @@ import java.util.List;
  * <p>Balsa depends on Vert.x 5.2; an application that imports the Vert.x BOM should use 5.2.3.
  * Later versions may not work, because Balsa uses internal Vert.x classes.
  *
- * <p>Java caches DNS lookups for 30 s. If members change their IP addresses, set the security
- * property {@code networkaddress.cache.ttl} to 0, as {@code balsa server} does.
+ * <p>Java caches DNS lookups for 30 s. If the names in peer URLs change their IP addresses, set the
+ * security property {@code networkaddress.cache.ttl} to 1.
  */
 @VertxGen
 public interface Balsa {

@@ -1,6 +1,5 @@
 package io.balsa.jdk;
 
-import java.util.function.Function;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyValue;
 import io.vertx.core.Future;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Spliterators;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,7 +60,9 @@ final class Scan extends Spliterators.AbstractSpliterator<Item> {
                 progress.run();
                 return new Item(item);
               };
-          return client.scan(prefix).collect(Collectors.mapping(take, Collectors.toUnmodifiableList()));
+          return client
+              .scan(prefix)
+              .collect(Collectors.mapping(take, Collectors.toUnmodifiableList()));
         });
   }
 

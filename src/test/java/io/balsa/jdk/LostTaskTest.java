@@ -1,6 +1,5 @@
 package io.balsa.jdk;
 
-import io.vertx.core.Promise;
 import static io.balsa.jdk.Stores.done;
 import static io.balsa.jdk.Stores.failure;
 import static io.balsa.kit.Await.await;
@@ -27,6 +26,7 @@ import io.balsa.machine.MachineType;
 import io.balsa.machine.State;
 import io.balsa.watchdog.Heap;
 import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.nio.file.Path;
