@@ -45,7 +45,7 @@ public class Mirror extends Subscription {
   }
 
   /** Stays empty, and is never current. */
-  private Mirror(Loop idle) {
+  Mirror(Loop idle) {
     super(idle);
     this.items = new TreeMap<>(Arrays::compareUnsigned);
   }
