@@ -155,6 +155,7 @@ class LayeringTest {
                   "storage.Identity",
                   "engine",
                   "engine.request")),
+          entry("engine.life", List.of("data", "storage.Identity", "engine", "engine.membership")),
           entry(
               "engine.consensus",
               List.of(
@@ -173,6 +174,7 @@ class LayeringTest {
                   "mvcc",
                   "storage..",
                   "engine",
+                  "engine.life",
                   "engine.membership",
                   "engine.request")),
           entry(
@@ -363,6 +365,7 @@ class LayeringTest {
           "port.LazyApi",
           "StartedMember",
           "member.ManagedLife",
+          "member.ManagedRun",
           "member.Member",
           "bus",
           "watchdog",
@@ -416,7 +419,11 @@ class LayeringTest {
           entry("Twins", "closes it to end members that are still starting"));
 
   private static final String[] PURE = {
-    "io.balsa.data", "io.balsa.raft..", "io.balsa.mvcc..", "io.balsa.engine.membership"
+    "io.balsa.data",
+    "io.balsa.raft..",
+    "io.balsa.mvcc..",
+    "io.balsa.engine.membership",
+    "io.balsa.engine.life"
   };
 
   @Test
@@ -436,7 +443,7 @@ class LayeringTest {
             BALSA.stream()
                 .filter(
                     type ->
-                        Stream.of("raft..", "mvcc..", "engine.membership")
+                        Stream.of("raft..", "mvcc..", "engine.membership", "engine.life")
                             .anyMatch(pure -> matches(type, pure)))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(arrow -> !target(arrow).isPrimitive())

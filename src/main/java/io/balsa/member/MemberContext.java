@@ -84,7 +84,7 @@ record MemberContext(
   }
 
   /** A start as another user may have left single files that only that user can open. */
-  private <T> Future<T> explainDenial(Throwable failure) {
+  <T> Future<T> explainDenial(Throwable failure) {
     Path root = config.dataDir().toAbsolutePath().normalize();
     Optional<Path> denied = DeniedAccess.behind(failure).filter(file -> file.startsWith(root));
     return denied.isEmpty()

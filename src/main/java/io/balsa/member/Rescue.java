@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the settings {@code restore-from} and {@code recover} for one {@link ManagedArrival},
- * on the member's context. The work on files runs on a worker, and ends when the arrival is
- * aborted.
+ * Carries out the settings {@code restore-from} and {@code recover} for one {@link ManagedRun}, on
+ * the member's context. The work on files runs on a worker, and ends when the run is aborted.
  */
 final class Rescue {
   private static final Logger LOG = LoggerFactory.getLogger(Rescue.class);

@@ -5,7 +5,8 @@
  * <p>{@link io.balsa.member.Member} owns what lasts: addresses, certificates and client ports. An
  * {@code Incarnation} runs the store, the transport and the engine under one member ID. Between
  * them is a {@code Life}: a {@code ConfiguredLife} has one incarnation, and a {@code ManagedLife}
- * begins another when the data is damaged, or the cluster has forgotten the member.
+ * begins as many as its {@link io.balsa.engine.life.LifeCycle} asks for, each in a {@code
+ * ManagedRun}.
  *
  * <p>{@code JoinDriver} asks the questions of {@link io.balsa.engine.membership.Joining}, which
  * decides.

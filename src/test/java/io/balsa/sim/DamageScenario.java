@@ -7,6 +7,18 @@ import java.util.List;
 
 /** A disk that has lost anything makes a new member. */
 enum DamageScenario implements ManagedScenario {
+  AN_ERROR_RESTARTS_THE_MEMBER_FROM_ITS_DISK {
+    @Override
+    public void play(ManagedWorld world) {
+      SimHost host = world.any(world.deploy(3));
+      long id = host.memberId();
+      ((ManagedProcess) host.process).loseTask();
+      world.settle();
+      assertThat(host.memberId()).isEqualTo(id);
+      assertThat(world.counts).containsEntry("restarted after an error", 1);
+    }
+  },
+
   /** tigerbeetle#2767. */
   WIPED_DISK {
     @Override

@@ -1,7 +1,13 @@
 package io.balsa.sim;
 
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.disk.ManagedDirectory;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.life.Failure;
+import io.balsa.engine.life.Run;
+import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
@@ -20,31 +26,35 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/**
- * One run of a process with {@code membership=managed}, from taking the data directory until the
- * engine ends. It carries out the shipped steps in the order of {@code ManagedLife}.
- */
-final class ManagedProcess extends SimProcess {
+/** Carries out the steps of one {@link Run} of a {@link ManagedInstance}, on simulated parts. */
+final class ManagedProcess extends SimProcess implements Run {
   static final String DAMAGED_TWICE = "damaged twice";
 
   private final ManagedSettings managed;
   private final Votes votes;
   private final ManagedFlaw flaw;
-
   private final ManagedWorld platform;
-  private final Optional<Newcomer> rebirth;
+  private final ManagedInstance instance;
+  private final long openNanos;
+  private ManagedProcess former; // The run before this one, until this one has opened; or null.
+  private Runnable afterOpening;
+  private MemberStore store; // This and the next are null until the data is read.
+  private MemberStart start;
+  private boolean asks = true;
+  private boolean isReleasing;
 
-  /**
-   * @param rebirth present if the run before has found that the data must not be used
-   */
-  ManagedProcess(SimHost host, Optional<Newcomer> rebirth) {
+  /** A run that has its port for so long before it answers. */
+  ManagedProcess(SimHost host, ManagedInstance instance, ManagedProcess former, long openNanos) {
     super(host);
     this.managed = host.managed.orElseThrow();
     this.platform = (ManagedWorld) host.world;
     this.flaw = platform.planted;
     this.votes = platform.votes;
-    this.rebirth = rebirth;
+    this.instance = instance;
+    this.former = former;
+    this.openNanos = openNanos;
   }
 
   @Override
@@ -52,53 +62,201 @@ final class ManagedProcess extends SimProcess {
     return candidate.isPresent() || engine != null;
   }
 
-  @Override
-  void arrive() throws StorageException {
-    if (rebirth.orElse(null) instanceof Newcomer.Damaged damage) {
-      heal(damage);
-      return;
-    }
-    if (rebirth.isPresent()) {
-      join(rebirth.get());
-      return;
-    }
-    Optional<Identity> stored = directory.identity();
-    if (stored.isPresent()) {
-      resume(stored.get());
-    } else if (hasFormerData()) { // A crash has interrupted its rejoining.
-      join(new Newcomer.Damaged(Optional.empty()));
-    } else {
-      join(new Newcomer.Empty(new MembershipNotes(directory).candidate()));
-    }
-  }
-
-  private boolean hasFormerData() {
-    try {
-      return directory.hasFormerData();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void resume(Identity identity) throws StorageException {
-    MemberStore store = disk.open(directory, identity, world.random);
-    MemberStart start = read(store);
-    long sinceNanos = world.timeline.now();
-
-    List<SimProcess> witnesses = witnesses(identity, start.holdings());
-    drive(
-        Joining.ofReturning(
-            settings, managed, identity, flaw.holdings(start.holdings()), world.random),
-        last -> {
-          if (last instanceof JoinStep.Outdated outdated) {
-            throw new MembershipNotes(directory).disqualify(outdated.reason());
+  private void step(long nanos, Action work) {
+    later(
+        nanos,
+        () -> {
+          if (!isReleasing) {
+            work.run();
           }
-          if (last instanceof JoinStep.Replaced replaced) {
-            runAgain(Optional.of(new Newcomer.Replaced(replaced.successor())));
+        });
+  }
+
+  private void fail(Failure.Kind kind, Throwable cause) {
+    instance.cycle.failed(this, new Failure(kind, cause));
+  }
+
+  /** An error costs its engine a task. */
+  void loseTask() {
+    later(0, () -> fail(Failure.Kind.ERROR, new OutOfMemoryError("simulated")));
+  }
+
+  // ---- The directory
+
+  private ManagedDirectory files() {
+    return new ManagedDirectory(directory, instance.healings);
+  }
+
+  /** New data takes the place of the old at once, as it does by a rename. */
+  private void useDisk(SimDisk other) {
+    disk = other;
+    host.disk = other;
+  }
+
+  @Override
+  public void recover(RecoveryOrder order, Runnable then) {
+    step(
+        0,
+        () -> {
+          if (platform.rescues.failsToRecover) {
+            world.count("failed to recover");
+          } else {
+            useDisk(platform.rescues.recover(former));
+          }
+          then.run();
+        });
+  }
+
+  @Override
+  public void open(Runnable then) {
+    former = null;
+    afterOpening = then;
+    start(openNanos);
+  }
+
+  @Override
+  void arrive() {
+    if (!isReleasing) {
+      afterOpening.run();
+    }
+  }
+
+  @Override
+  public void inspect(Consumer<Contents> then) {
+    step(
+        0,
+        () -> {
+          try {
+            then.accept(files().inspect());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  @Override
+  public void permitHealing(String damage, Consumer<Optional<Identity>> then) {
+    step(
+        0,
+        () -> {
+          Optional<Identity> stored;
+          try {
+            stored = files().permitHealing(damage);
+          } catch (StorageException e) {
+            world.count(DAMAGED_TWICE);
+            fail(Failure.Kind.STORAGE, new StorageException(DAMAGED_TWICE));
             return;
           }
-          hadWitness = witnesses.stream().anyMatch(each -> couldAsk(each, sinceNanos));
-          serve(store, start, (JoinStep.Admitted) last);
+          then.accept(stored);
+        });
+  }
+
+  @Override
+  public void setAsideDamaged(Runnable then) {
+    step(
+        0,
+        () -> {
+          files().setAsideDamaged();
+          world.count("healed");
+          useDisk(new SimDisk(disk.files));
+          disk.healedMillis = world.wallMillis();
+          then.run();
+        });
+  }
+
+  @Override
+  public void setAsideReplaced(Runnable then) {
+    step(
+        0,
+        () -> {
+          files().setAsideReplaced();
+          world.count("followed");
+          useDisk(new SimDisk(disk.files));
+          then.run();
+        });
+  }
+
+  @Override
+  public void restore(JoinStep.Restore restore, Runnable then) {
+    step(
+        world.millis(2_000),
+        () -> {
+          useDisk(platform.rescues.restore(this, restore.identity()));
+          directory = DataDir.open(disk.files, SimDisk.DIRECTORY);
+          read(restore.identity());
+          then.run();
+        });
+  }
+
+  @Override
+  public void create(JoinStep.Admitted admitted, Runnable then) {
+    disk.foundedBlind =
+        admitted.cluster().isEmpty()
+            && world.hosts.stream().noneMatch(each -> each.disk.history != null);
+    if (flaw != ManagedFlaw.HEALS_UNDER_OLD_ID || disk.healedMillis == 0) {
+      world.histories.admitted(this, admitted);
+    }
+    step(
+        world.millis(100),
+        () -> {
+          read(admitted.identity());
+          disk.clusterId = admitted.identity().clusterId();
+          step(world.millis(20), then::run);
+        });
+  }
+
+  private void read(Identity identity) throws StorageException {
+    store = disk.open(directory, identity, world.random);
+    start = MemberStart.ofManaged(store, settings, ValueOptions.of(0), world.random);
+  }
+
+  @Override
+  public void disqualify(JoinStep.Outdated outdated) {
+    step(
+        0,
+        () -> {
+          throw files().notes().disqualify(outdated.reason());
+        });
+  }
+
+  @Override
+  public void refuse(JoinStep.Refused refused) {
+    world.count("refused to join");
+    step(0, () -> fail(Failure.Kind.STORAGE, files().notes().refuse(refused)));
+  }
+
+  @Override
+  void damaged(String reason) {
+    Violation.unless(
+        disk.hasRelatives || disk.isCorrupt, "%s gives up a sound disk: %s", host.name, reason);
+    world.note(host.name + " is damaged: " + reason);
+    fail(Failure.Kind.DAMAGE, new StorageException(reason));
+  }
+
+  @Override
+  public void findDirectoryGone(Consumer<Optional<String>> then) {
+    instance.later(() -> then.accept(files().findGone()));
+  }
+
+  // ---- Questions to peers
+
+  @Override
+  public void resume(Identity identity, Consumer<JoinStep> then) {
+    step(
+        0,
+        () -> {
+          read(identity);
+          long sinceNanos = world.timeline.now();
+          List<SimProcess> witnesses = witnesses(identity, start.holdings());
+          drive(
+              Joining.ofReturning(
+                  settings, managed, identity, flaw.holdings(start.holdings()), world.random),
+              last -> {
+                hadWitness =
+                    last instanceof JoinStep.Admitted
+                        && witnesses.stream().anyMatch(each -> couldAsk(each, sinceNanos));
+                then.accept(last);
+              });
         });
   }
 
@@ -124,139 +282,80 @@ final class ManagedProcess extends SimProcess {
         && !world.wasCutSince(sinceNanos, url, other.url);
   }
 
-  private void heal(Newcomer.Damaged found) throws StorageException {
-    if (disk.healedMillis != 0
-        && world.wallMillis() - disk.healedMillis < ManagedWorld.DAY_MILLIS) {
-      world.count(DAMAGED_TWICE);
-      host.ended(DAMAGED_TWICE);
-    } else if (flaw == ManagedFlaw.HEALS_UNDER_OLD_ID) {
-      setAside();
-      resume(found.former().orElseThrow());
-    } else {
-      join(found);
+  @Override
+  public void enroll(Newcomer newcomer, Consumer<JoinStep> then) {
+    if (flaw == ManagedFlaw.HEALS_UNDER_OLD_ID && newcomer instanceof Newcomer.Damaged damaged) {
+      Optional<ClusterDescription> cluster =
+          platform.running().get(0).engine.streams.gate.reception().describe();
+      step(0, () -> then.accept(new JoinStep.Admitted(damaged.former().orElseThrow(), cluster)));
+      return;
     }
+    step(
+        0,
+        () ->
+            drive(
+                Joining.ofManaged(
+                    settings,
+                    managed,
+                    newcomer,
+                    world.random,
+                    world::wallMillis,
+                    () -> platform.rescues.offer(host)),
+                then::accept));
   }
 
-  private void join(Newcomer newcomer) throws StorageException {
-    drive(
-        Joining.ofManaged(
-            settings,
-            managed,
-            newcomer,
-            world.random,
-            world::wallMillis,
-            () -> platform.rescues.offer(host)),
-        last -> {
-          if (last instanceof JoinStep.Restore restore) {
-            candidate = Optional.empty();
-            later(
-                world.millis(2_000),
-                () -> foundOn(platform.rescues.restore(this, restore.identity())));
-            return;
-          }
-          JoinStep.Admitted admitted = (JoinStep.Admitted) last;
-          candidate = Optional.empty();
-          disk.foundedBlind =
-              admitted.cluster().isEmpty()
-                  && world.hosts.stream().noneMatch(each -> each.disk.history != null);
-          if (newcomer instanceof Newcomer.Replaced) {
-            follow();
-          } else if (rebirth.isPresent()) {
-            setAside();
-          }
-          world.histories.admitted(this, admitted);
-          later(world.millis(100), () -> create(admitted));
-        });
-  }
-
-  private void create(JoinStep.Admitted admitted) throws StorageException {
-    MemberStore store = disk.open(directory, admitted.identity(), world.random);
-    disk.clusterId = admitted.identity().clusterId();
-    later(world.millis(20), () -> serve(store, read(store), admitted));
-  }
-
-  private void setAside() throws StorageException {
-    directory.setAside(DataDir.DAMAGED);
-    world.count("healed");
-    disk = new SimDisk(disk.files);
-    disk.healedMillis = world.wallMillis();
-    host.disk = disk;
-  }
-
-  private void follow() throws StorageException {
-    directory.setAside(DataDir.REPLACED);
-    world.count("followed");
-    disk = new SimDisk(disk.files);
-    host.disk = disk;
-  }
-
-  /** The new data takes the place of the old at once, as it does by a rename. */
-  private void foundOn(SimDisk founded) {
-    host.disk = founded;
-    runAgain(Optional.empty());
-  }
-
-  private MemberStart read(MemberStore store) throws StorageException {
-    return MemberStart.ofManaged(store, settings, ValueOptions.of(0), world.random);
-  }
-
-  private void serve(MemberStore store, MemberStart start, JoinStep.Admitted admitted)
-      throws StorageException {
-    candidate = Optional.empty();
-    world.histories.started(this, store);
-    engine = new SimEngine(this, store, start);
-    admitted.cluster().ifPresentOrElse(engine::introduce, engine::begin);
+  @Override
+  public void keepInTouch(Consumer<JoinStep> then) {
     if (flaw != ManagedFlaw.NO_LOOKOUT) {
-      drive(
-          new Lookout(settings, managed, engine.identity, engine.streams.gate, engine),
-          this::restartFor);
-    }
-  }
-
-  private void restartFor(JoinStep step) throws StorageException {
-    if (step instanceof JoinStep.Recover) {
-      foundOn(platform.rescues.recover(this));
-    } else if (step instanceof JoinStep.Replaced replaced) {
-      runAgain(Optional.of(new Newcomer.Replaced(replaced.successor())));
-    } else {
-      world.count("forgotten");
-      runAgain(Optional.empty());
+      Joining lookout =
+          new Lookout(settings, managed, engine.identity, engine.streams.gate, engine);
+      step(0, () -> drive(lookout, then::accept));
     }
   }
 
   @Override
-  void damaged(String reason) {
-    Violation.unless(
-        disk.hasRelatives || disk.isCorrupt, "%s gives up a sound disk: %s", host.name, reason);
-    world.note(host.name + " is damaged: " + reason);
-    runAgain(Optional.of(new Newcomer.Damaged(former())));
-  }
-
-  private Optional<Identity> former() {
-    try {
-      return directory.identity();
-    } catch (StorageException e) {
-      return Optional.empty();
+  void follow(JoinStep last, Ending ending) throws StorageException {
+    candidate = Optional.empty();
+    if (last instanceof JoinStep.Forgotten) {
+      world.count("forgotten");
+    }
+    if (asks) {
+      ending.take(last);
     }
   }
 
-  private void runAgain(Optional<Newcomer> found) {
-    if (isStopping() || host.managed.isEmpty()) {
-      host.ended(null);
-    } else {
-      host.goOnWith(new ManagedProcess(host, found));
-    }
+  @Override
+  public void endQuestions() {
+    asks = false;
+  }
+
+  @Override
+  Map<String, PeerAnswer> perceived(Map<String, PeerAnswer> answers) {
+    return flaw.answers(answers);
+  }
+
+  // ---- The engine
+
+  @Override
+  public void startEngine(Optional<ClusterDescription> cluster, Runnable then) {
+    step(
+        0,
+        () -> {
+          world.histories.started(this, store);
+          engine = new SimEngine(this, store, start);
+          cluster.ifPresentOrElse(engine::introduce, engine::begin);
+          then.run();
+        });
+  }
+
+  @Override
+  boolean isStopping() {
+    return instance.isStopping();
   }
 
   @Override
   void shutDown(Runnable exited) {
-    super.shutDown(
-        () -> {
-          if (engine != null) {
-            votes.exits(engine);
-          }
-          exited.run();
-        });
+    instance.shutDown(exited);
     if (flaw == ManagedFlaw.EXITS_WITHOUT_DISMISSAL) {
       exitOnceDemoted();
     }
@@ -271,7 +370,47 @@ final class ManagedProcess extends SimProcess {
   }
 
   @Override
-  Map<String, PeerAnswer> perceived(Map<String, PeerAnswer> answers) {
-    return flaw.answers(answers);
+  public void announceStop() {
+    engine.toReplica(new ReplicaInput.Leave());
+  }
+
+  @Override
+  void dismissed() {
+    instance.cycle.dismissed(this);
+  }
+
+  @Override
+  void removed() {
+    instance.cycle.removed(this);
+  }
+
+  @Override
+  public void beginStop() {
+    engine.toRaft(new RaftInput.Stopping());
+  }
+
+  @Override
+  public void refuseCalls() {
+    if (engine != null) {
+      engine.toReplica(new ReplicaInput.Stop());
+    }
+  }
+
+  @Override
+  public void release(boolean hasFailed, Consumer<Released> then) {
+    isReleasing = true;
+    Runnable end =
+        () -> {
+          if (engine != null && isStopping()) {
+            votes.exits(engine);
+          }
+          instance.released();
+          instance.later(() -> then.accept(new Released(true, Optional.empty())));
+        };
+    if (hasFailed || engine == null || !engine.isRunning()) {
+      later(0, end::run);
+    } else {
+      engine.handOver(end);
+    }
   }
 }

@@ -28,6 +28,21 @@ enum RescueScenario implements ManagedScenario {
     }
   },
 
+  /** The old member goes on, because its disk may have the last copy. */
+  A_FAILED_RECOVERY_IS_REPEATED {
+    @Override
+    public void play(ManagedWorld world) {
+      loseThreeOfFive(world).forEach(world::destroy);
+      order(world);
+      world.rescues.failsToRecover = true;
+      world.add(3);
+      world.await("a failure", 60, () -> world.counts.containsKey("failed to recover"));
+      world.rescues.failsToRecover = false;
+      world.settle();
+      assertThat(world.counts).containsEntry("recovered", 1).containsEntry("followed", 1);
+    }
+  },
+
   /** A restart would cost the survivors their disks. */
   NEW_INSTANCES_RELAY_THE_ORDER {
     @Override

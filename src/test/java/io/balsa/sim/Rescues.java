@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The backups of a {@link ManagedWorld}, and the work on files behind its restores and recoveries.
@@ -38,6 +39,9 @@ final class Rescues {
 
   /** The hosts that cannot read their backup. */
   final Set<SimHost> unreadable = new HashSet<>();
+
+  /** Whether a recovery fails, as for lack of disk space. */
+  boolean failsToRecover;
 
   private final ManagedWorld world;
 
@@ -95,7 +99,7 @@ final class Rescues {
   SimDisk recover(SimProcess survivor) throws StorageException {
     History history = survivor.disk.history;
     List<SimProcess> reached =
-        world.running().stream()
+        Stream.concat(Stream.of(survivor), world.running().stream())
             .filter(each -> each.disk.history == history && !world.isCut(survivor.url, each.url))
             .toList();
     List<Bytes> writes =

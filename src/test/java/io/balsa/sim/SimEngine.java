@@ -282,7 +282,7 @@ final class SimEngine implements Outbox {
 
   @Override
   public void removed() {
-    peerLane.add(() -> process.host.ended("removed")); // After its last messages.
+    peerLane.add(process::removed); // After its last messages.
   }
 
   @Override

@@ -81,13 +81,18 @@ final class SimHost {
         downNanos,
         () -> {
           if (starts == wanted) {
-            process =
-                managed.isPresent()
-                    ? new ManagedProcess(this, Optional.empty())
-                    : new SimProcess(this);
-            process.start(openNanos);
+            start(openNanos);
           }
         });
+  }
+
+  private void start(long openNanos) {
+    if (managed.isPresent()) {
+      new ManagedInstance(this, openNanos).cycle.start();
+    } else {
+      process = new SimProcess(this);
+      process.start(openNanos);
+    }
   }
 
   /** The same with ordinary times. */
@@ -124,11 +129,10 @@ final class SimHost {
     }
   }
 
-  /** Its process has ended one run of the engine, and begins the next. */
+  /** Its process has ended one run of the engine, and may begin the next. */
   void goOnWith(SimProcess next) {
     process.kill();
     process = next;
-    next.start(world.millis(100));
   }
 
   /** Replaces its disk while no process runs. */

@@ -1,6 +1,5 @@
 package io.balsa.sim;
 
-import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
@@ -11,7 +10,6 @@ import io.balsa.engine.membership.JoinRequest;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
-import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.engine.membership.PeerQuestion;
@@ -68,7 +66,6 @@ class SimProcess {
   private long pausedUntil;
   private boolean sawWitness; // In the last round of descriptions.
   private Runnable exit; // Null until it begins to stop.
-  private boolean isDismissed;
 
   SimProcess(SimHost host) {
     this.host = host;
@@ -152,7 +149,7 @@ class SimProcess {
     return exit != null;
   }
 
-  /** Announces its stop, waits for its dismissal, and hands over leadership. */
+  /** Hands over leadership, and exits. */
   void shutDown(Runnable exited) {
     boolean wasStopping = isStopping();
     exit = exited;
@@ -163,22 +160,17 @@ class SimProcess {
       later(0, () -> exit.run());
       return;
     }
-    engine.toReplica(new ReplicaInput.Leave());
-    later(
-        ManagedSettings.HANDOVER_MILLIS_MAX * Timeline.MILLIS,
-        () -> {
-          if (!isDismissed) {
-            world.count("stopped without dismissal");
-            dismissed();
-          }
-        });
+    engine.handOver(() -> exit.run());
   }
 
+  /** Its engine says that the others no longer need it. */
   void dismissed() {
-    if (!isDismissed) {
-      isDismissed = true;
-      engine.handOver(() -> exit.run());
-    }
+    throw new Violation(host.name + " is dismissed, but has announced no stop");
+  }
+
+  /** Its engine says that it was removed from its cluster. */
+  void removed() {
+    host.ended("removed");
   }
 
   // ---- Joining
@@ -234,11 +226,18 @@ class SimProcess {
         candidate = ask.candidate();
       }
       later((1 + ask.pauseMillis()) * Timeline.MILLIS, () -> askAll(joining, ask, ending));
-    } else if (step instanceof JoinStep.Refused refused) {
+    } else {
+      follow(step, ending);
+    }
+  }
+
+  /** Takes the last step of a {@link Joining}. */
+  void follow(JoinStep last, Ending ending) throws StorageException {
+    if (last instanceof JoinStep.Refused refused) {
       world.count("refused to join");
       host.ended(new MembershipNotes(directory).refuse(refused).getMessage());
     } else {
-      ending.take(step);
+      ending.take(last);
     }
   }
 

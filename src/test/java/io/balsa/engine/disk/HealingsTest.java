@@ -1,4 +1,4 @@
-package io.balsa.member;
+package io.balsa.engine.disk;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.balsa.member;
+package io.balsa.engine.disk;
 
 import io.balsa.data.Text;
 import io.balsa.storage.DataDir;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Lets a managed member replace its corrupt data at most once a day: a disk that keeps corrupting
  * data needs a person. One thread at a time; waits for the disk.
  */
-final class Healings {
+public final class Healings {
   private static final Logger LOG = LoggerFactory.getLogger(Healings.class);
   private static final String FILE = "healed";
   private static final Duration PAUSE = Duration.ofDays(1);
@@ -25,7 +25,7 @@ final class Healings {
   private final Supplier<Instant> clock;
   private Instant last; // Null for none. Also here, because the directory may be deleted.
 
-  Healings(Supplier<Instant> clock) {
+  public Healings(Supplier<Instant> clock) {
     this.clock = clock;
   }
 

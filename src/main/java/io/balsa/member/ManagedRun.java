@@ -1,0 +1,427 @@
+package io.balsa.member;
+
+import static io.balsa.bus.Steps.ifSucceeded;
+
+import io.balsa.bus.Addresses;
+import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.disk.Healings;
+import io.balsa.engine.disk.ManagedDirectory;
+import io.balsa.engine.life.Failure;
+import io.balsa.engine.life.LifeCycle;
+import io.balsa.engine.life.Run;
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.Newcomer;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.storage.Identity;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.StorageException;
+import io.balsa.verticle.peer.PeerStats;
+import io.balsa.watchdog.ErrorTrap;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the steps of one {@link Run} with files, sockets and verticles, on the context. */
+final class ManagedRun implements Run, Incarnation.Events {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagedRun.class);
+
+  private final MemberContext member;
+  private final ContextInternal context;
+  private final Addresses engine;
+  private final Healings healings;
+  private final LifeCycle cycle;
+  private final Consumer<Runnable> reports;
+  private final Promise<Void> aborted; // Fails to end all questions, and long work on files.
+  private final Promise<Void> released; // Fails if the engine's stop has failed.
+  private final Rescue rescue;
+  private Future<?> step = Future.succeededFuture(); // The last one, which a release waits for.
+  private boolean isReleasing;
+  private ManagedDirectory files; // Null until the directory is taken.
+  private MemberData data; // Null but from its reading until the engine starts: it is large.
+  private Optional<Discovered> discovered = Optional.empty();
+  private volatile Incarnation incarnation; // Null until the engine starts.
+
+  private interface FileWork {
+    void run() throws StorageException;
+  }
+
+  /**
+   * Takes nothing yet.
+   *
+   * @param reports passes an event to the cycle; on the context
+   */
+  ManagedRun(
+      MemberContext member,
+      Addresses engine,
+      Healings healings,
+      LifeCycle cycle,
+      Consumer<Runnable> reports) {
+    this.member = member;
+    this.context = (ContextInternal) member.context();
+    this.engine = engine;
+    this.healings = healings;
+    this.cycle = cycle;
+    this.reports = reports;
+    this.aborted = context.promise();
+    this.released = context.promise();
+    this.rescue = new Rescue(member, aborted.future());
+  }
+
+  private <T> void step(Supplier<Future<T>> work, Consumer<T> then) {
+    Future<T> outcome =
+        context.succeededFuture().compose(none -> work.get()).recover(this::explained);
+    step = outcome;
+    outcome.onComplete(
+        done ->
+            report(
+                () -> {
+                  if (!isReleasing) {
+                    goOn(done, then);
+                  }
+                }));
+  }
+
+  private <T> void goOn(AsyncResult<T> outcome, Consumer<T> then) {
+    if (outcome.failed()) {
+      cycle.failed(this, failure(outcome.cause()));
+      return;
+    }
+    try {
+      then.accept(outcome.result());
+    } catch (RuntimeException | Error e) { // Vert.x would only log it, and the start would hang.
+      cycle.failed(this, failure(e));
+    }
+  }
+
+  private <T> Future<T> explained(Throwable failure) {
+    return files == null || incarnation != null
+        ? Future.failedFuture(failure)
+        : member.explainDenial(failure);
+  }
+
+  private void onFiles(FileWork work, Runnable then) {
+    step(
+        () ->
+            blocking(
+                () -> {
+                  work.run();
+                  return null;
+                }),
+        none -> then.run());
+  }
+
+  private <T> Future<T> blocking(Callable<T> work) {
+    return member.vertx().executeBlocking(work);
+  }
+
+  /** Any thread. */
+  private void report(Runnable event) {
+    context.runOnContext(none -> reports.accept(event));
+  }
+
+  private static Failure failure(Throwable cause) {
+    if (ErrorTrap.stemsFromError(cause)) {
+      return new Failure(Failure.Kind.ERROR, cause);
+    }
+    if (cause instanceof DamagedException) {
+      return new Failure(Failure.Kind.DAMAGE, cause);
+    }
+    return new Failure(
+        cause instanceof StorageException ? Failure.Kind.STORAGE : Failure.Kind.OTHER, cause);
+  }
+
+  // ---- The directory
+
+  @Override
+  public void recover(RecoveryOrder order, Runnable then) {
+    step(() -> rescue.recover(order), none -> then.run());
+  }
+
+  @Override
+  public void open(Runnable then) {
+    step(
+        () ->
+            member.openDirectory(
+                directory -> {
+                  files = new ManagedDirectory(directory, healings);
+                  return Future.succeededFuture();
+                }),
+        none -> then.run());
+  }
+
+  @Override
+  public void inspect(Consumer<Contents> then) {
+    step(() -> blocking(files::inspect), then);
+  }
+
+  @Override
+  public void permitHealing(String damage, Consumer<Optional<Identity>> then) {
+    step(() -> blocking(() -> files.permitHealing(damage)), then);
+  }
+
+  @Override
+  public void setAsideDamaged(Runnable then) {
+    onFiles(files::setAsideDamaged, then);
+  }
+
+  @Override
+  public void setAsideReplaced(Runnable then) {
+    onFiles(files::setAsideReplaced, then);
+  }
+
+  @Override
+  public void restore(JoinStep.Restore restore, Runnable then) {
+    step(
+        () -> rescue.restore(files.directory(), restore).compose(done -> read(restore.identity())),
+        none -> then.run());
+  }
+
+  @Override
+  public void create(JoinStep.Admitted admitted, Runnable then) {
+    Identity identity = admitted.identity();
+    LOG.info(
+        "{} member={} cluster={}",
+        admitted.cluster().isPresent() ? "admitted to the cluster" : "founding a cluster",
+        Long.toHexString(identity.memberId()),
+        Long.toHexString(identity.clusterId()));
+    step(() -> read(identity), none -> then.run());
+  }
+
+  private Future<Void> read(Identity identity) {
+    return blocking(
+            () ->
+                MemberData.open(
+                    member.config(),
+                    files.directory(),
+                    identity,
+                    (store, values) ->
+                        MemberStart.ofManaged(
+                            store, member.joinSettings(), values, new SecureRandom())))
+        .andThen(ifSucceeded(opened -> data = opened))
+        .mapEmpty();
+  }
+
+  @Override
+  public void disqualify(JoinStep.Outdated outdated) {
+    failWith(() -> files.notes().disqualify(outdated.reason()));
+  }
+
+  @Override
+  public void refuse(JoinStep.Refused refused) {
+    failWith(() -> files.notes().refuse(refused));
+  }
+
+  private void failWith(Callable<StorageException> failure) {
+    step(() -> blocking(failure).compose(Future::failedFuture), never -> {});
+  }
+
+  // ---- Questions to peers
+
+  @Override
+  public void resume(Identity stored, Consumer<JoinStep> then) {
+    rescue.noteUnused();
+    Identity named = new Identity(stored.clusterId(), stored.memberId(), member.config().name());
+    step(
+        () ->
+            read(named)
+                .compose(
+                    done ->
+                        ask(
+                            Joining.ofReturning(
+                                member.joinSettings(),
+                                member.managed(),
+                                data.identity(),
+                                data.start().holdings(),
+                                new SecureRandom())))
+                .compose(last -> findDiscovered().map(last)),
+        then);
+  }
+
+  /** While its cluster may have unmanaged members that use Hazelcast. */
+  private Future<?> findDiscovered() {
+    Recovery recovery = data.recovery();
+    boolean isConverting = recovery.knowsMembers() && !recovery.state().membership().isManaged();
+    return isConverting && member.config().hazelcast().isPresent()
+        ? blocking(() -> Discovered.open(files.directory()))
+            .andThen(ifSucceeded(opened -> discovered = Optional.of(opened)))
+        : Future.succeededFuture();
+  }
+
+  @Override
+  public void enroll(Newcomer newcomer, Consumer<JoinStep> then) {
+    if (newcomer instanceof Newcomer.Replaced replaced) {
+      LOG.warn(
+          "joining the recovered cluster as a new member, the old files stay until it is admitted cluster={}",
+          Long.toHexString(replaced.successor()));
+    }
+    step(
+        () ->
+            ask(
+                Joining.ofManaged(
+                    member.joinSettings(),
+                    member.managed(),
+                    newcomer,
+                    new SecureRandom(),
+                    System::currentTimeMillis,
+                    rescue::offer)),
+        then);
+  }
+
+  private Future<JoinStep> ask(Joining joining) {
+    return new JoinDriver(member, joining, aborted.future())
+        .answering(Optional.empty())
+        .asCandidate(files.notes(), line -> report(() -> cycle.waiting(this, line)))
+        .run();
+  }
+
+  @Override
+  public void keepInTouch(Consumer<JoinStep> then) {
+    new JoinDriver(member, incarnation.lookout(), aborted.future())
+        .run()
+        .onComplete(
+            last ->
+                report(
+                    () -> {
+                      if (!aborted.future().isComplete()) {
+                        goOn(last, then);
+                      }
+                    }));
+  }
+
+  @Override
+  public void endQuestions() {
+    aborted.tryFail("the member is stopping");
+  }
+
+  // ---- The engine
+
+  @Override
+  public void startEngine(Optional<ClusterDescription> cluster, Runnable then) {
+    MemberData first = data;
+    incarnation = new Incarnation(member, engine, first.store(), this);
+    data = null;
+    step(
+        () ->
+            incarnation.deploy(
+                first, discovered, () -> Future.succeededFuture(cluster.orElseThrow())),
+        none -> then.run());
+  }
+
+  Future<Void> awaitLeader() {
+    return incarnation.awaitLeader();
+  }
+
+  /** Any thread. */
+  List<PeerStats> peerStats() {
+    Incarnation running = incarnation;
+    return running == null || released.future().isComplete() ? List.of() : running.peerStats();
+  }
+
+  @Override
+  public void announceStop() {
+    LOG.info("announcing the stop name={}", member.config().name());
+    incarnation.leave();
+  }
+
+  @Override
+  public void beginStop() {
+    incarnation.beginStop();
+  }
+
+  @Override
+  public void refuseCalls() {
+    if (incarnation != null) { // Its creation may have failed.
+      incarnation.refuseCalls();
+    }
+  }
+
+  @Override
+  public void release(boolean hasFailed, Consumer<Released> then) {
+    isReleasing = true;
+    step.transform(over -> close()).onComplete(released);
+    Future<Void> awaited =
+        hasFailed
+            ? released.future().timeout(Incarnation.FAILED_STOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+            : released.future();
+    awaited.onComplete(
+        done ->
+            report(
+                () ->
+                    then.accept(
+                        new Released(
+                            released.future().isComplete(),
+                            Optional.ofNullable(done.cause()).map(ManagedRun::failure)))));
+  }
+
+  private Future<Void> close() {
+    if (incarnation != null) {
+      incarnation.beginStop();
+      return incarnation.stop();
+    }
+    Future<Void> store = data == null ? Future.succeededFuture() : member.close(data.store());
+    data = null;
+    return store
+        .eventually(
+            () -> files == null ? Future.succeededFuture() : member.close(files.directory()))
+        .otherwiseEmpty();
+  }
+
+  /** Completes when all is given back. */
+  Future<Void> released() {
+    return released.future();
+  }
+
+  @Override
+  public void findDirectoryGone(Consumer<Optional<String>> then) {
+    blocking(files::findGone)
+        .otherwise(Optional.empty())
+        .onSuccess(gone -> report(() -> then.accept(gone)));
+  }
+
+  void vertxCloses() {
+    if (incarnation != null) {
+      incarnation.vertxCloses();
+    }
+  }
+
+  /** Gives back what it can without an event loop. Any thread; blocks. */
+  void abandon() throws InterruptedException, StorageException {
+    Incarnation running = incarnation;
+    if (running != null) {
+      running.abandon();
+    }
+  }
+
+  @Override
+  public void dismissed() {
+    report(() -> cycle.dismissed(this));
+  }
+
+  @Override
+  public void removed() {
+    report(() -> cycle.removed(this));
+  }
+
+  @Override
+  public void failed(Throwable cause) {
+    report(
+        () -> {
+          if (!cycle.failed(this, failure(cause))) {
+            LOG.warn("failure during a stop reason={}", cause.toString());
+          }
+        });
+  }
+}
