@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,7 +30,7 @@ class ConnectionsTest {
   void closesEvenIfVertxNeverConfirmsIt() {
     Connections connections =
         new Connections(
-            neverConfirming(Vertx.class, vertx),
+            neverConfirming(VertxInternal.class, (VertxInternal) vertx),
             new BalsaClientOptions(),
             new HttpClientOptions(),
             (endpoint, silent) -> {},
@@ -41,7 +42,7 @@ class ConnectionsTest {
 
     await(connections.close());
 
-    assertThat(closedClients).hasValue(3);
+    assertThat(closedClients).hasValue(4);
   }
 
   private <T> T neverConfirming(Class<T> type, T target) {
