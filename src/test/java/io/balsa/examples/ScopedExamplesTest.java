@@ -139,13 +139,30 @@ class ScopedExamplesTest {
         throwsAtOnce = false;
         throw new IllegalStateException("planted by the test");
       }
+      if (instance.isClosed) {
+        return CompletableFuture.failedFuture(closed());
+      }
       Run run = new Run(instance, token, new CompletableFuture<>());
       runs.add(run);
       return run.work();
     }
+
+    /** Closing waits for work that is under way. It fails, so that the job stays due. */
+    synchronized void failCallsOf(Instance instance) {
+      if (!example.isRoutine()) {
+        runs.stream()
+            .filter(run -> run.instance().equals(instance))
+            .forEach(run -> run.work().completeExceptionally(closed()));
+      }
+    }
+
+    private static RuntimeException closed() {
+      return new IllegalStateException("the instance is closed");
+    }
   }
 
   private final class Instance implements AutoCloseable {
+    private final Trial trial;
     private final BalsaStore store;
     private final BalsaClient client;
     private Future<?> caller = CompletableFuture.completedFuture(null);
@@ -153,6 +170,7 @@ class ScopedExamplesTest {
     private volatile boolean isClosed;
 
     Instance(Trial trial, String url) {
+      this.trial = trial;
       store = BalsaStore.connect(url);
       client = BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(List.of(url)));
       ScopedExamples examples = new ScopedExamples(token -> trial.begin(this, token));
@@ -217,6 +235,7 @@ class ScopedExamplesTest {
     @Override
     public void close() {
       isClosed = true;
+      trial.failCallsOf(this);
       store.close();
       await(client.close());
       caller.cancel(true);
