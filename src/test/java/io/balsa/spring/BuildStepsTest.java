@@ -58,6 +58,7 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void anUnmanagedMemberLeavesReadinessAloneThoughItsBuildWasManaged() throws IOException {
     Output run =
         runProcessed(
@@ -71,6 +72,7 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void healthIsSwitchedAtRunTime() throws IOException {
     String temporary = "-Dbalsa.autoconfigure=temporary";
 
@@ -81,6 +83,7 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void aBuildForAMemberDoesNotStartOneWhereNoneIsWanted() throws IOException {
     String port = "-Dbalsa.member.listen-peer-urls=" + Ports.freeUrl();
 
@@ -94,6 +97,7 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void aBuildForAClientDoesNotPassForAMember() throws IOException {
     assertRefused(
         runProcessed(List.of(CLIENT), MEMBER),
@@ -102,12 +106,14 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatCannotBeSwitchedOffWarns() throws IOException {
     assertThat(runProcessed(List.of(CLIENT), CLIENT, noCluster()).ok()).doesNotContain(IGNORED);
     assertThat(runProcessed(List.of(CLIENT), noCluster()).ok()).contains(IGNORED, "hasHealth=true");
   }
 
   @Test
+  @Tag("slow")
   void aBuildWithoutTheSwitchWarnsAndRefusesAManagedMemberOfItsOwn() throws IOException {
     assertThat(runProcessed(List.of(OWN_MEMBER)).ok()).doesNotContain(IGNORED);
     assertThat(runProcessed(List.of(OWN_MEMBER), MEMBER).ok()).contains(IGNORED);
@@ -117,6 +123,7 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void aManagedMemberOfItsOwnStillDrivesReadinessIfOnlyTheBuildHadTheSwitch() throws IOException {
     Output run = runProcessed(List.of(MEMBER, OWN_MEMBER), MANAGED);
 
@@ -132,11 +139,13 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void aTrainingRunAfterAotProcessingNeedsNoSwitch() throws IOException {
     assertThat(runProcessed(List.of(MEMBER), TRAINING).ok()).contains("starting no member");
   }
 
   @Test
+  @Tag("slow")
   void theGuidesBeansPassTheTrainingRunOfAClientWithoutACluster() {
     String timeout = "-Dbalsa.client.request-timeout=1s";
 
@@ -145,6 +154,7 @@ class BuildStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientStillUsesAClusterThatItReachesInATrainingRun() {
     try (BalsaMember member =
         BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"))) {
