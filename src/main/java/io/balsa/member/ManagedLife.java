@@ -55,7 +55,7 @@ final class ManagedLife implements Life {
             System::nanoTime,
             member.config().budget().requestBytes() / 2, // The replica's half.
             new WaitingStatus(member)::of);
-    this.cycle = new LifeCycle(new Process(), member.managed());
+    this.cycle = new LifeCycle(new ThisProcess(), member.managed());
     this.started = context.promise();
     this.handedOver = context.promise();
   }
@@ -170,7 +170,7 @@ final class ManagedLife implements Life {
     event.run();
   }
 
-  private final class Process implements Host {
+  private final class ThisProcess implements Host {
     @Override
     public long nanos() {
       return System.nanoTime();

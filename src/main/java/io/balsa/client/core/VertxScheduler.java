@@ -125,7 +125,7 @@ public final class VertxScheduler implements Scheduler {
     }
     Closeable hook = done -> action.get().onComplete(any -> done.succeed());
     if (!context.closeFuture().add(hook)) {
-      action.get();
+      hook.close(Promise.promise());
     }
     return () -> context.closeFuture().remove(hook);
   }
