@@ -193,6 +193,11 @@ public class BalsaOptions {
     return put(Flag.ZONE, zone);
   }
 
+  /** Sets the machine of a managed member. Within the zones, votes are spread over nodes. */
+  public BalsaOptions setNode(String node) {
+    return put(Flag.NODE, node);
+  }
+
   /**
    * Sets how long a voter of a managed cluster may be silent before a learner takes its vote; at
    * least three election timeouts.

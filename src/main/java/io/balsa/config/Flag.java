@@ -59,6 +59,11 @@ public enum Flag {
       "The fewest instances that you run. Founding needs that many, and scaling down keeps that many voters. 1 without seeds or hazelcast"),
   /** {@link ManagedSettings#zone}. */
   ZONE(null, "NAME", "This instance's failure domain. Votes are spread over zones"),
+  /** {@link ManagedSettings#node}. */
+  NODE(
+      null,
+      "NAME",
+      "The machine that this instance runs on. Within the zones, votes are spread over nodes"),
   /** {@link ManagedSettings#voterTimeoutMillis}. */
   VOTER_TIMEOUT(
       "30s",

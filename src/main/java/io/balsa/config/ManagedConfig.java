@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 public record ManagedConfig(
     ManagedSettings settings, List<Endpoint> seeds, Optional<Path> restoreFrom) {
+  // Without NODE: scripts around a manual member may have a variable of that name for other ends.
   private static final List<Flag> OWN_FLAGS =
       List.of(
           Flag.SEEDS,
@@ -74,6 +75,7 @@ public record ManagedConfig(
     List<Endpoint> seeds = seeds(settings, peerUrls);
     boolean isAlone = seeds.isEmpty() && !MemberConfig.byHazelcast(settings);
     Optional<Setting> zone = settings.given(Flag.ZONE);
+    Optional<Setting> node = settings.given(Flag.NODE);
     Optional<Setting> found = settings.given(Flag.FOUND);
     return new ManagedConfig(
         new ManagedSettings(
@@ -81,6 +83,7 @@ public record ManagedConfig(
             instancesMin(settings.get(Flag.MIN_INSTANCES), isAlone),
             voters(settings.get(Flag.MAX_VOTERS)),
             zone.isPresent() ? zone.get().name() : "",
+            node.isPresent() ? node.get().nodeName() : "",
             found.isPresent()
                 ? FoundSetting.untilMillis(found.get(), now)
                 : ManagedSettings.FOUNDS_NEVER,

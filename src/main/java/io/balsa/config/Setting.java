@@ -354,6 +354,14 @@ public record Setting(String origin, String value, boolean given) {
     return value;
   }
 
+  /** A name of a machine, which may be as long as a DNS name. */
+  String nodeName() throws BadSettingException {
+    if (!Names.isNodeName(value)) {
+      throw refused("must be " + Names.NODE_RULE);
+    }
+    return value;
+  }
+
   /** One or more different URLs, but not too many, separated by commas. */
   List<Endpoint> endpoints() throws BadSettingException {
     return endpoints(this::endpoint);

@@ -12,17 +12,30 @@ public final class Names {
   /** The longest name. */
   public static final int CHARACTERS_MAX = 128;
 
+  private static final int NODE_CHARACTERS_MAX = 253; // Of a DNS name, and a Kubernetes node.
+  private static final String CHARACTERS =
+      " characters without spaces, control characters, commas, slashes and equals signs";
+
   /** The rule in words, to stand behind "must be" or "expected". */
-  public static final String RULE =
-      "1 to "
-          + CHARACTERS_MAX
-          + " characters without spaces, control characters, commas, slashes and equals signs";
+  public static final String RULE = "1 to " + CHARACTERS_MAX + CHARACTERS;
+
+  /** The same for the name of a node. */
+  public static final String NODE_RULE = "1 to " + NODE_CHARACTERS_MAX + CHARACTERS;
 
   private Names() {}
 
   /** Whether {@code text} can be a name. */
   public static boolean isName(String text) {
-    boolean isGood = !text.isEmpty() && text.length() <= CHARACTERS_MAX;
+    return isName(text, CHARACTERS_MAX);
+  }
+
+  /** Whether {@code text} can be the name of a node. */
+  public static boolean isNodeName(String text) {
+    return isName(text, NODE_CHARACTERS_MAX);
+  }
+
+  private static boolean isName(String text, int charactersMax) {
+    boolean isGood = !text.isEmpty() && text.length() <= charactersMax;
     for (int at = 0; isGood && at < text.length(); ) { // No stream: each request for a lock asks.
       int c = text.codePointAt(at);
       isGood = isAllowed(c);

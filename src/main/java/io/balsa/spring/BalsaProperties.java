@@ -37,10 +37,10 @@ final class BalsaProperties {
           trusted-ca-file client-cert-auth peer-cert-file peer-key-file peer-trusted-ca-file
           peer-client-cert-auth peer-cert-allowed-cn peer-cert-allowed-hostname cors
           host-whitelist page-writes event-bus auth-token machines machine-class-path
-          machine-timeout skip-commands membership seeds found min-instances zone voter-timeout
-          upgrade-delay restore-from recover backup-dir backup-interval backup-keep
-          keystore-password truststore-password cluster-secret cluster-secret-file insecure-peers
-          peer-client-cert-file peer-client-key-file peer-keystore-password
+          machine-timeout skip-commands membership seeds found min-instances zone node
+          voter-timeout upgrade-delay restore-from recover backup-dir backup-interval
+          backup-keep keystore-password truststore-password cluster-secret cluster-secret-file
+          insecure-peers peer-client-cert-file peer-client-key-file peer-keystore-password
           peer-truststore-password
           """
               .split("\\s+"));
@@ -71,7 +71,7 @@ final class BalsaProperties {
   private static final Pattern OF_DEPLOYMENT =
       Pattern.compile(
           "name|data-dir|advertise-.*|initial-.*|discovery|founders|max-voters|hazelcast-.*"
-              + "|membership|seeds|found|min-instances|zone|voter-timeout|upgrade-delay"
+              + "|membership|seeds|found|min-instances|zone|node|voter-timeout|upgrade-delay"
               + "|restore-from|recover|backup-.*|cluster-secret|insecure-peers|.*-password"
               + "|leader-priority|.*-file|.*cert-.*|auth-token|quota-.*|memory-.*|skip-commands");
   private static final Pattern ANY_PORT = Pattern.compile("(?i)\\s*http://[^,]+:0/?\\s*");

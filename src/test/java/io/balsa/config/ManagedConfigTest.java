@@ -295,6 +295,29 @@ class ManagedConfigTest {
   }
 
   @Test
+  void takesTheLongestNodeNameBesideTheVariablesOfAServiceNamedBalsaNode() throws Exception {
+    String node = "a-1.".repeat(63) + "z";
+    Map<String, String> variables =
+        Map.of(
+            "BALSA_MEMBERSHIP", "managed",
+            "BALSA_NODE", node,
+            "BALSA_NODE_PORT", "tcp://10.0.0.1:2379",
+            "BALSA_NODE_PORT_2379_TCP_ADDR", "10.0.0.1",
+            "BALSA_NODE_SERVICE_HOST", "10.0.0.1");
+
+    MemberConfig config = MemberConfig.of(Settings.of(Map.of(), variables), host, NOW);
+
+    assertThat(settings(config).node()).hasSize(253).isEqualTo(node);
+  }
+
+  @Test
+  void aManualMemberStartsBesideAVariableNamedNode() throws Exception {
+    Map<String, String> variables = Map.of("ETCD_NODE", "http://a:2379");
+
+    assertThat(MemberConfig.of(Settings.of(Map.of(), variables), host, NOW).managed()).isEmpty();
+  }
+
+  @Test
   void readsAFileAndVariables(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("balsa.yaml");
     Files.writeString(
@@ -329,6 +352,7 @@ class ManagedConfigTest {
           seeds=a min-instances=65          | from 1 to 64
           max-voters=4                      | maxVoters "4": must be odd
           zone=a/b                          | zone "a/b": must be 1 to 128 characters
+          node=a/b                          | node "a/b": must be 1 to 253 characters
           found=2027-01-12                  | at most 7 days ahead, so that it cannot found a second cluster later; use found=2027-01-05
           found=true                        | must be always, or a date as year-month-day, such as found=2027-01-05
           found=01/05/2027                  | year-month-day

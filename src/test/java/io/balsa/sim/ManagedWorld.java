@@ -89,6 +89,7 @@ final class ManagedWorld extends HostWorld {
         instancesMin,
         voters,
         zone,
+        "",
         foundsUntilMillis,
         false,
         voterTimeoutMillis,

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
  *     announced stops leave that many voters
  * @param voters the target number of voters
  * @param zone its failure domain; empty for none
+ * @param node the machine that it runs on, a failure domain within the zone; empty for none
  * @param foundsUntilMillis the time of day until which it may found a cluster; {@link
  *     #FOUNDS_NEVER} or {@link #FOUNDS_ALWAYS}
  * @param isAlone whether it has no way to find peers, and so founds without asking
@@ -25,6 +26,7 @@ public record ManagedSettings(
     int instancesMin,
     int voters,
     String zone,
+    String node,
     long foundsUntilMillis,
     boolean isAlone,
     long voterTimeoutMillis,
@@ -48,7 +50,7 @@ public record ManagedSettings(
    */
   public record Restore(OptionalLong untilMillis) {}
 
-  /** Without a backup to restore and without an order to recover. */
+  /** Without a node, a backup to restore and an order to recover. */
   public ManagedSettings(
       String token,
       int instancesMin,
@@ -63,6 +65,7 @@ public record ManagedSettings(
         instancesMin,
         voters,
         zone,
+        "",
         foundsUntilMillis,
         isAlone,
         voterTimeoutMillis,
