@@ -469,7 +469,10 @@ class MemberConfigTest {
   @EnumSource(
       value = Flag.class,
       mode = EnumSource.Mode.MATCH_NONE,
-      names = ".*_(SECRET|PASSWORD)") // No message quotes these.
+      names = {
+        ".*_(SECRET|PASSWORD)",
+        "NODE"
+      }) // No message quotes these; manual mode ignores the node.
   void noFlagIsWithoutABadValue(Flag flag) {
     assertThat(badValues()).anyMatch(arguments -> arguments.get()[0].equals(flag.key()));
   }
