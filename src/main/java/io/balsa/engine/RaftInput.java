@@ -22,6 +22,14 @@ public sealed interface RaftInput {
   /** Whether this member has watchers or lock waiters; it starts without. */
   record Watched(boolean isWatched) implements RaftInput {}
 
+  /**
+   * This member runs in managed mode.
+   *
+   * @param node the machine that it runs on; empty for none
+   * @param voterTimeoutElections the voter timeout, in election timeouts
+   */
+  record Managed(String node, double voterTimeoutElections) implements RaftInput {}
+
   /** Messages from one peer, in the order of its stream. */
   record FromPeer(List<Message> messages) implements RaftInput {
     public FromPeer {

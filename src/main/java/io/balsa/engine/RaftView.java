@@ -18,6 +18,7 @@ import java.util.TreeMap;
  *     has said so
  * @param progress on the leader only
  * @param priorities the leader priority of this member, and of each voter that has reported one
+ * @param conditions who does not work, and where the members run
  * @param lastSnapshot the index of the newest durable snapshot
  * @param logBytesSinceSnapshot how much log a restart would replay
  * @param snapshotNeeded a member lags that the newest snapshot does not know: take a newer one
@@ -36,6 +37,7 @@ public record RaftView(
     boolean transferring,
     List<Reply.Progress> progress,
     Map<Long, Integer> priorities,
+    MemberConditions conditions,
     DiskUse diskUse,
     long lastSnapshot,
     long logBytesSinceSnapshot,
@@ -64,6 +66,7 @@ public record RaftView(
         && transferring == other.transferring
         && progress.equals(other.progress)
         && priorities.equals(other.priorities)
+        && conditions.equals(other.conditions)
         && lastSnapshot == other.lastSnapshot
         && logBytesSinceSnapshot == other.logBytesSinceSnapshot
         && snapshotNeeded == other.snapshotNeeded

@@ -5,18 +5,24 @@ import com.google.protobuf.WireFormat;
 import io.balsa.data.InvariantException;
 import io.balsa.data.LeaderPriority;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Names;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.PeerSignal;
 import io.balsa.engine.PeerSignal.Disk;
+import io.balsa.engine.PeerSignal.Impairment;
 import io.balsa.engine.PeerSignal.Readiness;
 import io.balsa.raft.message.Message;
+import io.balsa.wire.proto.AssessmentSignal;
+import io.balsa.wire.proto.ConditionSignal;
 import io.balsa.wire.proto.DiskSignal;
 import io.balsa.wire.proto.LeaderMovedSignal;
 import io.balsa.wire.proto.PrioritySignal;
 import io.balsa.wire.proto.WatchedSignal;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Writes and reads the fields of a {@code Signal}. */
 final class SignalCodec {
@@ -24,10 +30,21 @@ final class SignalCodec {
   private static final int DISK = 2;
   private static final int LEADER_MOVED = 3;
   private static final int WATCHED = 4;
+  private static final int CONDITION = 5;
+  private static final int ASSESSMENT = 6;
   // Each value is at the index of its number in the schema.
   private static final List<Readiness> READINESS =
       List.of(Readiness.BEHIND, Readiness.READY, Readiness.UNFIT);
   private static final List<Disk> DISKS = List.of(Disk.HAS_ROOM, Disk.FULL, Disk.EXHAUSTED);
+  private static final List<Impairment> IMPAIRMENTS =
+      List.of(
+          Impairment.NONE,
+          Impairment.SLOW,
+          Impairment.CATCHING_UP,
+          Impairment.LAGGING,
+          Impairment.DISK_FULL,
+          Impairment.DISK_HUNG,
+          Impairment.SILENT);
 
   private SignalCodec() {}
 
@@ -45,6 +62,16 @@ final class SignalCodec {
     } else if (content instanceof PeerSignal.Watched report) {
       out.number(1, report.isWatched() ? 1 : 0);
       out.message(WATCHED, end);
+    } else if (content instanceof PeerSignal.Condition report) {
+      out.bool(4, report.isStopping()).bool(3, report.isNew()).bool(2, report.isHung());
+      out.text(1, report.node()).message(CONDITION, end);
+    } else if (content instanceof PeerSignal.Assessment assessment) {
+      out.text(2, assessment.criticalNode());
+      for (long id : new TreeMap<>(assessment.impairments()).descendingKeySet()) {
+        int memberEnd = out.size();
+        out.number(2, IMPAIRMENTS.indexOf(assessment.of(id))).fixed64(1, id).message(1, memberEnd);
+      }
+      out.message(ASSESSMENT, end);
     } else {
       throw new InvariantException("wire: not a signal of the peer protocol: " + content);
     }
@@ -72,6 +99,9 @@ final class SignalCodec {
           boolean isWatched = MessageReader.parse(WatchedSignal.parser(), in).getWatched();
           signal = Optional.of(new PeerSignal.Watched(isWatched));
         }
+        case CONDITION ->
+            signal = Optional.of(condition(MessageReader.parse(ConditionSignal.parser(), in)));
+        case ASSESSMENT -> signal = assessment(MessageReader.parse(AssessmentSignal.parser(), in));
         default -> in.skipRawBytes(in.getBytesUntilLimit());
       }
       in.popLimit(limit);
@@ -94,6 +124,31 @@ final class SignalCodec {
 
   private static Optional<PeerSignal> disk(DiskSignal report) {
     return known(DISKS, report.getStateValue());
+  }
+
+  private static PeerSignal condition(ConditionSignal report) {
+    return new PeerSignal.Condition(
+        node(report.getNode()),
+        report.getHung(),
+        report.getRecentlyStarted(),
+        report.getStopping());
+  }
+
+  private static Optional<PeerSignal> assessment(AssessmentSignal assessment) {
+    Map<Long, Impairment> impairments = new TreeMap<>();
+    for (AssessmentSignal.Member member : assessment.getMembersList()) {
+      Optional<Impairment> impairment = known(IMPAIRMENTS, member.getImpairmentValue());
+      if (impairment.isEmpty()) {
+        return Optional.empty();
+      }
+      impairments.put(member.getId(), impairment.get());
+    }
+    return Optional.of(new PeerSignal.Assessment(impairments, node(assessment.getCriticalNode())));
+  }
+
+  /** A node appears in logs and warnings, so any other text counts as none. */
+  private static String node(String text) {
+    return Names.isNodeName(text) ? text : "";
   }
 
   private static <T> Optional<T> known(List<? extends T> values, int number) {

@@ -24,6 +24,7 @@ class RaftViewTest {
         is,
         List.of(new Reply.Progress(1, "probe", n, n, true, false)),
         Map.of(1L, n),
+        new MemberConditions(new PeerSignal.Assessment(Map.of(), "node" + n), Map.of()),
         new DiskUse(n, n, n),
         n,
         n,

@@ -6,6 +6,7 @@ import io.balsa.engine.MachineEntry;
 import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
 import io.balsa.raft.RawNode;
+import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
@@ -71,9 +72,16 @@ final class FullDisks {
     return own.full();
   }
 
-  /** Whether another member has reported its disk full. */
+  /** Whether the member has reported its disk full, or is this one and has a full disk. */
   boolean isFull(long member) {
-    return followers.containsKey(member);
+    return member == options.memberId() ? own.full() : followers.containsKey(member);
+  }
+
+  /** A new leader may give a vote away before the next tick. */
+  void leaderChanged() {
+    if (own.full()) {
+      tellLeader();
+    }
   }
 
   void tick() {
@@ -133,9 +141,17 @@ final class FullDisks {
         : "a follower's disk is full, and no quorum is left without it";
   }
 
-  /** Whether the active voters that pass the test are a quorum, or all that there are. */
+  /**
+   * Whether the active voters that pass the test are a quorum, or all that there are. During a
+   * change of voters, a commit needs that of the old ones too.
+   */
   private boolean isQuorum(LongPredicate passes) {
-    List<Long> voters = node.status().configuration().voters();
+    ConfState configuration = node.status().configuration();
+    return isQuorum(configuration.voters(), passes)
+        && isQuorum(configuration.votersOutgoing(), passes);
+  }
+
+  private boolean isQuorum(List<Long> voters, LongPredicate passes) {
     int active = 0;
     int passing = 0;
     for (long voter : voters) {

@@ -3,6 +3,7 @@ package io.balsa.engine.consensus;
 import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.MemberConditions;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
@@ -64,6 +65,8 @@ public final class RaftLoop {
   private final CatchUp catchUp;
   private final Activity activity;
   private final FullDisks disks;
+  private final ConditionReports reports;
+  private final Assessor assessor;
   private final Shortcuts shortcuts;
 
   private final CommitNotices commitNotices = new CommitNotices();
@@ -75,6 +78,7 @@ public final class RaftLoop {
   private long offeredAt;
   private long removedAt = -1;
   private boolean hadLeader; // Since the start.
+  private long reportedTerm; // Whose leader has been told this member's condition.
 
   private DiskUse diskUse = DiskUse.UNKNOWN;
   private RaftView view; // As the replica was told; null before the first flush.
@@ -126,6 +130,10 @@ public final class RaftLoop {
     this.succession =
         new Succession(options.memberId(), options.electionTicks(), priorities, node.term());
     this.disks = new FullDisks(options, node, activity::isActive, outgoing::add);
+    Runnable onChange = () -> mayViewDiffer = true;
+    this.reports = new ConditionReports(options, node, outgoing::add, onChange);
+    this.assessor =
+        new Assessor(options, node, reports, disks, activity::isActive, outgoing::add, onChange);
     this.handover =
         new Handover(
             options, node, priorities, activity::isActive, disks::isFull, outgoing::add, logger);
@@ -196,6 +204,9 @@ public final class RaftLoop {
     } else if (input instanceof RaftInput.Stopping) {
       handover.stopping();
       shortcuts.stopping();
+      reports.stopping();
+    } else if (input instanceof RaftInput.Managed managed) {
+      reports.managed(managed);
     } else if (input instanceof RaftInput.DiskSpace space) {
       diskSpace(space);
     } else if (input instanceof RaftInput.Diverged) {
@@ -223,10 +234,13 @@ public final class RaftLoop {
     activity.tick();
     node.tick();
     disks.tick();
+    reports.tick(stalledTicks());
+    assessor.tick();
     shortcuts.tick();
     catchUp.tick(member -> node.isLeader() && needsLog(member), diskUse);
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
+      reports.diskAsked();
     }
     priorities.tick(unfitToLead() != null);
     precedence.tick();
@@ -275,7 +289,7 @@ public final class RaftLoop {
     if (disks.isFull()) {
       return "disk full";
     }
-    return isStalled() ? "disk stalled" : null;
+    return isStalled() || reports.of(options.memberId()).isHung() ? "disk stalled" : null;
   }
 
   /** Begins the turns after the shortest election timeout: random timeouts ignore priorities. */
@@ -289,6 +303,7 @@ public final class RaftLoop {
 
   private void gone(long member) {
     handover.gone(member);
+    reports.gone(member);
     if (!node.isLeader() && member == node.leader()) {
       logger.info("the leader's process has exited leader={}", hex(member));
       node.forgetLeader();
@@ -299,6 +314,9 @@ public final class RaftLoop {
   // ---- From peers
 
   private void fromPeer(Message message) {
+    if (reports.take(message) || assessor.take(message)) {
+      return; // They wake the replica only if they bring a change.
+    }
     hasNews |= !isHeartbeat(message);
     if (isDisqualified || priorities.take(message)) {
       return; // No sign of activity: the sender may not hear this member.
@@ -409,6 +427,7 @@ public final class RaftLoop {
     for (Message.StorageAppend append : stored.batches()) {
       StorageQueue.Batch batch = storage.stored(append);
       log.stored(append);
+      reports.diskAnswered();
       release(batch);
       if (!append.snapshot().isEmpty()) {
         out.toReplica(new ReplicaInput.Install(append.snapshot()));
@@ -459,6 +478,7 @@ public final class RaftLoop {
   private void diskSpace(RaftInput.DiskSpace space) {
     boolean wasFull = disks.isFull();
     disks.measured(space);
+    reports.diskAnswered();
     if (space.full() != wasFull) {
       mayViewDiffer = true;
       if (space.full()) {
@@ -482,6 +502,11 @@ public final class RaftLoop {
       return;
     }
     hadLeader |= node.leader() != Message.NOBODY;
+    if (node.leader() != Message.NOBODY && node.term() != reportedTerm) {
+      reportedTerm = node.term();
+      reports.leaderChanged();
+      disks.leaderChanged();
+    }
     if (node.leader() != Message.NOBODY && commitAtStart.mustAsk(node.term(), ticks)) {
       node.readIndex(commitAtStart.ask(node.term(), ticks));
     }
@@ -625,6 +650,7 @@ public final class RaftLoop {
         status.transferee() != Message.NOBODY,
         activity.progress(status),
         priorities.known(),
+        new MemberConditions(assessor.current(status), reports.all()),
         diskUse,
         log.newestSnapshot().last().index(),
         log.bytesSinceSnapshot(),

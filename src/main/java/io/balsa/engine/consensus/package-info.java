@@ -12,6 +12,10 @@
  * while there is none. What members tell each other outside Raft is a {@link
  * io.balsa.engine.PeerSignal}.
  *
+ * <p>Each member reports on itself by {@link io.balsa.engine.consensus.ConditionReports}. From that
+ * and the log's progress, the leader's {@link io.balsa.engine.consensus.Assessor} finds the members
+ * that do not work.
+ *
  * <p>{@link io.balsa.engine.consensus.Shortcuts} saves messages of single requests, also outside
  * the core.
  *

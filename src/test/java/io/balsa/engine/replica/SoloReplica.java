@@ -8,6 +8,7 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberConditions;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.Outbox;
@@ -253,6 +254,7 @@ public final class SoloReplica implements Outbox {
         transferring,
         progress,
         priorities,
+        MemberConditions.NONE,
         new DiskUse(3_000, 200, 1 << 30),
         lastSnapshot,
         logBytesSinceSnapshot,

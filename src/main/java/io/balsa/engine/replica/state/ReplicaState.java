@@ -1,5 +1,6 @@
 package io.balsa.engine.replica.state;
 
+import io.balsa.engine.MemberConditions;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaOptions;
@@ -54,6 +55,7 @@ public final class ReplicaState {
             false,
             List.of(),
             Map.of(),
+            MemberConditions.NONE,
             DiskUse.UNKNOWN,
             machine.applied().index(),
             0,
