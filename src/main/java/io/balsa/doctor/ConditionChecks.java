@@ -89,6 +89,18 @@ final class ConditionChecks {
               warning,
               names,
               "Finish the rolling restart with membership=managed. Until then, members are added and replaced by hand");
+      case "member-impaired" ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "Repair the member that is named, and keep its data directory. It counts as redundancy again once it has caught up");
+      case "voters-share-node" ->
+          finding(
+              NOTICE,
+              warning,
+              names,
+              "Start an instance on a node that has none, until three nodes have one. On Kubernetes, check that three nodes can take the pods");
       case ForeignChecks.NAME -> Optional.empty();
       case PeerChecks.VOTER_SILENT -> Optional.empty(); // Each voter has a finding with the cause.
       case MachineChecks.NAME -> Optional.empty();

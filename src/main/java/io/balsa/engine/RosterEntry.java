@@ -98,7 +98,7 @@ public sealed interface RosterEntry extends Envelope.Notice {
     PROMOTE,
     /** A learner took a voter's vote. */
     SWAP,
-    /** The number of voters fell, because announced stops would have ended the quorum. */
+    /** The number of voters fell, because of announced stops. */
     SHRINK,
     /** Stopping members may exit. */
     DISMISS,

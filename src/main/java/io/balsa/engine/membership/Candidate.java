@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param plan the founding that it agrees to
  * @param backup present if a new cluster must begin with a backup
  * @param order of its settings. A running survivor reads it here, and so needs no restart
+ * @param node the machine that it runs on; empty for none, and from release 0.5.0
  */
 public record Candidate(
     Founding.Founder self,
@@ -33,7 +34,8 @@ public record Candidate(
     boolean hasData,
     Optional<Founding> plan,
     Optional<BackupOffer> backup,
-    Optional<RecoveryOrder> order)
+    Optional<RecoveryOrder> order,
+    String node)
     implements PeerAnswer {
   /** A process with these settings. */
   static Candidate of(
@@ -50,18 +52,19 @@ public record Candidate(
         hasData,
         Optional.empty(),
         Optional.empty(),
-        settings.recovery());
+        settings.recovery(),
+        settings.node());
   }
 
   /** The same process with another permission and plan. */
   Candidate with(boolean permitted, Optional<Founding> agreed) {
     return new Candidate(
-        self, run, token, instancesMin, voters, permitted, hasData, agreed, backup, order);
+        self, run, token, instancesMin, voters, permitted, hasData, agreed, backup, order, node);
   }
 
   Candidate offering(Optional<BackupOffer> offer) {
     return new Candidate(
-        self, run, token, instancesMin, voters, mayFound, hasData, plan, offer, order);
+        self, run, token, instancesMin, voters, mayFound, hasData, plan, offer, order, node);
   }
 
   long id() {
@@ -82,7 +85,8 @@ public record Candidate(
     plan.ifPresent(founding -> founding.encode(writer));
     writer.bool(backup.isPresent());
     backup.ifPresent(offer -> offer.encode(writer));
-    return writer.text(order.map(RecoveryOrder::toString).orElse("")).toBytes();
+    writer.text(order.map(RecoveryOrder::toString).orElse(""));
+    return (node.isEmpty() ? writer : writer.text(node)).toBytes();
   }
 
   /** Reads what {@link #encode} wrote. */
@@ -99,7 +103,8 @@ public record Candidate(
             reader.bool(),
             reader.bool() ? Optional.of(Founding.decode(reader)) : Optional.empty(),
             reader.bool() ? Optional.of(BackupOffer.decode(reader)) : Optional.empty(),
-            RecoveryOrder.parse(reader.text()));
+            RecoveryOrder.parse(reader.text()),
+            reader.remaining() > 0 ? reader.text() : "");
     if (Changes.isReserved(candidate.id())
         || !Names.isName(candidate.self.member().name())
         || candidate.voters < 1

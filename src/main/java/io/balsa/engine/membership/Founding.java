@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The first state of a managed cluster, on which its founders agree.
@@ -50,31 +51,28 @@ public record Founding(List<Founding.Founder> voters, boolean restores) {
         .orElseGet(() -> empty(candidates));
   }
 
-  /** The zones take turns. */
+  /** The zones take turns, and within them the nodes. */
   private static Founding empty(Collection<Candidate> candidates) {
     int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
     int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
     int odd = candidates.size() - 1 + candidates.size() % 2;
-    List<Founder> rest = new ArrayList<>(candidates.stream().map(Candidate::self).toList());
-    Comparator<Founder> byId = Comparator.comparingLong(founder -> founder.member().id());
-    List<Founder> chosen = new ArrayList<>();
+    // An instance of release 0.5.0 neither names a node nor reads any, and must come to the same
+    // plan.
+    boolean hasNodes = candidates.stream().noneMatch(each -> each.node().isEmpty());
+    Function<Candidate, Place> place =
+        each -> new Place(each.self().profile().zone(), hasNodes ? each.node() : "");
+    List<Candidate> rest = new ArrayList<>(candidates);
+    List<Candidate> chosen = new ArrayList<>();
     while (chosen.size() < Math.min(target, Math.max(odd, instancesMin))) {
-      Founder next =
+      Comparator<Place> crowding = Place.leastCrowdedBy(chosen.stream().map(place).toList());
+      Candidate next =
           Collections.min(
-              rest,
-              Comparator.<Founder>comparingLong(founder -> inZoneOf(founder, chosen))
-                  .thenComparing(byId));
+              rest, Comparator.comparing(place, crowding).thenComparingLong(Candidate::id));
       rest.remove(next);
       chosen.add(next);
     }
-    chosen.sort(byId);
-    return new Founding(chosen, false);
-  }
-
-  private static long inZoneOf(Founder founder, List<Founder> among) {
-    return among.stream()
-        .filter(each -> each.profile().zone().equals(founder.profile().zone()))
-        .count();
+    chosen.sort(Comparator.comparingLong(Candidate::id));
+    return new Founding(chosen.stream().map(Candidate::self).toList(), false);
   }
 
   /** As random as the founders' ids. */

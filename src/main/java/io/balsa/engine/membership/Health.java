@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * How the leader sees the members. Every decision that depends on who is alive is made from this.
+ * How the leader sees the members' replication. Every decision that depends on who is alive is made
+ * from this.
  *
  * @param members by id, including the leader
  */
@@ -21,15 +22,16 @@ public record Health(long leader, ConfState configuration, Map<Long, Health.Memb
   // A voter that lags further holds up the commits that need it.
   static final long LAG_ENTRIES_MAX = 1000;
 
-  private static final Member UNKNOWN = new Member(false, Long.MAX_VALUE, ProgressState.PROBE);
+  private static final Member UNKNOWN = new Member(false, 0, Long.MAX_VALUE, ProgressState.PROBE);
 
   /**
    * One member.
    *
    * @param responds whether a message from it came within an election timeout
+   * @param match the last index that it has stored
    * @param lagEntries how far its stored log is behind the leader's
    */
-  public record Member(boolean responds, long lagEntries, ProgressState replication) {
+  public record Member(boolean responds, long match, long lagEntries, ProgressState replication) {
     /** Whether it could take a vote now. */
     boolean keepsUp() {
       return responds && lagEntries <= LAG_ENTRIES_MAX && replication == ProgressState.REPLICATE;
@@ -48,7 +50,11 @@ public record Health(long leader, ConfState configuration, Map<Long, Health.Memb
       Progress progress = each.getValue();
       members.put(
           each.getKey(),
-          new Member(responds.test(each.getKey()), last - progress.match(), progress.state()));
+          new Member(
+              responds.test(each.getKey()),
+              progress.match(),
+              last - progress.match(),
+              progress.state()));
     }
     return new Health(leader.id(), leader.configuration(), members);
   }
@@ -63,7 +69,8 @@ public record Health(long leader, ConfState configuration, Map<Long, Health.Memb
     Map<Long, Member> members = new TreeMap<>();
     for (Reply.Progress each : progress) {
       ProgressState state = ProgressState.valueOf(each.state().toUpperCase(Locale.ROOT));
-      members.put(each.member(), new Member(each.recentActive(), last - each.match(), state));
+      members.put(
+          each.member(), new Member(each.recentActive(), each.match(), last - each.match(), state));
     }
     return new Health(leader, configuration, members);
   }

@@ -16,7 +16,8 @@ import java.util.OptionalLong;
  * @param foundsUntilMillis the time of day until which it may found a cluster; {@link
  *     #FOUNDS_NEVER} or {@link #FOUNDS_ALWAYS}
  * @param isAlone whether it has no way to find peers, and so founds without asking
- * @param voterTimeoutMillis a voter that is silent for so long loses its vote to a learner
+ * @param voterTimeoutMillis a voter that is silent or does not work for so long loses its vote to a
+ *     learner
  * @param upgradeDelayMillis how long the cluster version stays after the last member's upgrade
  * @param restore present if a new cluster must begin with a backup
  * @param recovery present if a person has given up a lost majority
@@ -92,7 +93,7 @@ public record ManagedSettings(
   }
 
   /** The fewest voters that announced stops may leave. */
-  int votersMin() {
+  public int votersMin() {
     return Math.min(instancesMin, voters);
   }
 
@@ -106,7 +107,7 @@ public record ManagedSettings(
     return votersNow + count <= voters && count <= spares ? count : 0;
   }
 
-  /** How long a learner must have kept up to get a vote, unless a voter is stopping. */
+  /** How long a learner must have kept up to count as steady. */
   long steadyMillis() {
     return voterTimeoutMillis / 3;
   }

@@ -89,6 +89,17 @@ public final class Membership {
     return away;
   }
 
+  /**
+   * The learners that may be given a vote, as far as the log tells. Whether they respond and keep
+   * up is for the caller to judge.
+   */
+  public List<Long> spares(Set<Long> diverged) {
+    return confState.learners().stream()
+        .filter(id -> roster.isAt(Roster.Stage.STAYING, id))
+        .filter(id -> !roster.absent().contains(id) && !diverged.contains(id))
+        .toList();
+  }
+
   /** A member's name and id, for messages. */
   public String label(long member) {
     return Text.format(

@@ -2,6 +2,8 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerSignal.Assessment;
+import io.balsa.engine.PeerSignal.Impairment;
 import io.balsa.engine.request.Reply.Link;
 import io.balsa.engine.request.Reply.Progress;
 import io.balsa.engine.request.Reply.Silent;
@@ -17,10 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Judges which members are silent, and how many more voters may fail, as one member sees it.
+ * Judges which members are silent, and how many more voters may fail, as one member sees it. Only
+ * voters that work count: those that are neither silent nor impaired.
  *
  * <p>A member is silent if the link to it is down. On the leader it is also silent if it has sent
  * nothing for an election timeout, as when its link to the leader fails in that direction only.
@@ -63,7 +67,8 @@ public final class Redundancy {
       ConfState configuration,
       Map<Long, MemberInfo> members,
       Surroundings surroundings,
-      List<Progress> progress) {
+      List<Progress> progress,
+      Assessment assessment) {
     Set<Long> voters = new TreeSet<>(configuration.voters());
     voters.addAll(configuration.votersOutgoing());
     Set<Long> all = new TreeSet<>(Long::compareUnsigned);
@@ -76,11 +81,64 @@ public final class Redundancy {
         silent.add(new Silent(id, name, !voters.contains(id), sinceMillis(id, surroundings)));
       }
     }
-    int failures = spareVoters(configuration.voters(), silent);
-    if (configuration.isJoint()) { // It needs a majority of each half (Raft paper §6).
-      failures = Math.min(failures, spareVoters(configuration.votersOutgoing(), silent));
+    LongPredicate isHeard = id -> silent.stream().noneMatch(each -> each.member() == id);
+    LongPredicate works = isHeard.and(id -> assessment.of(id).works());
+    // A quorum that needs a full disk refuses puts, and one that needs a lagging voter is slow. But
+    // it still serves, and must not be taken for lost.
+    LongPredicate commits =
+        isHeard.and(
+            id ->
+                assessment.of(id) != Impairment.DISK_HUNG
+                    && assessment.of(id) != Impairment.SILENT);
+    return new Tolerance(
+        spareVoters(configuration, commits) < 0
+            ? Tolerance.NO_QUORUM
+            : Math.max(0, spareVoters(configuration, works)),
+        silent);
+  }
+
+  /** Names the members that answer and do not work, except this one if its own warning does. */
+  public Optional<Warning> impairedWarning(Membership membership, Assessment assessment) {
+    List<String> faults = new ArrayList<>();
+    boolean isVoterImpaired = false;
+    for (long id : assessment.impairments().keySet()) {
+      Impairment impairment = assessment.of(id);
+      if (impairment.isFault()
+          && membership.members().containsKey(id)
+          && !(id == self && impairment == Impairment.DISK_FULL)) {
+        isVoterImpaired |= membership.isVoter(id);
+        String role = membership.isVoter(id) ? "voter" : "learner";
+        faults.add(Text.format("%s %s %s", role, membership.label(id), faultAndCure(impairment)));
+      }
     }
-    return new Tolerance(Math.max(Tolerance.NO_QUORUM, failures), silent);
+    if (isVoterImpaired && membership.isManaged()) {
+      faults.add("a spare instance that works takes over a vote by itself");
+    }
+    return faults.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Warning(Warning.MEMBER_IMPAIRED, String.join("; ", faults)));
+  }
+
+  private static String faultAndCure(Impairment fault) {
+    return switch (fault) {
+      case DISK_FULL -> "has a full disk: free space on it, or enlarge it";
+      case DISK_HUNG -> "has a disk that hangs: check the volume and its free space";
+      case LAGGING -> "does not keep up with the log: check its disk, CPU and network";
+      case NONE, SLOW, CATCHING_UP, SILENT ->
+          throw new IllegalArgumentException("not a fault: " + fault);
+    };
+  }
+
+  /** Names the node whose loss would end the quorum. */
+  public static Optional<Warning> nodeWarning(Assessment assessment) {
+    return assessment.criticalNode().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Warning(
+                Warning.VOTERS_SHARE_NODE,
+                Text.format(
+                    "the loss of node %s would end the quorum: run instances on at least three nodes, and the votes spread by themselves",
+                    assessment.criticalNode())));
   }
 
   /** Names the voters that have been silent for longer than a restart takes. */
@@ -124,10 +182,16 @@ public final class Redundancy {
     return surroundings.links().stream().filter(link -> link.member() == member).findFirst();
   }
 
-  /** The voters beyond a majority that are not silent; negative without a majority. */
-  private static int spareVoters(List<Long> voters, List<Silent> silent) {
-    int lost = (int) silent.stream().filter(each -> voters.contains(each.member())).count();
-    return voters.size() - lost - Health.quorum(voters.size());
+  /** The voters that count, beyond a majority; negative without a majority. */
+  private static int spareVoters(ConfState configuration, LongPredicate counts) {
+    int spare = spareVoters(configuration.voters(), counts);
+    return configuration.isJoint() // It needs a majority of each half (Raft paper §6).
+        ? Math.min(spare, spareVoters(configuration.votersOutgoing(), counts))
+        : spare;
+  }
+
+  private static int spareVoters(List<Long> voters, LongPredicate counts) {
+    return (int) voters.stream().filter(counts::test).count() - Health.quorum(voters.size());
   }
 
   private static String describe(Silent voter) {

@@ -26,7 +26,7 @@
  * <td>the leader</td><td>{@link io.balsa.engine.membership.ChangeGuard}</td></tr>
  * <tr><td>let it take effect</td><td>every member, when it applies the entry</td>
  * <td>{@link io.balsa.engine.membership.Membership}</td></tr>
- * <tr><td>who is silent, and how many more may fail</td><td>every member</td>
+ * <tr><td>who is silent or impaired, and how many more may fail</td><td>every member</td>
  * <td>{@link io.balsa.engine.membership.Redundancy}</td></tr>
  * </table>
  *

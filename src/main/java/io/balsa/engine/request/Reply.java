@@ -474,11 +474,12 @@ public sealed interface Reply {
   /**
    * How many more failures the cluster tolerates, as one member sees it.
    *
-   * @param failures the voters that may still fail without a loss of quorum; or {@link #NO_QUORUM}
+   * @param failures the working voters that may still fail without a loss of quorum; or {@link
+   *     #NO_QUORUM}
    * @param silent voters, and learners that are not {@linkplain Member#isGone gone}
    */
   record Tolerance(int failures, List<Silent> silent) {
-    /** The voters that are not silent are no quorum. */
+    /** The voters that can still commit an entry are no quorum. */
     public static final int NO_QUORUM = -1;
 
     public Tolerance {
@@ -769,6 +770,8 @@ public sealed interface Reply {
     public static final String DIVERGED = "diverged";
     public static final String FOREIGN_CLUSTER = "foreign-cluster";
     public static final String VOTER_SILENT = "voter-silent";
+    public static final String MEMBER_IMPAIRED = "member-impaired";
+    public static final String VOTERS_SHARE_NODE = "voters-share-node";
     public static final String NO_QUORUM = "no-quorum";
     public static final String NOT_MANAGED = "not-managed";
     public static final String DISK_FULL = "disk-full";
@@ -798,6 +801,8 @@ public sealed interface Reply {
             DIVERGED,
             FOREIGN_CLUSTER,
             VOTER_SILENT,
+            MEMBER_IMPAIRED,
+            VOTERS_SHARE_NODE,
             NO_QUORUM,
             NOT_MANAGED,
             DISK_FULL,

@@ -63,7 +63,8 @@ class ManagedFuzzTest {
         Optional.of(new BackupOffer(BackupOffer.State.READY, "b.db", random.nextLong(), 7))
             .filter(any -> random.nextBoolean()),
         Optional.of(new RecoveryOrder(random.nextLong(), 1, new EntryId(2, 3)))
-            .filter(any -> random.nextBoolean()));
+            .filter(any -> random.nextBoolean()),
+        random.nextBoolean() ? "node" : "");
   }
 
   private static Roster roster(Random random) {

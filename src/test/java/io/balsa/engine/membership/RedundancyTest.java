@@ -3,6 +3,7 @@ package io.balsa.engine.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerSignal.Assessment;
 import io.balsa.engine.request.Reply.Link;
 import io.balsa.engine.request.Reply.Progress;
 import io.balsa.engine.request.Reply.Silent;
@@ -26,6 +27,7 @@ class RedundancyTest {
   private static final long START = Instant.parse("2026-03-01T12:00:00.250Z").toEpochMilli();
 
   private final Redundancy redundancy = new Redundancy(1);
+  private Assessment assessment = Assessment.CLEAR;
   private final Map<Long, MemberInfo> members = new TreeMap<>();
   private final Map<Long, Link> links = new TreeMap<>();
   private ConfState configuration = voters(3);
@@ -215,7 +217,7 @@ class RedundancyTest {
   }
 
   private Tolerance tolerance() {
-    return redundancy.tolerance(configuration, members, surroundings(), progress);
+    return redundancy.tolerance(configuration, members, surroundings(), progress, assessment);
   }
 
   private Optional<Warning> warning() {

@@ -6,7 +6,11 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberConditions;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerSignal.Assessment;
+import io.balsa.engine.PeerSignal.Condition;
+import io.balsa.engine.PeerSignal.Impairment;
 import io.balsa.engine.RosterEntry;
 import io.balsa.engine.RosterEntry.Kind;
 import io.balsa.raft.message.ConfChange;
@@ -28,9 +32,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class StewardTest {
   private static final long TICK_MILLIS = 100;
+  private static final long APPLIED = 10_000;
 
   private final Set<Long> silent = new TreeSet<>();
   private final Set<Long> lagging = new TreeSet<>();
+  private final Set<Long> unproven = new TreeSet<>(); // They lack the last entry.
+  private final Map<Long, Impairment> impaired = new TreeMap<>();
+  private final Map<Long, Condition> reports = new TreeMap<>();
   private Membership membership;
   private ManagedSettings settings;
   private Steward steward;
@@ -292,11 +300,16 @@ class StewardTest {
       members.put(
           id,
           new Health.Member(
-              !silent.contains(id), lagging.contains(id) ? 5_000 : 0, ProgressState.REPLICATE));
+              !silent.contains(id),
+              unproven.contains(id) ? APPLIED - 1 : APPLIED,
+              lagging.contains(id) ? 5_000 : 0,
+              ProgressState.REPLICATE));
     }
     Health health = new Health(leader, membership.confState(), members);
+    MemberConditions conditions = new MemberConditions(new Assessment(impaired, ""), reports);
     return steward.next(
-        new Steward.Situation(membership, health, 5, Set.of(), id -> 50, nowMillis),
+        new Steward.Situation(
+            membership, APPLIED, health, conditions, 5, Set.of(), id -> 50, nowMillis),
         nowMillis * 1_000_000);
   }
 

@@ -15,6 +15,7 @@ import io.balsa.engine.membership.Roster.Stage;
 import io.balsa.engine.membership.Steward;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.raft.message.ConfChange;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -56,6 +57,12 @@ public final class ManagedDuties {
     this.state = state;
     this.proposals = proposals;
     this.ledNanos = state.nowNanos();
+    state.options().managed.ifPresent(this::tellRaft);
+  }
+
+  private void tellRaft(ManagedSettings settings) {
+    double elections = (double) settings.voterTimeoutMillis() / state.options().electionMillis;
+    state.out().toRaft(new RaftInput.Managed(settings.node(), elections));
   }
 
   /** Tells the transport how this member is doing. Call it before the first members are told. */
@@ -165,12 +172,40 @@ public final class ManagedDuties {
     boolean isOutgoing = wasVoter && !membership.confState().voters().contains(state.self());
     if (state.isStopped()
         || (!isOutgoing
-            && leaderlessMillis >= LEADERLESS_ELECTION_TIMEOUTS * state.options().electionMillis)) {
+            && leaderlessMillis >= LEADERLESS_ELECTION_TIMEOUTS * state.options().electionMillis
+            && !mayBeRelieved(state.options().managed.get()))) {
       return Optional.of("no leader is known");
     }
     return !state.isCatchingUp() && membership.roster().isAt(Stage.DISMISSED, state.self())
         ? Optional.of("the leader has dismissed it")
         : Optional.empty();
+  }
+
+  /**
+   * Whether this member has a vote that a leader, if one is elected in time, could take from it.
+   */
+  private boolean mayBeRelieved(ManagedSettings settings) {
+    Membership membership = state.membership();
+    List<Long> voters = membership.confState().voters();
+    Roster roster = membership.roster();
+    long running = voters.stream().filter(id -> !roster.isAt(Stage.DISMISSED, id)).count();
+    if (!voters.contains(state.self())
+        || roster.isAt(Stage.DISMISSED, state.self())
+        || 2 * running <= voters.size()) {
+      return false;
+    }
+    long staying = voters.stream().filter(this::mayStay).count();
+    boolean mayShrink = voters.size() > settings.votersMin() && 2 * staying > settings.votersMin();
+    return mayShrink
+        || membership.spares(state.cluster().divergedSince().keySet()).stream()
+            .anyMatch(this::mayStay);
+  }
+
+  /** Without a leader, the log lacks the latest stops. */
+  private boolean mayStay(long member) {
+    return member != state.self()
+        && state.membership().roster().isAt(Stage.STAYING, member)
+        && !state.view().conditions().report(member).isStopping();
   }
 
   private void dismiss(String reason) {
@@ -189,7 +224,9 @@ public final class ManagedDuties {
     Steward.Situation situation =
         new Steward.Situation(
             membership,
+            state.applied().index(),
             Health.of(state.self(), membership.confState(), view.progress()),
+            view.conditions(),
             state.cluster().version(),
             state.cluster().divergedSince().keySet(),
             view::priority,

@@ -2,6 +2,7 @@ package io.balsa.engine.replica.status;
 
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.PeerSignal.Impairment;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Roster;
@@ -24,7 +25,7 @@ final class ManagedReadiness {
   /**
    * Adds this member's reasons not to be ready. A rollout stops the next instance once this one is
    * ready, so until then the leader must be able to give it a vote, and must have done so if one is
-   * lost or vacant.
+   * lost, impaired or vacant.
    */
   void addTo(List<String> reasons, ManagedSettings settings, Reply.Tolerance tolerance) {
     if (wasReady) {
@@ -55,6 +56,11 @@ final class ManagedReadiness {
               Text.format(
                   "the member may have to take the vote of %s, which is unreachable",
                   membership.label(voter)));
+        } else if (impairment(voter).isFault() && impairment(state.self()).works()) {
+          reasons.add(
+              Text.format(
+                  "the member may have to take the vote of %s, which does not work",
+                  membership.label(voter)));
         }
       }
       if (settings.promotions(membership.confState().voters().size(), spares(tolerance)) > 0) {
@@ -70,12 +76,14 @@ final class ManagedReadiness {
   }
 
   private int spares(Reply.Tolerance tolerance) {
-    Membership membership = state.membership();
     return (int)
-        membership.confState().learners().stream()
-            .filter(id -> membership.roster().isAt(Roster.Stage.STAYING, id))
-            .filter(id -> !isSilent(id, tolerance))
+        state.membership().spares(state.cluster().divergedSince().keySet()).stream()
+            .filter(id -> !isSilent(id, tolerance) && impairment(id).works())
             .count();
+  }
+
+  private Impairment impairment(long member) {
+    return state.view().conditions().assessment().of(member);
   }
 
   private static boolean isSilent(long member, Reply.Tolerance tolerance) {

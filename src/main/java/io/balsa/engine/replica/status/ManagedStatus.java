@@ -8,6 +8,8 @@ import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.Warning;
+import io.balsa.raft.message.ConfState;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -52,6 +54,7 @@ final class ManagedStatus {
           new Warning(
               Warning.NO_QUORUM,
               "no leader is known, and without a quorum no voter is replaced"
+                  + neededMajorities(state.membership())
                   + (state.wayOut().isEmpty() ? "" : ": " + state.wayOut())));
     }
     // The log of a member that catches up may end before the conversion.
@@ -61,6 +64,20 @@ final class ManagedStatus {
             new Warning(
                 Warning.NOT_MANAGED,
                 "the cluster does not manage its members yet: " + obstacle(state)));
+  }
+
+  private static String neededMajorities(Membership membership) {
+    ConfState configuration = membership.confState();
+    return configuration.isJoint()
+        ? Text.format(
+            "; the voters are being changed, so a quorum needs a majority of %s, and one of %s",
+            labels(membership, configuration.votersOutgoing()),
+            labels(membership, configuration.voters()))
+        : "";
+  }
+
+  private static String labels(Membership membership, List<Long> ids) {
+    return ids.stream().map(membership::label).collect(Collectors.joining(", "));
   }
 
   private static String obstacle(ReplicaState state) {

@@ -167,6 +167,8 @@ public final class StatusReport {
     SelfCheck.foreignCluster(state.options().clusterId, state.surroundings().foreign())
         .ifPresent(warnings::add);
     Redundancy.warning(tolerance, state.surroundings().clockMillis()).ifPresent(warnings::add);
+    redundancy.impairedWarning(membership, view.conditions().assessment()).ifPresent(warnings::add);
+    Redundancy.nodeWarning(view.conditions().assessment()).ifPresent(warnings::add);
     ManagedStatus.warning(state).ifPresent(warnings::add);
     warnings.addAll(machines.warnings());
     return new Reply.MemberStatus(
@@ -218,7 +220,8 @@ public final class StatusReport {
             membership.confState(),
             membership.members(),
             state.surroundings(),
-            state.view().progress());
+            state.view().progress(),
+            state.view().conditions().assessment());
     return new Reply.Tolerance(
         all.failures(),
         all.silent().stream()

@@ -1,0 +1,40 @@
+package io.balsa.engine.membership;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The failure domains of a member.
+ *
+ * @param zone empty for none
+ * @param node the machine, within the zone; empty for none
+ */
+record Place(String zone, String node) {
+  /** Puts first the place whose zone has the fewest of these voters, and then whose node has. */
+  static Comparator<Place> leastCrowdedBy(List<Place> voters) {
+    return Comparator.<Place>comparingLong(place -> place.inZone(voters))
+        .thenComparingLong(place -> place.onNode(voters));
+  }
+
+  long inZone(List<Place> among) {
+    return among.stream().filter(each -> each.zone.equals(zone)).count();
+  }
+
+  /** Members without a node share none. */
+  long onNode(List<Place> among) {
+    return node.isEmpty() ? 0 : among.stream().filter(each -> each.node.equals(node)).count();
+  }
+
+  /** Whether a vote here, instead of at {@code old}, is known to share its zone with fewer. */
+  boolean improvesZones(Place old, List<Place> others) {
+    return !zone.isEmpty() && !old.zone.isEmpty() && inZone(others) < old.inZone(others);
+  }
+
+  /** The same for its node, at no cost to the spread over zones. */
+  boolean improvesNodes(Place old, List<Place> others) {
+    return zone.isEmpty() == old.zone.isEmpty()
+        && inZone(others) == old.inZone(others)
+        && !node.isEmpty()
+        && onNode(others) < old.onNode(others);
+  }
+}
