@@ -284,8 +284,7 @@ public final class Membership {
         member.peerUrls(),
         lacksClientPort ? List.of() : member.clientUrls(),
         lacksClientPort,
-        confState.learners().contains(member.id())
-            || confState.learnersNext().contains(member.id()),
+        confState.learners().contains(member.id()), // An outgoing voter still counts for a quorum.
         stateOf(member.id()),
         roster.seat(member.id()).map(seat -> seat.profile().zone()).orElse(""));
   }
