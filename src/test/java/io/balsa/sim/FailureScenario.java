@@ -121,6 +121,7 @@ enum FailureScenario implements ManagedScenario {
 
       SimHost nextInB = world.add("b");
       world.settle();
+      world.run(15); // Until it is as steady as the learners in zone a.
       world.terminate(inB);
       world.settle();
       world.run(10);
