@@ -58,6 +58,7 @@ final class EngineMember implements Outbox, Host {
   MemberStore store;
   boolean alive;
   boolean removed;
+  boolean dismissed;
   Part stalled; // Takes no inputs; null for none.
   boolean hangs; // The application's code is begun, and never returns.
   final List<MachineRun> hanging = new ArrayList<>();
@@ -297,6 +298,11 @@ final class EngineMember implements Outbox, Host {
 
   @Override
   public void leadership(Leadership seen) {}
+
+  @Override
+  public void dismissed() {
+    dismissed = true;
+  }
 
   @Override
   public void removed() {

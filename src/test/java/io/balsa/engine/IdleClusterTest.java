@@ -70,6 +70,19 @@ class IdleClusterTest {
   }
 
   @Test
+  void reportsOfNodesWakeNoReplica() throws StorageException {
+    for (long id = 1; id <= 3; id++) {
+      cluster.managed.put(id, VoterHealthTest.settings(3, 3, "node" + id));
+    }
+    start();
+    Map<String, Integer> leader = inputsOf(cluster.leader());
+
+    cluster.ticks(100);
+
+    assertThat(leader).isEqualTo(Map.of("REPLICA Tick", 10, "DISK Report", 10));
+  }
+
+  @Test
   void pollingTheStatusCausesNoTicks() throws StorageException {
     start();
     Map<String, Integer> inputs = inputsOf(cluster.leader());

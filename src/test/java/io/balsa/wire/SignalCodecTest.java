@@ -7,9 +7,12 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.PeerSignal;
+import io.balsa.engine.PeerSignal.Impairment;
 import io.balsa.engine.PeerSignal.Readiness;
 import io.balsa.raft.message.Message;
+import io.balsa.wire.proto.AssessmentSignal;
 import io.balsa.wire.proto.Batch;
+import io.balsa.wire.proto.ConditionSignal;
 import io.balsa.wire.proto.DiskSignal;
 import io.balsa.wire.proto.LeaderMovedSignal;
 import io.balsa.wire.proto.PrioritySignal;
@@ -18,6 +21,7 @@ import io.balsa.wire.proto.Signal;
 import io.balsa.wire.proto.WatchedSignal;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -45,6 +49,27 @@ class SignalCodecTest {
             new PeerSignal.Watched(false),
             Signal.newBuilder().setWatched(WatchedSignal.getDefaultInstance())),
         arguments(
+            new PeerSignal.Condition("x", true, false, true),
+            Signal.newBuilder()
+                .setCondition(
+                    ConditionSignal.newBuilder().setNode("x").setHung(true).setStopping(true))),
+        arguments(
+            new PeerSignal.Condition("", false, true, false),
+            Signal.newBuilder()
+                .setCondition(ConditionSignal.newBuilder().setRecentlyStarted(true))),
+        arguments(
+            PeerSignal.Assessment.CLEAR,
+            Signal.newBuilder().setAssessment(AssessmentSignal.getDefaultInstance())),
+        arguments(
+            new PeerSignal.Assessment(
+                Map.of(7L, Impairment.DISK_HUNG, 8L, Impairment.LAGGING), "x"),
+            Signal.newBuilder()
+                .setAssessment(
+                    AssessmentSignal.newBuilder()
+                        .addMembers(member(7, AssessmentSignal.Impairment.DISK_HUNG_VALUE))
+                        .addMembers(member(8, AssessmentSignal.Impairment.LAGGING_VALUE))
+                        .setCriticalNode("x"))),
+        arguments(
             new PeerSignal.LeaderMoved(),
             Signal.newBuilder().setLeaderMoved(LeaderMovedSignal.getDefaultInstance())));
   }
@@ -65,6 +90,8 @@ class SignalCodecTest {
       case PRIORITY -> schema.getPriorityBuilder().setUnknownFields(LaterRelease.FIELD);
       case DISK -> schema.getDiskBuilder().setUnknownFields(LaterRelease.FIELD);
       case WATCHED -> schema.getWatchedBuilder().setUnknownFields(LaterRelease.FIELD);
+      case CONDITION -> schema.getConditionBuilder().setUnknownFields(LaterRelease.FIELD);
+      case ASSESSMENT -> schema.getAssessmentBuilder().setUnknownFields(LaterRelease.FIELD);
       default -> schema.getLeaderMovedBuilder().setUnknownFields(LaterRelease.FIELD);
     }
 
@@ -80,9 +107,19 @@ class SignalCodecTest {
             priority(50, 3),
             disk(3),
             disk(-1),
+            Signal.newBuilder()
+                .setAssessment(AssessmentSignal.newBuilder().addMembers(member(7, 7))),
             disk(DiskSignal.State.FULL_VALUE));
 
     assertThat(Wire.decode(frame)).isEqualTo(batch(PeerSignal.Disk.FULL));
+  }
+
+  @Test
+  void takesANodeThatIsNoNameForNone() throws MalformedException {
+    Signal.Builder report =
+        Signal.newBuilder().setCondition(ConditionSignal.newBuilder().setNode("a\nb"));
+
+    assertThat(Wire.decode(bytes(report))).isEqualTo(batch(PeerSignal.Condition.PLAIN));
   }
 
   @Test
@@ -113,6 +150,10 @@ class SignalCodecTest {
     return Signal.newBuilder()
         .setPriority(
             PrioritySignal.newBuilder().setPriority(priority).setReadinessValue(readiness));
+  }
+
+  private static AssessmentSignal.Member.Builder member(long id, int impairment) {
+    return AssessmentSignal.Member.newBuilder().setId(id).setImpairmentValue(impairment);
   }
 
   private static Signal.Builder disk(int state) {

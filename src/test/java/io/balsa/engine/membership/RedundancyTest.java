@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerSignal.Assessment;
+import io.balsa.engine.PeerSignal.Impairment;
 import io.balsa.engine.request.Reply.Link;
 import io.balsa.engine.request.Reply.Progress;
 import io.balsa.engine.request.Reply.Silent;
@@ -188,6 +189,24 @@ class RedundancyTest {
     configuration = ConfState.EMPTY;
 
     assertThat(tolerance()).isEqualTo(new Tolerance(-1, List.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SLOW, 1, 0",
+    "CATCHING_UP, 0, 0",
+    "LAGGING, 0, 0",
+    "DISK_FULL, 0, 0",
+    "DISK_HUNG, 0, -1",
+    "SILENT, 0, -1"
+  })
+  void countsOnlyVotersThatWork(Impairment impairment, int failures, int afterAnother) {
+    assessment = new Assessment(Map.of(3L, impairment), "");
+    assertThat(tolerance()).isEqualTo(new Tolerance(failures, List.of()));
+
+    disconnect(2);
+
+    assertThat(tolerance().failures()).isEqualTo(afterAnother);
   }
 
   private static ConfState voters(int count) {

@@ -26,6 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The leader's rules, on a cluster in which every move takes effect at once. Member 1 leads first.
@@ -191,6 +192,314 @@ class StewardTest {
     assertThat(kinds()).containsExactly(Kind.SWAP, Kind.SWAP);
   }
 
+  // ---- Health
+
+  @ParameterizedTest
+  @CsvSource({
+    "DISK_FULL, 30000, whose disk has been full for 30 s",
+    "DISK_HUNG, 20000, whose disk has hung for 30 s",
+    "LAGGING, 0, which lacks an entry that was committed 30 s ago"
+  })
+  void swapsAnImpairedVoterWhichIsThenNotAbsent(Impairment impairment, long millis, String why) {
+    cluster(3, 1, 3);
+    pass(30_000);
+    impaired.put(3L, impairment);
+
+    pass(millis);
+    assertThat(kinds()).isEmpty();
+    pass(600_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, 4L);
+    assertThat(reasons()).containsExactly("n4 (4) took the vote of n3 (3), " + why);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SLOW", "LAGGING", "DISK_FULL", "DISK_HUNG"})
+  void nothingMovesWhenAllAreEquallyImpaired(Impairment impairment) {
+    cluster(3, 2, 3);
+    pass(60_000);
+    LongStream.rangeClosed(1, 5).forEach(id -> impaired.put(id, impairment));
+
+    pass(600_000);
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void aLearnerThatIsSlowAtTimesDoesNotReplaceALaggingVoter() {
+    cluster(3, 1, 3);
+    impaired.put(3L, Impairment.LAGGING);
+
+    for (int round = 0; round < 20; round++) {
+      impaired.put(4L, Impairment.SLOW);
+      pass(2_000);
+      impaired.remove(4L);
+      pass(25_000);
+    }
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void beginsNoSwapThatTheOldVotersCannotStore() {
+    cluster(3, 2, 3);
+    impaired.putAll(Map.of(2L, Impairment.DISK_HUNG, 3L, Impairment.DISK_HUNG));
+
+    pass(120_000);
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void replacesTheSilentVoterBeforeTheFullOneThatTheQuorumNeeds() {
+    cluster(3, 1, 3);
+    impaired.put(3L, Impairment.DISK_FULL);
+    pass(20_000);
+    silent.add(2L);
+
+    pass(31_000);
+
+    assertThat(voters()).containsExactly(1L, 3L, 4L);
+    assertThat(kinds()).containsExactly(Kind.SWAP, Kind.ABSENT);
+  }
+
+  @Test
+  void replacesFullFollowersOfAFullLeaderSoThatItCanHandOver() {
+    cluster(3, 1, 3);
+    LongStream.of(1, 2, 3).forEach(id -> impaired.put(id, Impairment.DISK_FULL));
+
+    pass(31_000);
+
+    assertThat(voters()).contains(1L, 4L).hasSize(3);
+  }
+
+  @Test
+  void theQuorumComesToDependOnALearnerOnlyOnceThatHasStoredAnEntry() {
+    cluster(3, 1, 3);
+    pass(60_000);
+    silent.add(2L);
+    unproven.add(4L);
+
+    announce(3);
+    pass(2_000);
+    assertThat(kinds()).isEmpty();
+    unproven.clear();
+    pass(500);
+
+    assertThat(kinds()).containsExactly(Kind.SWAP, Kind.DISMISS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1, 4", "false, 1, 4", "true, 2, 5", "false, 2, 5"})
+  void aDeadOrStoppingVoterTakesAFullLearnerIfThereIsNoBetter(
+      boolean isDead, int learners, long successor) {
+    cluster(3, learners, 3);
+    impaired.put(4L, Impairment.DISK_FULL);
+
+    if (isDead) {
+      silent.add(3L);
+    } else {
+      announce(3);
+    }
+    pass(31_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, successor);
+    assertThat(membership.roster().count(Kind.SWAP)).isOne();
+  }
+
+  @Test
+  void aNewLeaderWaitsToHearALearnerThatWorks() {
+    cluster(3, 2, 3);
+    impaired.put(4L, Impairment.DISK_FULL);
+    silent.add(5L);
+
+    announce(3);
+    pass(300);
+    silent.clear();
+    pass(300);
+
+    assertThat(voters()).containsExactly(1L, 2L, 5L);
+  }
+
+  @Test
+  void aStoppingVoterPrefersASteadyLearner() {
+    cluster(3, 2, 3);
+    silent.add(4L);
+    pass(20_000);
+    silent.clear();
+
+    announce(3);
+    pass(500);
+
+    assertThat(voters()).containsExactly(1L, 2L, 5L);
+  }
+
+  @Test
+  void theSuccessorOfAStoppingLeaderPrefersALearnerThatHasRunForAWhile() {
+    cluster(3, 2, 3);
+    reports.put(4L, new Condition("", false, true, false));
+
+    announce(1);
+    pass(500);
+
+    assertThat(voters()).containsExactly(2L, 3L, 5L);
+  }
+
+  @Test
+  void aStoppingLeaderTransfersToAVoterThatWorks() {
+    cluster(3, 0, 3);
+    impaired.put(2L, Impairment.DISK_FULL);
+
+    announce(1);
+
+    assertThat(next()).contains(new Move.Transfer(3));
+  }
+
+  @Test
+  void aFullLearnerDoesNotRaiseTheNumberOfVoters() {
+    cluster(1, 2, 1);
+    impaired.put(3L, Impairment.DISK_FULL);
+
+    pass(60_000);
+
+    assertThat(voters()).containsExactly(1L);
+  }
+
+  // ---- Nodes
+
+  @Test
+  void spreadsTheVotesOverNodesAlsoFromTheLeadersAndThenRests() {
+    cluster(3, 3, 3);
+    onNodes("x", "x", "y", "x", "y", "z");
+
+    pass(600_000);
+
+    assertThat(voters()).containsExactly(1L, 3L, 6L);
+    assertThat(reasons())
+        .containsExactly("n6 (6) took the vote of n2 (2), because node x had 2 of 3 voters");
+  }
+
+  @Test
+  void zonesComeBeforeNodes() {
+    cluster(5, 1, 3);
+    inZones("a", "a", "b", "b", "c", "b");
+    onNodes("x", "x", "y", "z", "v", "w");
+
+    pass(120_000);
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void aCrowdedZoneGivesUpAVoteOfItsCrowdedNode() {
+    cluster(3, 1, 3);
+    inZones("a", "a", "a", "b");
+    onNodes("x", "y", "x", "z");
+
+    pass(120_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, 4L);
+  }
+
+  @Test
+  void aLearnerWithoutANodeIsNotKnownToBeElsewhere() {
+    cluster(3, 1, 3);
+    onNodes("x", "x", "y", "");
+
+    pass(120_000);
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void aSuccessorComesFromAnotherNode() {
+    cluster(3, 2, 3);
+    onNodes("x", "y", "z", "x", "z");
+
+    announce(3);
+    pass(500);
+
+    assertThat(voters()).containsExactly(1L, 2L, 5L);
+  }
+
+  @Test
+  void spreadingDoesNotReturnAVoteToADiskThatKeepsFilling() {
+    cluster(3, 1, 3);
+    onNodes("x", "y", "z", "x");
+
+    for (int round = 0; round < 5; round++) {
+      impaired.put(3L, Impairment.DISK_FULL);
+      pass(40_000);
+      impaired.clear();
+      pass(60_000);
+    }
+    assertThat(kinds()).containsExactly(Kind.SWAP);
+    pass(300_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, 3L);
+  }
+
+  // ---- Stops that last
+
+  @ParameterizedTest
+  @CsvSource({
+    "5, 3, 2, 0, 3",
+    "5, 1, 2, 0, 3",
+    "5, 3, 1, 0, 5",
+    "5, 4, 2, 0, 5",
+    "5, 3, 0, 2, 5",
+    "5, 3, 1, 1, 5",
+    "3, 1, 1, 0, 3",
+    "7, 3, 2, 0, 5",
+    "7, 3, 3, 0, 3",
+    "7, 4, 3, 0, 7"
+  })
+  void votersThatStayAwayGiveUpTheirVotesIfThatAddsTolerance(
+      int before, int instancesMin, int stops, int failures, int after) {
+    cluster(before, 0, instancesMin);
+    LongStream.range(2, 2L + stops).forEach(this::announce);
+    pass(4_000);
+    LongStream.range(2, 2L + stops + failures).forEach(silent::add);
+
+    pass(29_000);
+    assertThat(voters()).hasSize(before);
+    pass(600_000);
+
+    assertThat(voters()).hasSize(after).contains(1L);
+    assertThat(membership.roster().count(Kind.PROMOTE)).isZero();
+    if (after < before) {
+      assertThat(voters()).doesNotContainAnyElementsOf(silent);
+    }
+  }
+
+  @Test
+  void theVotersDoNotShrinkToOnesThatDoNotWork() {
+    cluster(5, 0, 3);
+    impaired.put(3L, Impairment.DISK_FULL);
+    LongStream.of(4, 5).forEach(this::announce);
+    pass(4_000);
+    silent.addAll(List.of(4L, 5L));
+
+    pass(120_000);
+
+    assertThat(voters()).hasSize(5);
+  }
+
+  // ---- Learners and the roster
+
+  @Test
+  void anOutgoingVoterIsListedAsAVoterUntilTheSwapHasEnded() {
+    cluster(3, 1, 3);
+    announce(3);
+    Decision.Propose swap = ((Move.Change) next().orElseThrow()).proposal();
+
+    membership.take(swap.change(), swap.context());
+    assertThat(membership.toReply(member(3)).learner()).isFalse();
+    membership.take(ConfChange.LEAVE_JOINT, null);
+
+    assertThat(membership.toReply(member(3)).learner()).isTrue();
+  }
+
   @Test
   void forgetsALearnerAfterADayWhoeverLeadsAndLetsItReturn() {
     cluster(3, 1, 3);
@@ -280,6 +589,22 @@ class StewardTest {
 
   private void present(long id, String zone, boolean isLeaving) {
     membership.take(id, new RosterEntry.Presence(new RosterEntry.Profile(zone, 5), isLeaving));
+  }
+
+  private void inZones(String... zones) {
+    for (int i = 0; i < zones.length; i++) {
+      present(i + 1L, zones[i], false);
+    }
+  }
+
+  private void onNodes(String... nodes) {
+    for (int i = 0; i < nodes.length; i++) {
+      reports.put(i + 1L, new Condition(nodes[i], false, false, false));
+    }
+  }
+
+  private List<String> reasons() {
+    return membership.roster().steps().stream().map(RosterEntry.Step::reason).toList();
   }
 
   private void lead(long id) {
