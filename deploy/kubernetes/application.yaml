@@ -91,6 +91,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            # Within the zones, votes are spread over nodes.
+            - name: BALSA_MEMBER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: NAMESPACE
               valueFrom:
                 fieldRef:

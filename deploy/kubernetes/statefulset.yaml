@@ -88,6 +88,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            # Within the zones, votes are spread over nodes.
+            - name: BALSA_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
           ports:
             - name: client
               containerPort: 2379

@@ -207,6 +207,12 @@ tests:
         alertname: BalsaForeignCluster
         exp_alerts: []
       - eval_time: 20m
+        alertname: BalsaMemberImpaired
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaVotersShareNode
+        exp_alerts: []
+      - eval_time: 20m
         alertname: BalsaNoQuorum
         exp_alerts: []
       - eval_time: 20m
@@ -776,3 +782,33 @@ tests:
             exp_annotations:
               summary: backups lie only on their writer's own disk
               description: They would be lost with it. Set backup-dir to a shared volume, or copy them elsewhere.
+
+  # Less redundancy than it seems: two members report each cause, which gives one alert each.
+  - interval: 1m
+    input_series:
+      - series: balsa_warning{job="balsa",instance="n1",warning="member-impaired"}
+        values: 1x20
+      - series: balsa_warning{job="balsa",instance="n2",warning="member-impaired"}
+        values: 1x20
+      - series: balsa_warning{job="balsa",instance="n1",warning="voters-share-node"}
+        values: 1x20
+      - series: balsa_warning{job="balsa",instance="n2",warning="voters-share-node"}
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BalsaMemberImpaired
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: a member answers, but does not store the log
+              description: It is no redundancy. The warning in /v1/status names the member, the cause and the cure.
+      - eval_time: 10m
+        alertname: BalsaVotersShareNode
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: BalsaVotersShareNode
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: the loss of one node would end the quorum
+              description: Run instances on at least three nodes. The warning in /v1/status names the node.

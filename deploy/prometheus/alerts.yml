@@ -40,6 +40,22 @@ groups:
           description: >-
             It is down or disconnected; /v1/members has its name. If it does not come back, remove it;
             a managed cluster only needs a spare instance.
+      - alert: BalsaMemberImpaired
+        expr: max by (job) (balsa_warning{warning="member-impaired"}) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: a member answers, but does not store the log
+          description: It is no redundancy. The warning in /v1/status names the member, the cause and the cure.
+      - alert: BalsaVotersShareNode
+        expr: max by (job) (balsa_warning{warning="voters-share-node"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: the loss of one node would end the quorum
+          description: Run instances on at least three nodes. The warning in /v1/status names the node.
       - alert: BalsaNoQuorum
         expr: max by (job) (balsa_warning{warning="no-quorum"}) == 1 unless max by (job) (balsa_is_leader) == 1
         for: 1m

@@ -22,6 +22,7 @@ record Kubelet(Container container, String pod, Map<String, String> configMaps) 
         Map.of(
             "metadata.name", pod,
             "metadata.namespace", "storage",
+            "spec.nodeName", "ip-10-0-0-1.eu-west-1.compute.internal",
             "metadata.labels['topology.kubernetes.io/zone']", "");
     Map<String, String> environment = new LinkedHashMap<>();
     for (EnvVar variable : container.getEnv()) {
