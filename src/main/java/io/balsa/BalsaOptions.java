@@ -199,8 +199,8 @@ public class BalsaOptions {
   }
 
   /**
-   * Sets how long a voter of a managed cluster may be silent before a learner takes its vote; at
-   * least three election timeouts.
+   * Sets how long a voter of a managed cluster may be silent or unable to store before a learner
+   * takes its vote; at least three election timeouts.
    */
   public BalsaOptions setVoterTimeoutMillis(long voterTimeoutMillis) {
     return put(Flag.VOTER_TIMEOUT, voterTimeoutMillis);

@@ -68,7 +68,7 @@ public enum Flag {
   VOTER_TIMEOUT(
       "30s",
       "DURATION",
-      "A voter that is silent for this long loses its vote to a learner; at least 3 election timeouts"),
+      "A voter that is silent or cannot store for this long loses its vote to a learner; at least 3 election timeouts"),
   /** {@link ManagedSettings#upgradeDelayMillis}. */
   UPGRADE_DELAY(
       "24h",

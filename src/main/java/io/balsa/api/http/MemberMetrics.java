@@ -139,7 +139,7 @@ final class MemberMetrics {
   private void redundancy(MemberStatus status) {
     gauge(
         "balsa_failures_tolerated",
-        "Voters that may still fail without a loss of quorum; -1 if this member reaches no quorum",
+        "Working voters that may still fail without a loss of quorum; -1 if this member reaches no quorum",
         status.tolerance().failures());
     List<Sample> silent = new ArrayList<>();
     for (Silent member : status.tolerance().silent()) {
