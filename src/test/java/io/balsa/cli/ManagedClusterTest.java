@@ -104,6 +104,20 @@ class ManagedClusterTest {
   }
 
   @Test
+  void aVoteMovesToAnInstanceOnAnotherNode() {
+    String tomorrow = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
+    start(place -> settings(place, "data").set("found", tomorrow).set("node", "x"), 0, 1, 2);
+    awaitThreeVoters();
+
+    start(place -> settings(place, "data").set("node", "y"), 3);
+
+    until(
+        "a swap for the node",
+        LIMIT,
+        () -> get(3, "/v1/status").body().contains("because node x had 3 of 3 voters"));
+  }
+
+  @Test
   void theLearnerThatARolloutLeavesBehindIsNormal() {
     found();
     String old = running.get(2).status().id();

@@ -42,6 +42,7 @@ public final class ManagedDuties {
   private Steward steward; // Null unless this member leads.
   private long stewardTerm;
   private PeerInput.Pulse pulse = PeerInput.Pulse.NONE;
+  private boolean hasSeenRaft;
   private boolean hadLeader;
   private long ledNanos;
   private boolean isLeaving;
@@ -57,12 +58,6 @@ public final class ManagedDuties {
     this.state = state;
     this.proposals = proposals;
     this.ledNanos = state.nowNanos();
-    state.options().managed.ifPresent(this::tellRaft);
-  }
-
-  private void tellRaft(ManagedSettings settings) {
-    double elections = (double) settings.voterTimeoutMillis() / state.options().electionMillis;
-    state.out().toRaft(new RaftInput.Managed(settings.node(), elections));
   }
 
   /** Tells the transport how this member is doing. Call it before the first members are told. */
@@ -89,10 +84,19 @@ public final class ManagedDuties {
 
   /** The view of consensus has changed. */
   public void viewChanged() {
+    if (!hasSeenRaft) { // Before its first view, the raft loop may not take inputs yet.
+      hasSeenRaft = true;
+      state.options().managed.ifPresent(this::tellRaft);
+    }
     if (state.knowsLeader() && !hadLeader) {
       hadLeader = true;
       tellPulse();
     }
+  }
+
+  private void tellRaft(ManagedSettings settings) {
+    double elections = (double) settings.voterTimeoutMillis() / state.options().electionMillis;
+    state.out().toRaft(new RaftInput.Managed(settings.node(), elections));
   }
 
   /** The member has begun to stop. */
