@@ -172,7 +172,12 @@ final class ManagedWorld extends HostWorld {
     hosts.removeIf(host -> host.process == null && retired.remove(host));
     Sight now =
         new Sight(
-            hosts.stream().map(host -> new Sight.Peer("", List.of(host.url))).toList(), "", false);
+            hosts.stream()
+                .filter(host -> host.isSeed)
+                .map(host -> new Sight.Peer("", List.of(host.url)))
+                .toList(),
+            "",
+            false);
     if (!now.equals(dns.lastEntry().getValue())) {
       dns.put(timeline.now(), now);
     }
@@ -194,7 +199,7 @@ final class ManagedWorld extends HostWorld {
     return new JoinSettings(
         host.name,
         SimDisk.DIRECTORY.toString(),
-        List.of(host.url),
+        List.of(host.advertised.orElse(host.url)),
         cluster.clusterId(),
         cluster.members(),
         true,

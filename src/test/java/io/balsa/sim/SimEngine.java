@@ -129,7 +129,8 @@ final class SimEngine implements Outbox {
     long id = identity.memberId();
     Recovery recovery = start.recovery();
     MemberInfo self =
-        new MemberInfo(id, identity.name(), List.of(process.url), List.of(process.url + "9"));
+        new MemberInfo(
+            id, identity.name(), process.settings.peerUrls(), List.of(process.url + "9"));
     ReplicaOptions options =
         ReplicaOptions.of(identity.clusterId(), self)
             .configured(

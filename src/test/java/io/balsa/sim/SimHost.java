@@ -12,6 +12,12 @@ final class SimHost {
   String url;
   SimDisk disk;
 
+  /** Whether DNS lists it; only in managed mode. */
+  boolean isSeed = true;
+
+  /** Its {@code initial-advertise-peer-urls}, if that is not its address; only in managed mode. */
+  Optional<String> advertised = Optional.empty();
+
   /** The highest cluster version of its release. */
   int release;
 

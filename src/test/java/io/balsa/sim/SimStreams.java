@@ -186,7 +186,7 @@ final class SimStreams {
         self,
         identity.name(),
         member,
-        List.of(process.url),
+        process.settings.peerUrls(),
         true,
         own,
         "");
