@@ -4,20 +4,26 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.storage.Identity;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Keeps a running managed member in touch with its cluster. It never admits: the caller drives it
  * for as long as the member runs.
  *
  * <p>Without a leader it asks all in sight, because every address that it knows may have changed.
- * If the cluster has forgotten it, it enrolls again with its data. With a leader it only looks for
- * another cluster behind the same seeds.
+ * It also follows {@link Referrals}, because the leader need not be in sight. The transport dials
+ * each member that answers, and that one calls back. If the cluster has forgotten it, it enrolls
+ * again with its data.
+ *
+ * <p>With a leader it asks only the seeds at which no member is listed. They may lead to another
+ * cluster, or to a member that cannot be reached at its advertised address.
  *
  * <p>When no member in sight has a leader, {@link LostQuorum} decides.
  */
@@ -31,6 +37,10 @@ public final class Lookout implements Joining {
   private final PeerGate gate;
   private final Outbox out;
   private final Survey survey;
+  private final Referrals referrals;
+  private List<String> seeds = List.of(); // Those of the last round.
+  private boolean hasDescribed; // Whether the last round looked for members.
+  private boolean wasLeaderless; // When the last round began.
   private Map<Long, List<String>> sighted = Map.of();
   private OptionalLong askedNanos = OptionalLong.empty();
   private final LostQuorum lost;
@@ -49,6 +59,7 @@ public final class Lookout implements Joining {
     this.gate = gate;
     this.out = out;
     this.survey = new Survey(place);
+    this.referrals = new Referrals(place);
     this.lost = new LostQuorum(settings, out::toReplica);
   }
 
@@ -61,51 +72,77 @@ public final class Lookout implements Joining {
 
   @Override
   public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
-    survey.take(answers, nowNanos);
-    List<ClusterDescription> ours = new ArrayList<>();
+    // Any other address may have gone to another team, and is not asked in every round. So only
+    // the seeds tell of foreign clusters, and of the survivors of a lost quorum.
+    Map<String, PeerAnswer> ofSeeds = new LinkedHashMap<>(answers);
+    ofSeeds.keySet().retainAll(seeds);
+    survey.take(ofSeeds, nowNanos);
     for (ClusterDescription cluster : survey.answers(ClusterDescription.class)) {
-      if (cluster.clusterId() == identity.clusterId()) {
-        ours.add(cluster);
-      } else if (cluster.pulse().token().equals(settings.token())) {
+      if (cluster.clusterId() != identity.clusterId()
+          && cluster.pulse().token().equals(settings.token())) {
         gate.sawForeign(cluster, nowNanos);
       }
     }
+    Map<String, ClusterDescription> ours = ours(answers);
+    Optional<ClusterDescription> outline = gate.reception().outline();
+    Optional<ClusterDescription> newest =
+        Referrals.newest(Stream.concat(outline.stream(), ours.values().stream()).toList());
     PeerInput.Pulse own = gate.reception().pulse();
-    List<ClusterDescription> living =
-        ours.stream().filter(cluster -> cluster.pulse().isLed()).toList();
-    if (own.isLed() || !living.isEmpty()) {
+    List<String> sponsors =
+        ours.keySet().stream().filter(url -> ours.get(url).pulse().isLed()).toList();
+    if (own.isLed() || !sponsors.isEmpty()) {
       lost.sawLeader();
     } else {
-      Optional<JoinStep> step =
-          gate.reception().outline().flatMap(self -> lost.next(self, survey, sight, nowNanos));
+      Optional<JoinStep> step = outline.flatMap(self -> lost.next(self, survey, sight, nowNanos));
       if (step.isPresent()) {
         return step.get();
       }
     }
-    if (own.isLed()) {
-      tell(List.of());
-      return ask(
-          Survey.DESCRIBE, needsSight(nowNanos) ? strangers(sight, nowNanos) : List.of(), "");
-    }
-    if (!ours.isEmpty()) {
+    if (hasDescribed && (own.isLed() || !ours.isEmpty())) {
       tell(ours);
+    }
+    boolean isSearching = wasLeaderless; // Most elections are over after one round.
+    wasLeaderless = !own.isLed();
+    if (own.isLed()) {
+      return needsSight(nowNanos)
+          ? describe(strangers(sight, nowNanos), List.of(), "")
+          : ask(Survey.DESCRIBE, List.of(), "");
     }
     long self = identity.memberId();
     // A removed member is told so by the peers that it now dials.
-    if (living.isEmpty()
-        || living.stream()
+    if (sponsors.isEmpty()
+        || sponsors.stream()
+            .map(ours::get)
             .anyMatch(
                 cluster -> cluster.member(self).isPresent() || cluster.removed().contains(self))) {
-      return ask(Survey.DESCRIBE, DiscoveredJoining.urlsOf(sight.others(place)), lost.line());
+      List<String> inSight = DiscoveredJoining.urlsOf(sight.others(place));
+      List<String> referred =
+          newest
+              .filter(any -> isSearching)
+              .map(cluster -> referrals.next(cluster, inSight))
+              .orElse(List.of());
+      return describe(inSight, referred, lost.line());
     }
     if (own.hadLeader()) {
       return new JoinStep.Forgotten();
     }
-    List<String> sponsors = survey.urlsOf(living);
     return ask(
         new PeerQuestion.Enroll(identity.clusterId(), place.name(), place.peerUrls(), self, false),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "the cluster has forgotten this member, enrolling again");
+  }
+
+  /** The answers of this cluster's members, by URL. */
+  private Map<String, ClusterDescription> ours(Map<String, PeerAnswer> answers) {
+    Map<String, ClusterDescription> ours = new LinkedHashMap<>();
+    answers.forEach(
+        (url, answer) -> {
+          if (answer instanceof ClusterDescription cluster
+              && cluster.clusterId() == identity.clusterId()) {
+            ours.put(url, cluster);
+          }
+        });
+    return ours;
   }
 
   /** The addresses in sight at which no present member is listed. */
@@ -117,20 +154,29 @@ public final class Lookout implements Joining {
         .toList();
   }
 
-  private void tell(List<ClusterDescription> ours) {
+  private void tell(Map<String, ClusterDescription> ours) {
     Map<Long, List<String>> now = new TreeMap<>();
-    for (ClusterDescription cluster : ours) {
-      if (cluster.memberId() != identity.memberId()) {
-        now.put(cluster.memberId(), survey.urlsOf(List.of(cluster)));
-      }
-    }
+    ours.forEach(
+        (url, cluster) ->
+            now.computeIfAbsent(cluster.memberId(), id -> new ArrayList<>()).add(url));
+    now.remove(identity.memberId());
     if (!now.equals(sighted)) {
       sighted = now;
       out.toPeers(new PeerInput.Sighted(now));
     }
   }
 
+  private JoinStep describe(List<String> inSight, List<String> referred, String line) {
+    List<String> urls = Stream.of(inSight, referred).flatMap(List::stream).toList();
+    JoinStep step = ask(Survey.DESCRIBE, urls, line);
+    seeds = inSight;
+    hasDescribed = true;
+    return step;
+  }
+
   private JoinStep ask(PeerQuestion question, List<String> urls, String line) {
+    seeds = urls;
+    hasDescribed = false;
     return survey.ask(PAUSE_MILLIS, question, urls, JoinGrants.Callee.NOBODY, line);
   }
 }

@@ -4,6 +4,7 @@ import io.balsa.data.Text;
 import io.balsa.storage.Identity;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Joining with {@code membership=managed}. The process draws an id, and enrolls as a learner in the
@@ -39,6 +41,10 @@ final class ManagedJoining implements Joining {
   private final LongSupplier clockMillis;
   private final Supplier<BackupOffer> backup;
   private final Survey survey;
+  private final Referrals referrals;
+  private List<String> referred = List.of(); // Asked beside the seeds, while none has a leader.
+  private long referringCluster;
+  private List<String> seeds = List.of(); // Those of the last round of descriptions.
   private Candidate self;
   private PeerQuestion asked; // Null before the first round.
   private String trouble = ""; // Of discovery, when the round began.
@@ -61,6 +67,7 @@ final class ManagedJoining implements Joining {
     this.backup = backup;
     this.clockMillis = clockMillis;
     this.survey = new Survey(place);
+    this.referrals = new Referrals(place);
     this.former =
         newcomer instanceof Newcomer.Damaged damaged ? damaged.former() : Optional.empty();
     Optional<Candidate> kept =
@@ -93,17 +100,22 @@ final class ManagedJoining implements Joining {
           ? describe(0, sight, "")
           : describe(PAUSE_MILLIS, sight, "waiting to be admitted: " + refusal);
     }
-    survey.take(answers, nowNanos);
+    Map<String, PeerAnswer> usable = new LinkedHashMap<>(answers);
+    usable
+        .entrySet()
+        .removeIf(each -> !seeds.contains(each.getKey()) && !isSponsor(each.getValue()));
+    survey.take(usable, nowNanos);
     List<ClusterDescription> clusters =
         survey.answers(ClusterDescription.class).stream()
             .filter(cluster -> cluster.mayBe(settings.token()))
             .toList();
+    refer(clusters);
     if (survey.answers(Candidate.class).stream().anyMatch(self::givesWayTo)) {
       takeNewId();
       return describe(0, sight, "");
     }
     if (clusters.isEmpty()) {
-      return found(answers, sight, nowNanos);
+      return found(usable, sight, nowNanos);
     }
     seen = Map.of();
     return join(clusters, sight);
@@ -133,6 +145,27 @@ final class ManagedJoining implements Joining {
   }
 
   // ---- Joining
+
+  /** Whether an answer from beyond the seeds counts: an old address may now be another team's. */
+  private boolean isSponsor(PeerAnswer answer) {
+    return answer instanceof ClusterDescription cluster
+        && cluster.clusterId() == referringCluster
+        && cluster.pulse().isLed();
+  }
+
+  /** A seed without a leader may know members that have one. */
+  private void refer(List<ClusterDescription> clusters) {
+    Optional<ClusterDescription> newest =
+        Referrals.newest(clusters.stream().filter(this::mayJoin).toList());
+    List<String> sponsors =
+        survey.urlsOf(
+            clusters.stream().filter(each -> mayJoin(each) && each.pulse().isLed()).toList());
+    referringCluster = newest.map(ClusterDescription::clusterId).orElse(0L);
+    referred =
+        sponsors.isEmpty()
+            ? newest.map(cluster -> referrals.next(cluster, seeds)).orElse(List.of())
+            : sponsors.stream().filter(url -> !seeds.contains(url)).toList();
+  }
 
   private JoinStep join(List<ClusterDescription> all, Sight sight) {
     List<ClusterDescription> clusters = all.stream().filter(this::mayJoin).toList();
@@ -336,7 +369,9 @@ final class ManagedJoining implements Joining {
 
   private JoinStep describe(long pauseMillis, Sight sight, String line) {
     trouble = sight.failure();
-    return ask(pauseMillis, Survey.DESCRIBE, urlsOf(sight), line);
+    seeds = urlsOf(sight);
+    List<String> urls = Stream.concat(seeds.stream(), referred.stream()).toList();
+    return ask(pauseMillis, Survey.DESCRIBE, urls, line);
   }
 
   private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
