@@ -129,6 +129,18 @@ final class ConditionChecks {
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));
+      case "leader-pausing" ->
+          finding(
+              NOTICE,
+              warning,
+              names,
+              "Raise the CPU limit of " + names + ", and check its GC pauses and swapping");
+      case "address-unreachable" ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "Restart each member that the warning names with initial-advertise-peer-urls set to an address at which the others reach it");
       case "certificate-ended" ->
           Optional.of(
               new Finding(

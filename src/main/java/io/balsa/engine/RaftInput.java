@@ -16,6 +16,9 @@ public sealed interface RaftInput {
   /** One tick of the clock has passed. */
   record Tick() implements RaftInput {}
 
+  /** The process has not run for at least so long. */
+  record Paused(long nanos) implements RaftInput {}
+
   /** The messages that the raft loop holds back have waited long enough. */
   record HoldEnded() implements RaftInput {}
 

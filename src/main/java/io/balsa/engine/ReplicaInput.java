@@ -131,6 +131,12 @@ public sealed interface ReplicaInput {
   /** What a person can do about the lost quorum of a managed cluster; empty if nothing is known. */
   record WayOut(String advice) implements ReplicaInput {}
 
+  /** Which advertised addresses do not lead to their members, and the cure; empty if all do. */
+  record AddressesChecked(String warning) implements ReplicaInput {}
+
+  /** The process has not run for at least so long, while this member was the leader. */
+  record LeaderPaused(long nanos) implements ReplicaInput {}
+
   /** The member is stopping: refuse what is pending. */
   record Stop() implements ReplicaInput {}
 

@@ -168,6 +168,8 @@ public final class RaftLoop {
       applied(applied);
     } else if (input instanceof RaftInput.ReadIndex read) {
       node.readIndex(read.context());
+    } else if (input instanceof RaftInput.Paused paused && node.isLeader()) {
+      out.toReplica(new ReplicaInput.LeaderPaused(paused.nanos()));
     } else if (input instanceof RaftInput.HoldEnded) {
       shortcuts.release();
     } else if (input instanceof RaftInput.Watched watched) {

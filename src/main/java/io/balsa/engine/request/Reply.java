@@ -783,6 +783,8 @@ public sealed interface Reply {
     public static final String CERTIFICATE_ENDED = "certificate-ended";
     public static final String CERTIFICATE_ENDS = "certificate-ends";
     public static final String CLOCKS_APART = "clocks-apart";
+    public static final String LEADER_PAUSING = "leader-pausing";
+    public static final String ADDRESS_UNREACHABLE = "address-unreachable";
     public static final String NO_DISCOVERY = "no-discovery";
     public static final String PEERS_INSECURE = "peers-insecure";
     public static final String BACKUP_OVERDUE = "backup-overdue";
@@ -814,6 +816,8 @@ public sealed interface Reply {
             CERTIFICATE_ENDED,
             CERTIFICATE_ENDS,
             CLOCKS_APART,
+            LEADER_PAUSING,
+            ADDRESS_UNREACHABLE,
             NO_DISCOVERY,
             PEERS_INSECURE,
             BACKUP_OVERDUE,
