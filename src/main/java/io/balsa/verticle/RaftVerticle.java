@@ -50,7 +50,9 @@ final class RaftVerticle extends VerticleBase {
   }
 
   private void tick() {
-    for (int due = ticks.take(System.nanoTime()); due > 0; due--) {
+    long nowNanos = System.nanoTime();
+    ticks.pause(nowNanos).ifPresent(raft::handle);
+    for (int due = ticks.take(nowNanos); due > 0; due--) {
       raft.handle(new RaftInput.Tick());
     }
   }

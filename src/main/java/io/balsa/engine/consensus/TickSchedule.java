@@ -1,5 +1,8 @@
 package io.balsa.engine.consensus;
 
+import io.balsa.engine.RaftInput;
+import java.util.Optional;
+
 /**
  * Decides when the raft loop gets its ticks. The caller asks {@link #take} before each input and
  * when its timer fires, and sets that timer after each flush.
@@ -12,6 +15,9 @@ package io.balsa.engine.consensus;
  * before the leader's messages, and this member would start an election against a healthy leader.
  */
 public final class TickSchedule {
+  // Timers of a busy machine are late by less.
+  private static final long PAUSE_NANOS_MIN = 100_000_000;
+
   private final long intervalNanos;
   private long dueNanos;
   private boolean isDeferred;
@@ -20,6 +26,14 @@ public final class TickSchedule {
   public TickSchedule(long intervalNanos, long nowNanos) {
     this.intervalNanos = intervalNanos;
     this.dueNanos = nowNanos + intervalNanos;
+  }
+
+  /** The pause that has just ended, if the timer is that late. Ask before {@link #take}. */
+  public Optional<RaftInput> pause(long nowNanos) {
+    long lateNanos = nowNanos - dueNanos - (isDeferred ? intervalNanos : 0);
+    return lateNanos < PAUSE_NANOS_MIN
+        ? Optional.empty()
+        : Optional.of(new RaftInput.Paused(lateNanos));
   }
 
   /** The number of ticks that the raft loop must get now: 0, 1 or 2. */

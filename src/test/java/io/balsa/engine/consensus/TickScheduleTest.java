@@ -2,6 +2,7 @@ package io.balsa.engine.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.RaftInput;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,16 @@ class TickScheduleTest {
     waitUntil(600);
 
     assertThat(ticks).containsExactly(300L, 300L, 400L, 500L, 600L);
+  }
+
+  @Test
+  void aLateTimerIsAPauseButADeferredTickIsNot() {
+    TickSchedule halfSeconds = new TickSchedule(500_000_000, 0);
+    assertThat(halfSeconds.pause(599_000_000)).isEmpty();
+    assertThat(halfSeconds.pause(650_000_000)).contains(new RaftInput.Paused(150_000_000));
+
+    halfSeconds.plan(true);
+    assertThat(halfSeconds.pause(1_000_000_000)).isEmpty();
   }
 
   @Test
