@@ -10,6 +10,7 @@ import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
+import io.balsa.engine.consensus.TickSchedule;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.engine.membership.ClusterDescription;
@@ -57,6 +58,7 @@ final class SimEngine implements Outbox {
   private long callCount;
   private RaftLoop raft; // Null until the members are known.
   private Replica replica;
+  private TickSchedule ticks;
 
   /** The inputs of one part, in order. */
   private final class Lane {
@@ -156,6 +158,7 @@ final class SimEngine implements Outbox {
             NOPLogger.NOP_LOGGER);
     long number = recovery.firstNumber(id, world.wallMillis(), world.random);
     replica = new Replica(options, recovery, number, world.random, this, world.timeline.now());
+    ticks = new TickSchedule(SimMember.TICK_NANOS, world.timeline.now());
     look();
     tick();
   }
@@ -193,6 +196,8 @@ final class SimEngine implements Outbox {
   }
 
   private void tick() {
+    ticks.pause(world.timeline.now()).ifPresent(this::toRaft);
+    ticks.take(world.timeline.now());
     toRaft(new RaftInput.Tick());
     if (world.timeline.now() >= replica.nextTickNanos(0)) {
       toReplica(new ReplicaInput.Tick());

@@ -130,6 +130,10 @@ public final class Replica {
     } else if (input instanceof ReplicaInput.Looked looked) {
       state.setSurroundings(looked.surroundings());
       parts.status.looked();
+    } else if (input instanceof ReplicaInput.AddressesChecked checked) {
+      parts.status.addressesChecked(checked.warning());
+    } else if (input instanceof ReplicaInput.LeaderPaused paused) {
+      parts.status.leaderPaused(paused.nanos());
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       parts.clientGone(gone.answerTo());
     } else if (input instanceof ReplicaInput.Leave) {

@@ -27,9 +27,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Collects the status of this member. */
 public final class StatusReport {
+  private static final Logger LOG = LoggerFactory.getLogger(StatusReport.class);
   // A member that is further behind serves old data.
   private static final long READY_LAG_ENTRIES_MAX = 5_000;
 
@@ -48,6 +51,8 @@ public final class StatusReport {
   private final StoredValues values;
   private final Redundancy redundancy;
   private final ManagedReadiness managed;
+  private final LeaderPauses pauses;
+  private String addressWarning = "";
   private Reply.Wal wal = Reply.Wal.NONE;
 
   public StatusReport(
@@ -79,6 +84,20 @@ public final class StatusReport {
     this.values = values;
     this.redundancy = new Redundancy(state.self());
     this.managed = new ManagedReadiness(state);
+    this.pauses = new LeaderPauses(state.options().self.name());
+  }
+
+  /** The member has checked the advertised addresses; the warning is empty if they work. */
+  public void addressesChecked(String warning) {
+    addressWarning = warning;
+    if (!warning.isEmpty()) {
+      LOG.warn("{}", warning);
+    }
+  }
+
+  /** The process has paused for so long, while this member was the leader. */
+  public void leaderPaused(long nanos) {
+    pauses.add(nanos, state.nowNanos());
   }
 
   /** The disk writer has reported its statistics. */
@@ -171,6 +190,10 @@ public final class StatusReport {
     Redundancy.nodeWarning(view.conditions().assessment()).ifPresent(warnings::add);
     ManagedStatus.warning(state).ifPresent(warnings::add);
     warnings.addAll(machines.warnings());
+    if (!addressWarning.isEmpty()) {
+      warnings.add(new Reply.Warning(Reply.Warning.ADDRESS_UNREACHABLE, addressWarning));
+    }
+    pauses.warning(state.nowNanos()).filter(any -> view.isLeader()).ifPresent(warnings::add);
     return new Reply.MemberStatus(
         state.clusterId(),
         state.options().clusterId,
