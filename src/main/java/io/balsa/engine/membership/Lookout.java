@@ -2,6 +2,7 @@ package io.balsa.engine.membership;
 
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
+import io.balsa.engine.ReplicaInput;
 import io.balsa.storage.Identity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
  * again with its data.
  *
  * <p>With a leader it asks only the seeds at which no member is listed. They may lead to another
- * cluster, or to a member that cannot be reached at its advertised address.
+ * cluster, or to a member that cannot be reached at its advertised address. The transport then uses
+ * the seed's address, and {@link AddressCheck} warns.
  *
  * <p>When no member in sight has a leader, {@link LostQuorum} decides.
  */
@@ -38,6 +40,8 @@ public final class Lookout implements Joining {
   private final Outbox out;
   private final Survey survey;
   private final Referrals referrals;
+  private final AddressCheck addresses;
+  private String addressWarning = "";
   private List<String> seeds = List.of(); // Those of the last round.
   private boolean hasDescribed; // Whether the last round looked for members.
   private boolean wasLeaderless; // When the last round began.
@@ -60,6 +64,7 @@ public final class Lookout implements Joining {
     this.out = out;
     this.survey = new Survey(place);
     this.referrals = new Referrals(place);
+    this.addresses = new AddressCheck(place, identity.memberId());
     this.lost = new LostQuorum(settings, out::toReplica);
   }
 
@@ -99,7 +104,11 @@ public final class Lookout implements Joining {
       }
     }
     if (hasDescribed && (own.isLed() || !ours.isEmpty())) {
-      tell(ours);
+      tell(ours, outline.filter(any -> own.isLed()));
+    }
+    if (hasDescribed && newest.isPresent()) {
+      addresses.take(answers, newest.get(), gate.wasCalled(), nowNanos);
+      warn(addresses.warning());
     }
     boolean isSearching = wasLeaderless; // Most elections are over after one round.
     wasLeaderless = !own.isLed();
@@ -154,20 +163,34 @@ public final class Lookout implements Joining {
         .toList();
   }
 
-  private void tell(Map<String, ClusterDescription> ours) {
+  /**
+   * Tells the transport where members have answered.
+   *
+   * @param current present if this member's list is up to date, so that others are not dialled
+   */
+  private void tell(Map<String, ClusterDescription> ours, Optional<ClusterDescription> current) {
     Map<Long, List<String>> now = new TreeMap<>();
     ours.forEach(
         (url, cluster) ->
             now.computeIfAbsent(cluster.memberId(), id -> new ArrayList<>()).add(url));
     now.remove(identity.memberId());
+    current.ifPresent(cluster -> now.keySet().removeIf(id -> cluster.member(id).isEmpty()));
     if (!now.equals(sighted)) {
       sighted = now;
       out.toPeers(new PeerInput.Sighted(now));
     }
   }
 
+  private void warn(String now) {
+    if (!now.equals(addressWarning)) {
+      addressWarning = now;
+      out.toReplica(new ReplicaInput.AddressesChecked(now));
+    }
+  }
+
   private JoinStep describe(List<String> inSight, List<String> referred, String line) {
-    List<String> urls = Stream.of(inSight, referred).flatMap(List::stream).toList();
+    List<String> urls =
+        Stream.of(inSight, referred, addresses.probes()).flatMap(List::stream).toList();
     JoinStep step = ask(Survey.DESCRIBE, urls, line);
     seeds = inSight;
     hasDescribed = true;

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  *
  * <p>The caller shows it each greeting before it passes on any message of that stream. It sends
  * {@link #provenance} to all peers when that has changed, before any further message. One thread,
- * except for {@link #foreign}.
+ * unless stated.
  */
 public final class PeerGate {
   /** How long a {@link Rival} has to answer. A member that returns after a crash waits for it. */
@@ -74,6 +74,7 @@ public final class PeerGate {
   private Set<Long> listed = Set.of();
   private Provenance provenance;
   private boolean isDisqualified;
+  private volatile boolean wasCalled;
 
   /**
    * The gate of a member that has just started.
@@ -121,6 +122,11 @@ public final class PeerGate {
   /** Whether this member is about to stop for good. No message may pass then, in or out. */
   public boolean isDisqualified() {
     return isDisqualified;
+  }
+
+  /** Whether a member has connected to this one since its start. Any thread. */
+  boolean wasCalled() {
+    return wasCalled;
   }
 
   /** The processes of other clusters that were in contact lately. Any thread. */
@@ -176,6 +182,7 @@ public final class PeerGate {
         disk.accept(new DiskInput.KeepAcquaintances(known.lines()));
       }
     }
+    wasCalled = true;
     return new Ruling(Verdict.HEARD, "");
   }
 
