@@ -70,6 +70,10 @@ final class Fleet implements AutoCloseable {
       return home.resolve("journal.log");
     }
 
+    long pid() {
+      return process.pid();
+    }
+
     boolean isAlive() {
       return process.isAlive();
     }

@@ -34,7 +34,12 @@ final class Strace implements AutoCloseable {
 
   /** From now on no sync of this server begins, until {@link #close}; it runs on otherwise. */
   static Strace holdSyncs(ServerProcess server) {
-    return attach(server, "delay_enter=600s");
+    return holdSyncs(server.pid(), server.log());
+  }
+
+  /** The same for any process. The output goes to a file beside its log. */
+  static Strace holdSyncs(long pid, Path processLog) {
+    return attach(pid, processLog, "delay_enter=600s");
   }
 
   /** From now on every sync of this server takes that much longer, until {@link #close}. */
@@ -48,15 +53,19 @@ final class Strace implements AutoCloseable {
   }
 
   private static Strace attach(ServerProcess server, String fault) {
+    return attach(server.pid(), server.log(), fault);
+  }
+
+  private static Strace attach(long pid, Path processLog, String fault) {
     try {
-      Path log = server.log().resolveSibling("strace.log");
+      Path log = processLog.resolveSibling("strace.log");
       Process process =
           new ProcessBuilder(
                   "strace",
                   "--follow-forks",
                   "--trace=" + SYNCS,
                   "--inject=" + SYNCS + ":" + fault,
-                  "--attach=" + server.pid())
+                  "--attach=" + pid)
               .redirectErrorStream(true)
               .redirectOutput(log.toFile())
               .start();

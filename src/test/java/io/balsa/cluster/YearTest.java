@@ -2,18 +2,21 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.cluster.Fleet.Instance;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Item;
 import io.balsa.kit.Await;
 import io.balsa.kit.Seed;
+import io.balsa.kit.TimeLimits;
 import io.balsa.restore.BackupName;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,7 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A year of an application without an operator: its platform starts, stops and loses instances and
  * disks, and nobody makes an administrative call. With {@code -Dtimed=true} the timers have their
- * defaults, and the aims are asserted.
+ * defaults, and the aims are asserted. {@code -Dyear.saturation.seconds} shortens {@link
+ * #saturatedCores}.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -49,6 +55,12 @@ class YearTest {
   private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
   private static final int BALLAST_KEYS = 40; // Of 1 MB, so that a kill can hit a backup.
   private static final long REDUNDANCY_MILLIS_MAX = 60_000;
+  private static final int DISK_MEGABYTES = 640;
+  private static final Duration SATURATION =
+      Duration.ofSeconds(Long.getLong("year.saturation.seconds", 600));
+  private static final Map<String, String> DEFAULT_TIMERS = Map.of("min-instances", "1");
+  private static final Map<String, String> SHORT_TIMERS =
+      Map.of("min-instances", "1", "voter-timeout", "6s");
 
   @RegisterExtension final Servers servers = new Servers();
   private final Random random = Seed.random(getClass());
@@ -95,6 +107,68 @@ class YearTest {
     finish();
   }
 
+  @Test
+  void fullDisk() throws IOException {
+    begin(false, DEFAULT_TIMERS);
+    Instance voter = fleet.create();
+    Optional<SmallDisk> mounted = SmallDisk.mount(voter.disk(), DISK_MEGABYTES);
+    assumeTrue(mounted.isPresent(), "mounting a tmpfs needs root and Linux");
+    try (SmallDisk disk = mounted.get()) {
+      try {
+        fleet.start(List.of(voter));
+        scaleTo(3);
+        scaleTo(4);
+        // Again and again: a member frees space by itself.
+        replaceVoter(voter, "filled", disk::fill);
+        disk.free();
+        keepVoters("freed the disk");
+        finish();
+      } finally {
+        fleet.kill(voter); // Its files keep the disk mounted.
+      }
+    }
+  }
+
+  @Test
+  void hungDisk() throws IOException {
+    begin(false, DEFAULT_TIMERS);
+    scaleTo(3);
+    scaleTo(4);
+    Instance voter = neverDamagedVoter();
+    Strace held = servers.closeLater(Strace.holdSyncs(voter.pid(), voter.journal()));
+    replaceVoter(voter, "hung", () -> {});
+    held.close();
+    keepVoters("released the disk");
+    finish();
+  }
+
+  /** All are equally slow, so the spare is no better than a voter. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void saturatedCores() throws IOException {
+    begin(false, DEFAULT_TIMERS);
+    scaleTo(3);
+    scaleTo(4);
+    List<JsonObject> before = changesOfVoters();
+    long sinceNanos = System.nanoTime();
+    BusyCores busy = servers.closeLater(BusyCores.start());
+    Await.never(
+        "an instance exits",
+        SATURATION,
+        () -> !fleet.running().stream().allMatch(Instance::isAlive));
+    busy.close();
+    YearJournal journal = journalOf(fleet.all()).during(sinceNanos, System.nanoTime());
+    settled(
+        "saturated the cores for %d s: %d writes, the longest %d ms, %d failed calls"
+            .formatted(
+                SATURATION.toSeconds(),
+                journal.of("put").size(),
+                journal.longestPutMillis(),
+                journal.of("failed").size()));
+    assertThat(changesOfVoters()).as("no vote has moved").isSubsetOf(before);
+    finish();
+  }
+
   private void wholeYear(boolean usesHazelcast) throws IOException {
     begin(usesHazelcast);
     rollOut();
@@ -119,11 +193,11 @@ class YearTest {
   // ---- Events
 
   private void begin(boolean usesHazelcast) throws IOException {
+    begin(usesHazelcast, IS_TIMED ? DEFAULT_TIMERS : SHORT_TIMERS);
+  }
+
+  private void begin(boolean usesHazelcast, Map<String, String> settings) throws IOException {
     beganNanos = System.nanoTime();
-    Map<String, String> settings =
-        IS_TIMED
-            ? Map.of("min-instances", "1")
-            : Map.of("min-instances", "1", "voter-timeout", "6s");
     fleet =
         servers.closeLater(
             new Fleet(servers.directory(), YearApplication.class, usesHazelcast, settings));
@@ -202,6 +276,36 @@ class YearTest {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos);
     aim("full redundancy " + millis + " ms after a kill", millis <= REDUNDANCY_MILLIS_MAX);
     settled("lost a node");
+  }
+
+  /**
+   * Waits until the spare has the vote of a voter whose disk has just failed.
+   *
+   * @param keepFailing runs before each look at the voters
+   */
+  private void replaceVoter(Instance voter, String fault, Runnable keepFailing) {
+    long sinceNanos = System.nanoTime();
+    List<Instance> others = fleet.running().stream().filter(each -> each != voter).toList();
+    assertThat(voters(others.get(0))).hasSize(3).contains(voter.id());
+    Set<String> working = others.stream().map(Instance::id).collect(Collectors.toSet());
+    until(
+        "the votes are with " + others + ", and one of them may fail",
+        Fleet.LIMIT,
+        () -> {
+          keepFailing.run();
+          return voters(others.get(0)).equals(working)
+              && others.stream().allMatch(YearTest::toleratesAFailure);
+        });
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+    report("full redundancy %d ms after the disk of %s %s".formatted(millis, voter, fault));
+    assertThat(millis).isLessThanOrEqualTo(TimeLimits.of(REDUNDANCY_MILLIS_MAX));
+  }
+
+  /** The vote does not return to a member whose disk works again. */
+  private void keepVoters(String event) {
+    Set<String> before = voters(leader());
+    settled(event);
+    assertThat(voters(leader())).isEqualTo(before);
   }
 
   private void partition() throws IOException {
@@ -489,6 +593,22 @@ class YearTest {
             .filter(member -> !member.getBoolean("learner"))
             .map(member -> member.getString("id"))
             .collect(Collectors.toSet());
+  }
+
+  private static boolean toleratesAFailure(Instance asked) {
+    return asked
+        .status()
+        .filter(status -> status.getInteger("failuresTolerated", 0) == 1)
+        .isPresent();
+  }
+
+  /** The recorded steps that have moved a vote, so that a move there and back shows too. */
+  private List<JsonObject> changesOfVoters() {
+    JsonObject status = Await.value("the leader's status", Fleet.LIMIT, leader()::status);
+    return status.getJsonArray("steps").stream()
+        .map(JsonObject.class::cast)
+        .filter(step -> Set.of("promote", "swap", "shrink").contains(step.getString("kind")))
+        .toList();
   }
 
   private Instance leader() {
