@@ -16,9 +16,12 @@ final class ClientHolds {
   // A tenth of the time to live, less what the drift of a clock takes from nine tenths.
   private static final long MARGIN_NANOS = ClientProcess.TTL_SECONDS * Timeline.SECONDS * 6 / 100;
 
+  /** The process of a client. */
+  record Holder(String name, ClientScheduler scheduler) {}
+
   /** One hold, as its holder sees it. */
   static final class Hold {
-    final ClientProcess holder;
+    final Holder holder;
     private final String key;
     private final long token;
     private int limit;
@@ -26,7 +29,7 @@ final class ClientHolds {
     private boolean isReleased;
     private long toldNanos = -1;
 
-    private Hold(ClientProcess holder, String key, long token, int limit, long sinceNanos) {
+    private Hold(Holder holder, String key, long token, int limit, long sinceNanos) {
       this.holder = holder;
       this.key = key;
       this.token = token;
@@ -47,23 +50,24 @@ final class ClientHolds {
     }
   }
 
-  private final ClientWorld world;
+  private final Timeline timeline;
+  private final Verdict verdict;
   private final Map<String, List<Hold>> holds = new TreeMap<>();
   private final Set<String> broken = new HashSet<>(); // Keys and leases, by an operator.
   long losses;
   long shared; // Grants beside another holder.
 
-  ClientHolds(ClientWorld world) {
-    this.world = world;
+  ClientHolds(Timeline timeline, Verdict verdict) {
+    this.timeline = timeline;
+    this.verdict = verdict;
   }
 
   /** The holder has asked for at most {@code limit} holders at a time. */
-  Hold granted(
-      String name, int limit, ClientProcess holder, String key, long token, Future<Void> ended) {
-    Hold hold = new Hold(holder, key, token, limit, world.timeline.now());
+  Hold granted(String name, int limit, Holder holder, String key, long token, Future<Void> ended) {
+    Hold hold = new Hold(holder, key, token, limit, timeline.now());
     ended.onFailure(
         lost -> {
-          hold.toldNanos = world.timeline.now();
+          hold.toldNanos = timeline.now();
           losses += hold.isReleased ? 0 : 1;
         });
     List<Hold> earlier = holds.computeIfAbsent(name, none -> new ArrayList<>());
@@ -82,7 +86,7 @@ final class ClientHolds {
 
   private void judge(String name, List<Hold> earlier, Hold now) {
     for (Hold before : earlier) {
-      world.require(
+      verdict.require(
           before.token < now.token || Math.min(before.limit, now.limit) > 1,
           "lock %s: token %d follows %d",
           name,
@@ -92,24 +96,24 @@ final class ClientHolds {
     List<Hold> beside = earlier.stream().filter(before -> isStillHeld(before, now)).toList();
     shared += Math.min(1, beside.size());
     int limit = beside.stream().mapToInt(each -> each.limit).reduce(now.limit, Math::min);
-    world.require(
+    verdict.require(
         beside.size() < limit,
         "lock %s for %d: granted to %s, and %s",
         name,
         limit,
-        now.holder.name,
+        now.holder.name(),
         beside.stream().map(before -> describe(before, now)).toList());
   }
 
   /** Whether its holder may be at work by no fault of its own. */
   private static boolean isStillHeld(Hold before, Hold now) {
     long noticed = before.toldNanos < 0 ? now.sinceNanos : before.toldNanos;
-    boolean couldKnow = before.holder.scheduler.pausedUntil() < noticed - Timeline.MILLIS;
+    boolean couldKnow = before.holder.scheduler().pausedUntil() < noticed - Timeline.MILLIS;
     return couldKnow && !before.isReleased && now.sinceNanos - noticed < MARGIN_NANOS;
   }
 
   private static String describe(Hold before, Hold now) {
-    return before.holder.name
+    return before.holder.name()
         + (before.toldNanos < 0
             ? " was not told"
             : " was told only " + (now.sinceNanos - before.toldNanos) + " ns before");

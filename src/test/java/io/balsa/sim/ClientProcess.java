@@ -53,6 +53,7 @@ final class ClientProcess {
 
   final String name;
   final ClientScheduler scheduler;
+  final ClientHolds.Holder holder;
   final ClientLink link;
   final Map<String, String> mirror = new TreeMap<>();
 
@@ -70,6 +71,7 @@ final class ClientProcess {
     this.name = name;
     this.random = new Random(seed);
     this.scheduler = new ClientScheduler(world.timeline, random.nextLong());
+    this.holder = new ClientHolds.Holder(name, scheduler);
     this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), meetsOldMembers);
     this.client = InternalClient.over(scheduler, world.flaw.plant(link));
     options.setHolder(name);
@@ -184,7 +186,7 @@ final class ClientProcess {
         .lock(name, options)
         .onSuccess(
             held ->
-                world.holds.granted(name, 1, this, held.key(), held.fencingToken(), held.ended()))
+                world.holds.granted(name, 1, holder, held.key(), held.fencingToken(), held.ended()))
         .compose(BalsaLock::ended)
         .onComplete(lost -> scheduler.after(100, this::anchor));
   }
@@ -229,7 +231,7 @@ final class ClientProcess {
   /** Releases the lock whether or not the downgrade has ended. */
   private Future<Void> downgrade(BalsaLock held) {
     ClientHolds.Hold hold =
-        world.holds.granted(LOCK, 1, this, held.key(), held.fencingToken(), held.ended());
+        world.holds.granted(LOCK, 1, holder, held.key(), held.fencingToken(), held.ended());
     world.holds.downgraded(hold);
     timed("downgrade", 0, held.downgrade());
     return keep(hold, 400, held::unlock);
@@ -250,7 +252,7 @@ final class ClientProcess {
           served.add(kind);
           return keep(
               world.holds.granted(
-                  queue, limit, this, held.key(), held.fencingToken(), held.ended()),
+                  queue, limit, holder, held.key(), held.fencingToken(), held.ended()),
               400,
               held::unlock);
         });
@@ -267,7 +269,7 @@ final class ClientProcess {
   private Future<Void> hold(
       String what, String key, long token, Future<Void> ended, Supplier<Future<Void>> release) {
     served.add(what);
-    return keep(world.holds.granted(what, 1, this, key, token, ended), 100, release);
+    return keep(world.holds.granted(what, 1, holder, key, token, ended), 100, release);
   }
 
   private Future<Void> keep(ClientHolds.Hold hold, int millisMax, Supplier<Future<Void>> release) {

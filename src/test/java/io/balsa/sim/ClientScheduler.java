@@ -7,12 +7,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The process of a shipped client: one event loop, with a clock that drifts, and pauses. */
 final class ClientScheduler implements Scheduler {
   static final double DRIFT_MAX = 0.03;
+
+  /** The end of the pause of a process that has died. */
+  static final long FOR_EVER = Long.MAX_VALUE;
 
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
@@ -21,6 +25,7 @@ final class ClientScheduler implements Scheduler {
   private final Random random;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private long pausedUntil = Long.MIN_VALUE / 2;
+  private LongSupplier hostPausedUntil = () -> Long.MIN_VALUE;
   private long pausedNanos;
   private long wallOffsetMillis;
   private SimVerticle verticle; // Null unless the code of one is running.
@@ -52,9 +57,14 @@ final class ClientScheduler implements Scheduler {
     }
   }
 
+  /** It also pauses with the process that embeds it, which gives the end of its last pause. */
+  void pauseWith(LongSupplier processPausedUntil) {
+    hostPausedUntil = processPausedUntil;
+  }
+
   /** The end of the last pause, which may be in the future. */
   long pausedUntil() {
-    return pausedUntil;
+    return Math.max(pausedUntil, hostPausedUntil.getAsLong());
   }
 
   /** The length of all pauses so far. */
@@ -105,10 +115,11 @@ final class ClientScheduler implements Scheduler {
   }
 
   private void runNext() {
-    if (timeline.now() < pausedUntil) {
-      timeline.at(pausedUntil, this::runNext);
-    } else {
+    long until = pausedUntil();
+    if (timeline.now() >= until) {
       tasks.remove().run();
+    } else if (until != FOR_EVER) {
+      timeline.at(until, this::runNext);
     }
   }
 

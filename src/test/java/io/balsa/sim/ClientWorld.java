@@ -45,12 +45,13 @@ final class ClientWorld {
 
   final Timeline timeline;
   final ClientFlaw flaw;
-  final ClientHolds holds = new ClientHolds(this);
+  final ClientHolds holds;
   final ClientCounts counts = new ClientCounts(this);
   final Set<Future<?>> pending = new HashSet<>();
   final Map<String, String> failures = new TreeMap<>(); // The last of each kind.
   final Rollouts rollouts;
   long jobRuns;
+  private final Verdict verdict;
   private final long seed;
   private final Random random;
   private final boolean isCalm;
@@ -61,7 +62,6 @@ final class ClientWorld {
   private boolean isDisturbed = true;
   private boolean isWorking = true;
   private Bytes backup; // Null until it is taken.
-  private String violation; // The first; null for none.
 
   ClientWorld(long seed, ClientFlaw flaw) {
     this.seed = seed;
@@ -79,6 +79,8 @@ final class ClientWorld {
     this.cluster =
         Simulation.ofNoClients(seed, Origin.fresh(ClientOperator.QUOTA_BYTES, release), plan);
     this.timeline = cluster.timeline;
+    this.verdict = new Verdict(timeline);
+    this.holds = new ClientHolds(timeline, verdict);
     for (int i = 0; i < 4; i++) {
       processes.add(
           new ClientProcess(this, "p" + i, random.nextLong(), isOld && random.nextBoolean()));
@@ -97,18 +99,8 @@ final class ClientWorld {
     rollouts = new Rollouts(this, cluster, ~seed);
   }
 
-  /** Futures swallow what their handlers throw, so a violation is thrown by the timeline. */
-  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   void require(boolean holds, String format, Object... values) {
-    if (!holds && violation == null) {
-      violation =
-          "at %d ms: ".formatted(timeline.now() / Timeline.MILLIS) + format.formatted(values);
-      timeline.after(
-          0,
-          () -> {
-            throw new Violation(violation);
-          });
-    }
+    verdict.require(holds, format, values);
   }
 
   /** Whether no fault can cost a lease. */
@@ -203,7 +195,10 @@ final class ClientWorld {
     ClientProcess victim =
         hold == null || random.nextBoolean()
             ? processes.get(random.nextInt(processes.size()))
-            : hold.holder;
+            : processes.stream()
+                .filter(each -> each.holder.equals(hold.holder))
+                .findAny()
+                .orElseThrow();
     long nanos = random.nextInt(ClientLink.STALL_MILLIS_MAX) * Timeline.MILLIS;
     switch (disturbances.get(random.nextInt(disturbances.size()))) {
       case BREAK_LOCK -> breakLock(hold);
@@ -232,7 +227,7 @@ final class ClientWorld {
               require(
                   !hold.isBelieved(),
                   "%s does not know that %s is gone",
-                  hold.holder.name,
+                  hold.holder.name(),
                   hold.key()));
     }
   }

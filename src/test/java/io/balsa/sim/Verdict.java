@@ -1,0 +1,26 @@
+package io.balsa.sim;
+
+/** Futures swallow what their handlers throw, so their judges let the timeline throw. */
+final class Verdict {
+  private final Timeline timeline;
+  private boolean hasFailed;
+
+  Verdict(Timeline timeline) {
+    this.timeline = timeline;
+  }
+
+  /** Ends the run with the first condition that does not hold. */
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+  void require(boolean holds, String format, Object... values) {
+    if (!holds && !hasFailed) {
+      hasFailed = true;
+      String text =
+          "at %d ms: ".formatted(timeline.now() / Timeline.MILLIS) + format.formatted(values);
+      timeline.after(
+          0,
+          () -> {
+            throw new Violation(text);
+          });
+    }
+  }
+}
