@@ -226,7 +226,7 @@ enum DeploymentScenario implements ManagedScenario {
       world.instancesMin = 1 + world.random.nextInt(3);
       world.hasZones = world.random.nextBoolean();
       world.voterTimeoutMillis = 3_000;
-      world.note(world.managedSettings("").toString());
+      world.note(world.managedSettings("", "").toString());
       world.deploy(world.instancesMin);
       List<ManagedFault> steps =
           List.of(ManagedFault.SCALE_UP, ManagedFault.SCALE_DOWN, ManagedFault.REPLACE);

@@ -157,7 +157,7 @@ enum FoundingScenario implements ManagedScenario {
 
       for (SimHost host : hosts) {
         host.release = ClusterVersion.LATEST;
-        host.managed = Optional.of(world.managedSettings(""));
+        host.managed = Optional.of(world.managedSettings("", ""));
         DeploymentScenario.restart(world, host);
       }
       world.settle();

@@ -116,6 +116,7 @@ final class Histories {
         "%s runs on a disk that it has found incomplete",
         process.host.name);
     process.disk.clusterId = store.identity().clusterId();
+    process.disk.memberId = store.identity().memberId();
     process.disk.runs.add(process);
     store.readCommitted(entry -> committed(process, entry));
   }

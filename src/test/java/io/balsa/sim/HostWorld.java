@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
@@ -72,6 +73,11 @@ abstract class HostWorld {
 
   /** Judges a member after each turn of its replica. */
   abstract void applied(SimProcess process);
+
+  /** An input as the consensus of a process gets it. */
+  RaftInput toRaft(SimProcess process, RaftInput input) {
+    return flaw.toRaft(input);
+  }
 
   // ---- Hosts
 

@@ -2,7 +2,9 @@ package io.balsa.sim;
 
 import io.balsa.engine.request.Request;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** What happens to the instances of a {@link RandomLife}. */
 enum ManagedFault {
@@ -69,13 +71,15 @@ enum ManagedFault {
         }
       }),
 
-  /** It never returns, and its successor may get its address. */
+  /** Its instances never return, and their successors may get their addresses. */
   NODE_LOSS(
       (world, host) -> {
         if (mayLose(world)) {
-          world.destroy(host);
-          SimHost next = addAnywhere(world);
-          next.url = world.random.nextBoolean() ? host.url : next.url;
+          for (SimHost lost : world.onNodeOf(host)) {
+            world.destroy(lost);
+            SimHost next = addAnywhere(world);
+            next.url = world.random.nextBoolean() ? lost.url : next.url;
+          }
         }
       }),
 
@@ -131,6 +135,64 @@ enum ManagedFault {
         }
       }),
 
+  FULL_DISK(
+      (world, host) -> host.diskTrouble.fill(troubleNanos(world), world.random.nextBoolean())),
+
+  HUNG_DISK((world, host) -> host.diskTrouble.hang(troubleNanos(world))),
+
+  SLOW_DISK((world, host) -> host.diskTrouble.slowDown(world.millis(30_000), world.millis(1_500))),
+
+  /** As with shared storage, or with disks of one size. */
+  ALL_DISKS_ALIKE(
+      (world, host) -> {
+        long nanos = world.millis(30_000);
+        long syncNanos = world.millis(1_000);
+        Consumer<DiskTrouble> fault =
+            world.any(
+                List.of(
+                    disk -> disk.fill(nanos, false),
+                    disk -> disk.hang(nanos),
+                    disk -> disk.slowDown(nanos, syncNanos)));
+        world.hosts.forEach(each -> fault.accept(each.diskTrouble));
+      }),
+
+  LEADER_KEEPS_PAUSING(
+      (world, host) -> keepPausing(world, world.findLeader().orElse(host), 5, world.millis(2_500))),
+
+  NODE_RESTART(
+      (world, host) -> {
+        long downNanos = world.millis(30_000);
+        for (SimHost each : world.onNodeOf(host)) {
+          each.restart(downNanos, world.millis(300));
+          each.disk.files.restart(world.random.nextDouble());
+        }
+      }),
+
+  SCALE_DOWN_IN_A_CUT(
+      (world, host) -> {
+        long cutNanos = world.millis(7_000);
+        int fewer = (int) Math.min(2, readyCount(world) - world.instancesMin);
+        world.hosts.forEach(each -> world.cut(each, world.hosts, cutNanos));
+        world.timeline.runUntil(world.timeline.now() + world.random.nextLong(cutNanos + 1));
+        for (; fewer > 0 && world.wanted().size() > world.instancesMin; fewer--) {
+          world.terminate(world.any(world.wanted()));
+        }
+      }),
+
+  /** The seeds leave out one instance, often the leader. */
+  PARTIAL_SEEDS(
+      (world, host) -> {
+        SimHost omitted = world.random.nextBoolean() ? host : world.findLeader().orElse(host);
+        world.hosts.forEach(each -> each.isSeed = each != omitted);
+      }),
+
+  /** A person corrects it at the end. */
+  UNREACHABLE_ADDRESS(
+      (world, host) -> {
+        host.advertised = Optional.of(world.newUrl());
+        host.restart();
+      }),
+
   A_DAY(
       (world, host) -> {
         if (!world.histories.living().isEmpty()) {
@@ -152,9 +214,24 @@ enum ManagedFault {
     action.accept(world, host);
   }
 
-  /** In one of three zones, if the instances name theirs. */
+  /** In one of three zones, and on one of a few nodes, if the instances name theirs. */
   static SimHost addAnywhere(ManagedWorld world) {
-    return world.add(world.hasZones ? world.any(List.of("a", "b", "c")) : "");
+    String zone = world.hasZones ? world.any(List.of("a", "b", "c")) : "";
+    int nodes = world.hasZones ? 2 : 4;
+    return world.add(zone, world.hasNodes ? zone + "node" + world.random.nextInt(nodes) : "");
+  }
+
+  /** Pauses an instance so many times, with two to three seconds between the pauses. */
+  static void keepPausing(ManagedWorld world, SimHost host, int times, long pauseNanos) {
+    if (times > 0 && host.process != null) {
+      host.process.pause(pauseNanos);
+      long nextNanos = pauseNanos + 2 * Timeline.SECONDS + world.millis(1_000);
+      soon(world, host, nextNanos, () -> keepPausing(world, host, times - 1, pauseNanos));
+    }
+  }
+
+  private static long troubleNanos(ManagedWorld world) {
+    return world.random.nextBoolean() ? world.millis(30_000) : DiskTrouble.LASTING_NANOS;
   }
 
   private static void losePower(ManagedWorld world, SimHost host) {

@@ -1,9 +1,14 @@
 package io.balsa.sim;
 
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RosterEntry.Kind;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.Holdings;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.command.Command;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -58,7 +63,45 @@ enum ManagedFlaw {
   },
 
   /** A member without a leader dials only the addresses in its log. */
-  NO_LOOKOUT(DeploymentScenario.ALL_RESTART_AT_NEW_ADDRESSES, "not back at the target");
+  NO_LOOKOUT(DeploymentScenario.ALL_RESTART_AT_NEW_ADDRESSES, "not back at the target"),
+
+  /** After a swap, a learner no longer knows the leases of its clients. */
+  SWAP_ENDS_LEASES(FailureScenario.VOTES_SPREAD_OVER_ZONES, "has lost a lock without a fault") {
+    @Override
+    Request request(SimEngine engine, Request sent) {
+      Membership known = engine.state().membership();
+      return sent instanceof Request.Change change
+              && change.command() instanceof Command.LeaseKeepAlive renewal
+              && known.roster().count(Kind.SWAP) > 0
+              && !known.isVoter(engine.identity.memberId())
+          ? new Request.Change(new Command.LeaseKeepAlive(renewal.id() ^ 1))
+          : sent;
+    }
+  },
+
+  /** A learner does not report that its disk is full. */
+  LEARNER_HIDES_ITS_FULL_DISK(
+      HealthScenario.STOPPING_VOTER_PREFERS_A_LEARNER_THAT_WORKS, "whose disk is FULL") {
+    @Override
+    RaftInput toRaft(SimProcess process, RaftInput input) {
+      return input instanceof RaftInput.DiskSpace && !isVoter(process)
+          ? new RaftInput.DiskSpace(false)
+          : input;
+    }
+  },
+
+  /** A voter reports slow syncs as ill health, though the learners' disks are just as slow. */
+  SLOW_VOTER_COUNTS_AS_ILL(HealthScenario.NO_VOTE_MOVES_WHEN_ALL_ARE_SLOW, "moves without a gain") {
+    @Override
+    RaftInput toRaft(SimProcess process, RaftInput input) {
+      return input instanceof RaftInput.DiskSpace
+              && process.host.diskTrouble.isSlow()
+              && isVoter(process)
+              && !process.engine.raft().isLeader()
+          ? new RaftInput.DiskSpace(true)
+          : input;
+    }
+  };
 
   @SuppressWarnings("ImmutableEnumChecker") // All scenarios are enum constants.
   final ManagedScenario scenario;
@@ -78,5 +121,19 @@ enum ManagedFlaw {
 
   Holdings holdings(Holdings real) {
     return real;
+  }
+
+  /** A request of an application as its member gets it. */
+  Request request(SimEngine engine, Request sent) {
+    return sent;
+  }
+
+  /** An input as the consensus of a process gets it. */
+  RaftInput toRaft(SimProcess process, RaftInput input) {
+    return input;
+  }
+
+  private static boolean isVoter(SimProcess process) {
+    return process.engine.state().membership().isVoter(process.host.memberId());
   }
 }

@@ -14,6 +14,8 @@ interface ManagedScenario {
             FoundingScenario.values(),
             DeploymentScenario.values(),
             FailureScenario.values(),
+            HealthScenario.values(),
+            AddressScenario.values(),
             DamageScenario.values(),
             RescueScenario.values())
         .flatMap(Stream::of)

@@ -37,7 +37,7 @@ class ManagedSimulationTest {
 
   private static Optional<Throwable> failure(ManagedScenario scenario, ManagedWorld world) {
     try {
-      scenario.play(world);
+      world.play(scenario);
       return Optional.empty();
     } catch (RuntimeException | AssertionError e) {
       return Optional.of(e);
@@ -110,11 +110,11 @@ class ManagedSimulationTest {
     ManagedWorld first = new ManagedWorld(1, ManagedFlaw.NONE);
     ManagedWorld second = new ManagedWorld(1, ManagedFlaw.NONE);
 
-    new RandomLife().play(first);
-    new RandomLife().play(second);
+    first.play(new RandomLife());
+    second.play(new RandomLife());
 
     assertThat(second.timeline.digest()).isEqualTo(first.timeline.digest());
-    assertThat(first.counts).containsKey("written");
+    assertThat(first.counts).containsKeys("written", "lock granted", "job done", "watch event");
   }
 
   @ParameterizedTest

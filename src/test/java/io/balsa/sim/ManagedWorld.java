@@ -3,6 +3,7 @@ package io.balsa.sim;
 import io.balsa.config.InitialCluster;
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.RaftInput;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.membership.JoinSettings;
@@ -20,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,8 +34,8 @@ import java.util.stream.Stream;
 
 /**
  * Instances with {@code membership=managed} on a platform that starts, stops and probes them, and
- * lists them in DNS. Clients write throughout, and nobody administers the cluster. A {@link
- * ManagedScenario} says what happens.
+ * lists them in DNS. Clients write throughout, each instance runs an {@link EmbeddedApplication},
+ * and nobody administers the cluster. A {@link ManagedScenario} says what happens.
  */
 final class ManagedWorld extends HostWorld {
   static final long DAY_MILLIS = 24 * 60 * 60 * 1_000L;
@@ -43,11 +46,16 @@ final class ManagedWorld extends HostWorld {
   final ManagedFlaw planted;
   final Votes votes = new Votes(this);
   final Rescues rescues = new Rescues(this);
+  final Verdict verdict = new Verdict(timeline);
+  final Conditions conditions = new Conditions(this);
+  final VoteMoves moves = new VoteMoves(this, conditions);
+  final Statuses statuses = new Statuses(this, conditions);
 
   // The settings of the instances that are added from now on.
   int instancesMin = 3;
   int voters = 3;
   boolean hasZones;
+  boolean hasNodes;
   int release = ClusterVersion.LATEST;
   long foundsUntilMillis = wallMillis() + DAY_MILLIS;
   long voterTimeoutMillis = 6_000;
@@ -58,7 +66,7 @@ final class ManagedWorld extends HostWorld {
   /** For up to so long, DNS gives answers that are out of date. */
   long dnsLagNanos;
 
-  /** The longest time between two writes; 0 for no writes. */
+  /** The longest time between two writes; 0 for no writes, and no new calls of applications. */
   int writeGapMillis = 600;
 
   /** Of the writes through ready instances that have not begun to stop. */
@@ -69,6 +77,8 @@ final class ManagedWorld extends HostWorld {
   private final NavigableMap<Long, Sight> dns = new TreeMap<>(); // By the time of the change.
   private final List<SimHost> retired = new ArrayList<>();
   private final Map<String, List<String>> listed = new TreeMap<>(); // The manual founders.
+  private final Map<SimHost, EmbeddedApplication> applications = new HashMap<>();
+  private final Map<Histories.History, Observations> observations = new LinkedHashMap<>();
   private long clusterId; // Of the last founding.
   private int names;
   private int writes;
@@ -79,17 +89,18 @@ final class ManagedWorld extends HostWorld {
     dns.put(Long.MIN_VALUE, Sight.NONE);
     publish();
     write();
+    observe(0);
   }
 
   // ---- The platform
 
-  ManagedSettings managedSettings(String zone) {
+  ManagedSettings managedSettings(String zone, String node) {
     return new ManagedSettings(
         TOKEN,
         instancesMin,
         voters,
         zone,
-        "",
+        node,
         foundsUntilMillis,
         false,
         voterTimeoutMillis,
@@ -100,8 +111,10 @@ final class ManagedWorld extends HostWorld {
 
   /** Gives instances the present settings, for their next start. */
   void reconfigure(List<SimHost> changed) {
-    changed.forEach(
-        host -> host.managed = Optional.of(managedSettings(host.managed.orElseThrow().zone())));
+    for (SimHost host : changed) {
+      ManagedSettings old = host.managed.orElseThrow();
+      host.managed = Optional.of(managedSettings(old.zone(), old.node()));
+    }
   }
 
   /** Starts an instance with a new name, a new address and an empty disk. */
@@ -110,10 +123,14 @@ final class ManagedWorld extends HostWorld {
   }
 
   SimHost add(String zone) {
+    return add(zone, "");
+  }
+
+  SimHost add(String zone, String node) {
     SimHost host = new SimHost(this, "n" + ++names, newUrl(), release);
-    host.managed = Optional.of(managedSettings(zone));
+    host.managed = Optional.of(managedSettings(zone, node));
     hosts.add(host);
-    note("adds " + host.name);
+    note("adds %s %s %s".formatted(host.name, zone, node).strip());
     host.restart(millis(500), millis(300));
     return host;
   }
@@ -157,6 +174,14 @@ final class ManagedWorld extends HostWorld {
   void lose(SimHost host) {
     cut(host, hosts, Timeline.SECONDS);
     destroy(host);
+  }
+
+  /** The instances that fail with the node of this one. */
+  List<SimHost> onNodeOf(SimHost host) {
+    String node = host.managed.orElseThrow().node();
+    return node.isEmpty()
+        ? List.of(host)
+        : wanted().stream().filter(each -> each.managed.orElseThrow().node().equals(node)).toList();
   }
 
   /** Restarts instances at new addresses, or each at that of the next. */
@@ -256,7 +281,7 @@ final class ManagedWorld extends HostWorld {
   SimHost addClone(SimHost of) {
     hasLostDisks = true;
     of.disk.hasRelatives = true;
-    SimHost clone = add(of.managed.orElseThrow().zone());
+    SimHost clone = add(of.managed.orElseThrow().zone(), of.managed.orElseThrow().node());
     clone.disk = of.disk.copy(of.engine() == null ? null : of.process);
     return clone;
   }
@@ -348,15 +373,60 @@ final class ManagedWorld extends HostWorld {
 
   @Override
   void applied(SimProcess process) {
-    if (process.engine.identity.clusterId() == clusterId) {
+    if (isOfCluster(process)) {
       votes.applied(process);
     }
+    EmbeddedApplication present = applications.get(process.host);
+    if (process.disk.history != null && (present == null || present.engine != process.engine)) {
+      Observations seen =
+          observations.computeIfAbsent(
+              process.disk.history,
+              any -> new Observations(timeline, verdict, "app" + observations.size() + "-"));
+      applications.put(process.host, new EmbeddedApplication(this, process, seen));
+      applications.get(process.host).begin();
+    }
+  }
+
+  @Override
+  RaftInput toRaft(SimProcess process, RaftInput input) {
+    return planted.toRaft(process, input);
+  }
+
+  private void observe(int looks) {
+    conditions.look();
+    moves.judgeDelay();
+    if (looks % 10 == 0) {
+      statuses.judge();
+    }
+    timeline.after(SimMember.TICK_NANOS, () -> observe(looks + 1));
+  }
+
+  /** Plays a scenario, and judges all that the applications have seen in it. */
+  void play(ManagedScenario scenario) {
+    scenario.play(this);
+    observations.values().forEach(Observations::judge);
   }
 
   // ---- Time
 
   void run(int seconds) {
     timeline.runUntil(timeline.now() + seconds * Timeline.SECONDS);
+  }
+
+  /** Lets enough time pass for the judges to demand what the present conditions call for. */
+  void runUntilDue() {
+    run(1);
+    comesTrue(
+        (int) (3 * moves.dueNanos() / Timeline.SECONDS),
+        () -> conditions.unchangedNanos() > moves.dueNanos() + Timeline.SECONDS);
+  }
+
+  /** Waits until no move of a vote is due. */
+  void awaitDueMoves() {
+    await(
+        "the votes to rest",
+        SETTLE_SECONDS_MAX,
+        () -> moves.due().isEmpty() && conditions.unchangedNanos() > Timeline.SECONDS);
   }
 
   void skipDay() {
@@ -458,6 +528,15 @@ final class ManagedWorld extends HostWorld {
   }
 
   // ---- The cluster
+
+  /** Whether its engine belongs to the cluster that was founded last. */
+  boolean isOfCluster(SimProcess process) {
+    return process.engine.identity.clusterId() == clusterId;
+  }
+
+  boolean isStopping(long member) {
+    return running().stream().anyMatch(each -> each.host.memberId() == member && each.isStopping());
+  }
 
   /** The running leader of the highest term. */
   Optional<SimHost> findLeader() {

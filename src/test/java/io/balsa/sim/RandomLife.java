@@ -6,6 +6,7 @@ import io.balsa.sim.Histories.Limit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Random settings and {@link ManagedFault}s, from the first empty disks on. When the faults stop,
@@ -21,12 +22,13 @@ final class RandomLife implements ManagedScenario {
     world.voterTimeoutMillis = 3_000L + world.random.nextInt(7_000);
     world.slowness = world.any(List.of(1, 1, 5, 20));
     world.hasZones = world.random.nextInt(3) == 0;
+    world.hasNodes = world.random.nextInt(3) == 0;
     world.dnsLagNanos = world.random.nextBoolean() ? 0 : world.millis(8_000);
     world.snapshotNanos = world.random.nextInt(4) > 0 ? 0 : world.millis(8_000);
     if (world.random.nextBoolean()) {
       world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
     }
-    world.note(world.managedSettings("") + ", slowness " + world.slowness);
+    world.note(world.managedSettings("", "") + ", slowness " + world.slowness);
     for (int count = world.instancesMin + world.random.nextInt(4); count > 0; count--) {
       ManagedFault.addAnywhere(world);
     }
@@ -60,8 +62,10 @@ final class RandomLife implements ManagedScenario {
   private static void recover(ManagedWorld world) {
     world.votes.onChange = (first, configuration) -> {};
     world.run(16); // For the faults that are still to come.
+    repair(world);
     do {
       if (world.settles()) {
+        world.awaitDueMoves();
         return;
       }
     } while (replaceRefused(world));
@@ -78,6 +82,31 @@ final class RandomLife implements ManagedScenario {
               });
     }
     throw new Violation("not back at the target: " + world.whyUnsettled());
+  }
+
+  /** A person ends the lasting faults, once the cluster has had its time to work around them. */
+  private static void repair(ManagedWorld world) {
+    for (SimHost host : world.wanted()) {
+      if (host.advertised.isPresent()) {
+        host.advertised = Optional.empty();
+        host.restart();
+      }
+    }
+    if (world.hosts.stream().anyMatch(host -> host.diskTrouble.isPresent())) {
+      world.runUntilDue();
+      world.note("a person repairs the disks");
+      world.hosts.forEach(host -> host.diskTrouble.end());
+    }
+    // Partial seeds must do, as long as they name a member.
+    if (world.hosts.stream().anyMatch(host -> !host.isSeed)
+        && !world.comesTrue(20, () -> namesLedMember(world))) {
+      world.note("a person completes the seeds");
+      world.hosts.forEach(host -> host.isSeed = true);
+    }
+  }
+
+  private static boolean namesLedMember(ManagedWorld world) {
+    return world.wanted().stream().anyMatch(host -> host.isReady() && host.isSeed);
   }
 
   /** A person empties the disks of removed members, and of those that were damaged twice. */

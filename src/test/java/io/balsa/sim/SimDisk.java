@@ -16,6 +16,7 @@ import java.util.TreeMap;
 /** A data directory, and what the judges of {@link HostWorld} know to be true of it. */
 final class SimDisk {
   static final Path DIRECTORY = Path.of("/balsa");
+  static final long RESERVE_BYTES = 4 << 20;
 
   final SimulatedFileSystem files;
 
@@ -30,6 +31,9 @@ final class SimDisk {
 
   /** Of the member that it has; 0 for none. */
   long clusterId;
+
+  /** The member that last started on it; 0 for none. */
+  long memberId;
 
   /** Whether its founder could reach no member with data. */
   boolean foundedBlind;
@@ -62,6 +66,7 @@ final class SimDisk {
     copy.history = history;
     copy.hasRelatives = true;
     copy.clusterId = clusterId;
+    copy.memberId = memberId;
     copy.foundedBlind = foundedBlind;
     copy.isCondemned = isCondemned;
     copy.isCorrupt = isCorrupt;
@@ -72,6 +77,6 @@ final class SimDisk {
 
   MemberStore open(DataDir directory, Identity identity, Random salts) throws StorageException {
     return MemberStore.open(
-        directory, identity, new WalOptions(32 << 10, 0, salts::nextLong), () -> 0);
+        directory, identity, new WalOptions(32 << 10, RESERVE_BYTES, salts::nextLong), () -> 0);
   }
 }

@@ -24,11 +24,14 @@ import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.Message;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -51,17 +54,18 @@ final class SimEngine implements Outbox {
   private final ValueKeeper keeper;
   private final Lane raftLane = new Lane(100);
   private final Lane replicaLane = new Lane(100);
-  private final Lane diskLane = new Lane(3_000);
-  private final Lane valueLane = new Lane(1_000);
+  private final DiskLane diskLane = new DiskLane(3_000);
+  private final DiskLane valueLane = new DiskLane(1_000);
   private final Lane peerLane = new Lane(100);
   private final Map<Long, Consumer<Reply>> calls = new HashMap<>();
+  private final List<Consumer<WatchEvent>> watches = new ArrayList<>();
   private long callCount;
   private RaftLoop raft; // Null until the members are known.
   private Replica replica;
   private TickSchedule ticks;
 
   /** The inputs of one part, in order. */
-  private final class Lane {
+  private class Lane {
     private final Deque<SimProcess.Action> inputs = new ArrayDeque<>();
     private final int microsMax;
 
@@ -76,16 +80,53 @@ final class SimEngine implements Outbox {
       }
     }
 
+    /** How much longer the next input has to wait; 0 for not at all. */
+    long blockedNanos(SimProcess.Action next) {
+      return 0;
+    }
+
     private void plan() {
-      process.later(
-          world.random.nextInt(microsMax * world.slowness) * Timeline.MICROS,
-          () -> {
-            inputs.element().run();
-            inputs.remove();
-            if (!inputs.isEmpty()) {
-              plan();
-            }
-          });
+      process.later(world.random.nextInt(microsMax * world.slowness) * Timeline.MICROS, this::take);
+    }
+
+    private void take() throws StorageException {
+      long nanos = blockedNanos(inputs.element());
+      if (nanos > 0) {
+        process.later(nanos, this::take);
+        return;
+      }
+      inputs.element().run();
+      inputs.remove();
+      if (!inputs.isEmpty()) {
+        plan();
+      }
+    }
+  }
+
+  /** An input that syncs a file. */
+  private interface Sync extends SimProcess.Action {}
+
+  /** A part that waits for the disk. */
+  private final class DiskLane extends Lane {
+    private SimProcess.Action delayed; // The last one that a slow disk has held up.
+
+    DiskLane(int microsMax) {
+      super(microsMax);
+    }
+
+    void add(boolean syncs, SimProcess.Action input) {
+      add(syncs ? (Sync) input::run : input);
+    }
+
+    @Override
+    long blockedNanos(SimProcess.Action next) {
+      DiskTrouble trouble = process.host.diskTrouble;
+      if (trouble.isHung()) {
+        return SimMember.TICK_NANOS;
+      }
+      boolean isNewSync = next instanceof Sync && next != delayed;
+      delayed = next;
+      return isNewSync ? trouble.syncNanos() : 0;
     }
   }
 
@@ -215,6 +256,17 @@ final class SimEngine implements Outbox {
     toReplica(new ReplicaInput.Calls(CLIENT, List.of(new Call(callCount, timeoutMillis, request))));
   }
 
+  /** Sends a request that has no reply. */
+  void tell(Request request) {
+    toReplica(new ReplicaInput.Calls(CLIENT, List.of(new Call(++callCount, 1_000, request))));
+  }
+
+  /** Returns the number under which to open a watch with this reader. */
+  long addWatch(Consumer<WatchEvent> reader) {
+    watches.add(reader);
+    return watches.size();
+  }
+
   /** Does something once the disk has done all that it was given before. */
   void afterDisk(SimProcess.Action action) {
     diskLane.add(action);
@@ -232,7 +284,7 @@ final class SimEngine implements Outbox {
     }
     raftLane.add(
         () -> {
-          raft.handle(world.flaw.toRaft(input));
+          raft.handle(world.toRaft(process, input));
           raft.flush();
           if (raft.isHolding()) {
             toRaft(new RaftInput.HoldEnded());
@@ -262,12 +314,12 @@ final class SimEngine implements Outbox {
 
   @Override
   public void toDisk(DiskInput input) {
-    diskLane.add(() -> world.flaw.disk(input, disk));
+    diskLane.add(input instanceof DiskInput.Append, () -> world.flaw.disk(input, disk));
   }
 
   @Override
   public void toValues(ValueInput input) {
-    valueLane.add(() -> keeper.handle(input));
+    valueLane.add(input instanceof ValueInput.Force, () -> keeper.handle(input));
   }
 
   @Override
@@ -281,6 +333,7 @@ final class SimEngine implements Outbox {
       Consumer<Reply> caller = calls.remove(answer.number());
       world.timeline.after(world.latency(), () -> caller.accept(answer.reply()));
     }
+    answers.events().forEach(event -> watches.get((int) event.watch() - 1).accept(event));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Optional;
 final class SimHost {
   final String name;
   final HostWorld world;
+  final DiskTrouble diskTrouble;
   String url;
   SimDisk disk;
 
@@ -50,6 +51,7 @@ final class SimHost {
     this.url = url;
     this.release = release;
     this.disk = world.emptyDisk();
+    this.diskTrouble = new DiskTrouble(this);
   }
 
   boolean isWanted() {

@@ -19,6 +19,7 @@ import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.StorageException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,6 +86,15 @@ class SimProcess {
     return true;
   }
 
+  boolean isMisaddressed() {
+    return !settings.peerUrls().contains(url);
+  }
+
+  /** The end of its last pause, which may be in the future. */
+  long pausedUntil() {
+    return pausedUntil;
+  }
+
   boolean isPaused() {
     return wasPausedSince(world.timeline.now());
   }
@@ -133,6 +143,14 @@ class SimProcess {
         Violation.unless(disk.isCorrupt, "%s finds damage: %s", host.name, e);
       }
       damaged(e.getMessage());
+    } catch (DiskFullException e) {
+      Violation.unless(
+          engine == null && disk.files.freeBytes() < SimDisk.RESERVE_BYTES,
+          "%s ends for lack of space: %s",
+          host.name,
+          e);
+      world.count("no room to start");
+      host.ended(null);
     } catch (StorageException e) {
       throw new Violation(host.name + " failed by itself: " + e, e);
     }

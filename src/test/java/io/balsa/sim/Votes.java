@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Roster;
 import io.balsa.engine.replica.EngineInsight;
@@ -8,7 +9,9 @@ import io.balsa.raft.message.ConfState;
 import io.balsa.sim.Histories.Limit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,9 +19,12 @@ import java.util.function.BiConsumer;
 
 /**
  * Follows the configurations of a {@link ManagedWorld}, and judges them: only announced stops and
- * operators lower the number of voters.
+ * operators lower the number of voters, and no voter takes its vote away in haste. {@link
+ * VoteMoves} judges who gets the votes.
  */
 final class Votes {
+  private static final long MARGIN_MILLIS = 100;
+
   /** The members that an operator has asked to remove. */
   final Set<Long> removed = new TreeSet<>();
 
@@ -31,6 +37,8 @@ final class Votes {
   private final ManagedWorld world;
   private final Set<Long> announced = new TreeSet<>(); // Their stop, and have not returned.
   private final Set<Long> released = new TreeSet<>(); // Were dismissed as learners.
+  private final Map<SimEngine, Long> stoppingSince = new HashMap<>();
+  private Membership membership; // Null before the first entry.
   private ConfState configuration = ConfState.ofVoters(List.of());
   private long appliedIndex;
   private RosterEntry.Step lastStep;
@@ -42,6 +50,11 @@ final class Votes {
   /** The newest that any member has applied. */
   ConfState configuration() {
     return configuration;
+  }
+
+  /** As the member knows it that was first to apply the newest entry. */
+  Membership membership() {
+    return membership;
   }
 
   long appliedIndex() {
@@ -59,6 +72,7 @@ final class Votes {
     Roster roster = state.membership().roster();
     if (process.isStopping()) {
       announced.add(member);
+      stoppingSince.putIfAbsent(process.engine, world.timeline.now());
     } else if (state.appliedIndex() > appliedIndex && roster.isAt(Roster.Stage.STAYING, member)) {
       announced.remove(member);
     }
@@ -66,6 +80,7 @@ final class Votes {
       return;
     }
     appliedIndex = state.appliedIndex();
+    membership = state.membership();
     List<RosterEntry.Step> steps = new ArrayList<>(roster.steps());
     for (RosterEntry.Step step : steps.subList(steps.lastIndexOf(lastStep) + 1, steps.size())) {
       world.count(step.kind().label());
@@ -74,6 +89,7 @@ final class Votes {
     }
     if (!state.confState().equals(configuration)) {
       judge(state.confState().voters());
+      world.moves.judgeChange(configuration, state.confState());
       configuration = state.confState();
       released.removeAll(configuration.voters());
       onChange.accept(process, configuration);
@@ -106,14 +122,46 @@ final class Votes {
     if (!known.isVoter(member) && known.roster().isAt(Roster.Stage.DISMISSED, member)) {
       released.add(member);
     }
+    Long since = stoppingSince.remove(engine);
+    if (since != null
+        && known.isManaged()
+        && known.isVoter(member)
+        && !known.roster().isAt(Roster.Stage.DISMISSED, member)) {
+      judgeHaste(engine, (world.timeline.now() - since) / Timeline.MILLIS);
+    }
   }
 
-  /** Why the survivors cannot elect a leader; empty if they can. */
+  /** A voter exits with its vote, and no leader has agreed. */
+  private void judgeHaste(SimEngine voter, long waitedMillis) {
+    Membership known = voter.state().membership();
+    for (SimProcess other : world.running()) {
+      long id = other.host.memberId();
+      Violation.unless(
+          waitedMillis >= ManagedSettings.HANDOVER_MILLIS_MAX - MARGIN_MILLIS
+              || other.isStopping()
+              || !known.confState().learners().contains(id)
+              || !known.roster().isAt(Roster.Stage.STAYING, id)
+              || known.roster().absent().contains(id),
+          "%s exits with its vote after %d ms, although %s could take over",
+          voter.identity.name(),
+          waitedMillis,
+          other.host.name);
+    }
+  }
+
+  /**
+   * Why the survivors cannot elect a leader; empty if they can. A voter counts as lost only if its
+   * disk is. Had there been time to replace it before, {@link VoteMoves} would have ended the run.
+   */
   Optional<Limit> limit() {
     List<SimProcess> sound =
         world.running().stream().filter(each -> !each.disk.isCondemned).toList();
     Set<Long> ids = new TreeSet<>();
     sound.forEach(each -> ids.add(each.engine.identity.memberId()));
+    world.wanted().stream()
+        .map(host -> host.disk)
+        .filter(disk -> !disk.isCondemned && !disk.isCorrupt && !disk.hasRelatives)
+        .forEach(disk -> ids.add(disk.memberId));
     if (configuration.voters().isEmpty() || !isMajority(ids, configuration.voters())) {
       return Optional.of(Limit.LOST_MAJORITY);
     }
@@ -122,8 +170,8 @@ final class Votes {
             .filter(each -> configuration.voters().contains(each.engine.identity.memberId()))
             .map(each -> each.engine.state())
             .max(Comparator.comparingLong(EngineInsight.State::appliedIndex))
-            .orElseThrow()
-            .confState();
+            .map(EngineInsight.State::confState)
+            .orElse(configuration);
     ids.addAll(released); // It is no excuse that they are missed.
     return isMajority(ids, known.voters())
             && (!known.isJoint() || isMajority(ids, known.votersOutgoing()))

@@ -1,0 +1,53 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.engine.RaftInput;
+import java.util.Optional;
+
+/** Seeds that name only some instances, and advertised addresses that lead nowhere. */
+enum AddressScenario implements ManagedScenario {
+  RETURNING_LEARNER_FINDS_A_LEADER_OUTSIDE_THE_SEEDS {
+    @Override
+    public void play(ManagedWorld world) {
+      world.deploy(4);
+      SimHost sleeper = world.learnerHosts().get(0);
+      long id = sleeper.memberId();
+      sleeper.stop();
+      world.await("its absence", 20, () -> world.membership().roster().absent().contains(id));
+      leadOutsideTheSeeds(world);
+
+      sleeper.restart();
+
+      world.settle();
+    }
+  },
+
+  NEWCOMER_ADVERTISES_AN_UNREACHABLE_ADDRESS {
+    @Override
+    public void play(ManagedWorld world) {
+      world.deploy(3);
+      SimHost newcomer = world.add();
+      newcomer.advertised = Optional.of(world.newUrl());
+      world.run(30);
+      assertThat(world.voterHosts()).hasSize(3);
+
+      newcomer.advertised = Optional.empty();
+      newcomer.restart();
+
+      world.settle();
+    }
+  };
+
+  /** An instance that the seeds do not name takes a vote, and becomes the leader. */
+  private static void leadOutsideTheSeeds(ManagedWorld world) {
+    SimHost stranger = world.add();
+    stranger.isSeed = false;
+    world.awaitReady(stranger);
+    world.terminate(world.follower());
+    world.await("its vote", 10, () -> world.voterHosts().contains(stranger));
+    world.run(1);
+    world.leader().engine().toRaft(new RaftInput.TransferLeader(stranger.memberId()));
+    world.await("its leadership", 5, () -> world.findLeader().orElse(null) == stranger);
+  }
+}

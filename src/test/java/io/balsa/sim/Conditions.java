@@ -1,0 +1,261 @@
+package io.balsa.sim;
+
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.Membership;
+import io.balsa.engine.membership.Roster;
+import io.balsa.raft.message.ConfState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * How the members of a {@link ManagedWorld} really are, and for how long they have been so. It goes
+ * by the faults and by what members have applied, never by what a leader thinks of them. The judges
+ * of votes and statuses ask it.
+ */
+final class Conditions {
+  // Longer than the gaps between the renewals of a lease.
+  private static final long COMMIT_GAP_NANOS_MAX = 2_500 * Timeline.MILLIS;
+  private static final long LEASE_NANOS = ClientProcess.TTL_SECONDS * Timeline.SECONDS;
+
+  /** Of one member. */
+  enum Condition {
+    WELL,
+    FULL,
+    HUNG,
+    /** Its disk is slow, but it keeps up. */
+    SLOW,
+    STOPPING,
+    /** No engine runs as this member. */
+    GONE,
+    /** It pauses, is cut off from a host, or catches up. A leader may think anything of it. */
+    UNSURE;
+
+    boolean isFailed() {
+      return this == FULL || this == HUNG || this == GONE;
+    }
+  }
+
+  /** What is known of one member. */
+  static final class Member {
+    final long id;
+    String name = "";
+    String zone = "";
+    String node = "";
+    Condition condition = Condition.GONE;
+
+    /** For how long it has been in that condition. */
+    long lastedNanos;
+
+    /** For how long it has had no trouble that the others lacked, while entries were committed. */
+    long untroubledNanos;
+
+    private SimProcess process; // Null while it is gone.
+    private SimEngine engine;
+
+    Member(long id) {
+      this.id = id;
+    }
+
+    boolean is(Condition expected, long forNanos) {
+      return condition == expected && lastedNanos >= forNanos;
+    }
+  }
+
+  private final ManagedWorld world;
+  private final Map<Long, Member> members = new TreeMap<>();
+  private final NavigableMap<Long, Long> appliedAt = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+  private long lookedNanos;
+  private SimEngine leader; // Null for none.
+  private long term;
+  private ConfState configuration;
+  private long ledSince;
+  private long unchangedSince;
+  private long leaseAtRiskNanos;
+
+  Conditions(ManagedWorld world) {
+    this.world = world;
+  }
+
+  Member of(long id) {
+    return members.computeIfAbsent(id, Member::new);
+  }
+
+  List<Member> of(List<Long> ids) {
+    return ids.stream().map(this::of).toList();
+  }
+
+  /**
+   * For how long one managed leader has been committing, without a pause, a cut, a wrong address or
+   * a slow disk anywhere.
+   */
+  long ledNanos() {
+    return lookedNanos - ledSince;
+  }
+
+  /** The same, while neither the configuration nor a member's condition has changed. */
+  long unchangedNanos() {
+    return Math.min(ledNanos(), lookedNanos - unchangedSince);
+  }
+
+  /** Whether a fault may have kept the application of this process from renewing its lease. */
+  boolean excusesLostLease(SimProcess process) {
+    return world.timeline.now() - leaseAtRiskNanos < 2 * LEASE_NANOS
+        || world.votes.removed.contains(process.host.memberId())
+        || process.disk.hasRelatives;
+  }
+
+  /** Call it at short intervals. */
+  void look() {
+    long now = world.timeline.now();
+    long passedNanos = now - lookedNanos;
+    lookedNanos = now;
+    if (appliedAt.lastEntry().getValue() != world.votes.appliedIndex()) {
+      appliedAt.put(now, world.votes.appliedIndex());
+    }
+    boolean isCommitting = appliedAt.lastKey() >= now - COMMIT_GAP_NANOS_MAX;
+    List<SimProcess> running = world.running().stream().filter(world::isOfCluster).toList();
+    if (!world.votes.configuration().equals(configuration)) {
+      configuration = world.votes.configuration();
+      unchangedSince = now;
+    }
+    List<Long> ids = new ArrayList<>(configuration.voters());
+    ids.addAll(configuration.learners());
+    configuration.votersOutgoing().stream().filter(id -> !ids.contains(id)).forEach(ids::add);
+    members.keySet().retainAll(ids);
+    for (Member member : of(ids)) {
+      look(member, running, passedNanos);
+    }
+    for (Member member : members.values()) {
+      if (member.condition == Condition.WELL || isAsAllOthers(member)) {
+        member.untroubledNanos += isCommitting ? passedNanos : 0;
+      } else {
+        member.untroubledNanos = 0;
+      }
+    }
+    boolean isDisturbed = running.stream().anyMatch(this::isDisturbed);
+    lookAtLeader(isCommitting && !isDisturbed && running.stream().noneMatch(this::hasSlowDisk));
+    if (isDisturbed
+        || running.stream().anyMatch(each -> each.host.diskTrouble.isPresent())
+        || !hasQuorum(it -> it.condition == Condition.WELL || it.condition == Condition.STOPPING)) {
+      leaseAtRiskNanos = now;
+    }
+  }
+
+  private void look(Member member, List<SimProcess> running, long passedNanos) {
+    List<SimProcess> own =
+        running.stream().filter(each -> each.host.memberId() == member.id).toList();
+    SimProcess process = own.isEmpty() ? null : own.get(0);
+    SimEngine engine = process == null ? null : process.engine;
+    Condition now = own.size() == 1 ? conditionOf(process) : Condition.UNSURE;
+    now = own.isEmpty() ? Condition.GONE : now;
+    if (engine != member.engine) {
+      member.untroubledNanos = 0;
+      if (member.engine != null && member.engine == leader && !member.process.isStopping()) {
+        leaseAtRiskNanos = lookedNanos;
+      }
+    }
+    if (now == member.condition && engine == member.engine) {
+      member.lastedNanos += passedNanos;
+    } else {
+      member.lastedNanos = 0;
+      unchangedSince = lookedNanos;
+    }
+    member.condition = now;
+    member.process = process;
+    member.engine = engine;
+    if (process != null) {
+      member.name = process.host.name;
+      member.zone = process.host.managed.map(ManagedSettings::zone).orElse("");
+      member.node = process.host.managed.map(ManagedSettings::node).orElse("");
+    }
+  }
+
+  private Condition conditionOf(SimProcess process) {
+    DiskTrouble disk = process.host.diskTrouble;
+    if (isDisturbed(process)) {
+      return Condition.UNSURE;
+    }
+    if (process.isStopping()) {
+      return Condition.STOPPING;
+    }
+    if (disk.isHung()) {
+      return Condition.HUNG;
+    }
+    if (disk.isFull()) {
+      return Condition.FULL;
+    }
+    if (!keepsUp(process)) {
+      return Condition.UNSURE;
+    }
+    return disk.isSlow() ? Condition.SLOW : Condition.WELL;
+  }
+
+  private boolean keepsUp(SimProcess process) {
+    long id = process.host.memberId();
+    long lagNanos = world.voterTimeoutMillis * Timeline.MILLIS / 2;
+    Roster roster = world.votes.membership().roster();
+    return process.engine.state().appliedIndex()
+            >= appliedAt.floorEntry(lookedNanos - lagNanos).getValue()
+        && roster.isAt(Roster.Stage.STAYING, id)
+        && !roster.absent().contains(id);
+  }
+
+  private boolean isDisturbed(SimProcess process) {
+    return process.wasPausedSince(lookedNanos - SimMember.TICK_NANOS)
+        || world.hosts.stream()
+            .anyMatch(
+                other ->
+                    world.wasCutSince(lookedNanos - SimMember.TICK_NANOS, process.url, other.url)
+                        || (other.process != null && other.process.isMisaddressed()));
+  }
+
+  private boolean hasSlowDisk(SimProcess process) {
+    return process.host.diskTrouble.isSlow();
+  }
+
+  /** Whether all that run have the same trouble with their disks. */
+  private boolean isAsAllOthers(Member member) {
+    Condition own = member.condition;
+    return (own == Condition.FULL || own == Condition.HUNG || own == Condition.SLOW)
+        && members.values().stream()
+            .allMatch(other -> other.condition == own || other.condition == Condition.GONE);
+  }
+
+  private void lookAtLeader(boolean isCalm) {
+    Optional<SimEngine> found =
+        world.findLeader().filter(host -> world.isOfCluster(host.process)).map(SimHost::engine);
+    long termNow = found.map(engine -> engine.raft().term()).orElse(0L);
+    Membership membership = world.votes.membership();
+    if (!isCalm
+        || found.isEmpty()
+        || found.get() != leader
+        || termNow != term
+        || membership == null
+        || !membership.isManaged()) {
+      ledSince = lookedNanos;
+    }
+    leader = found.orElse(null);
+    term = termNow;
+  }
+
+  private boolean hasQuorum(Predicate<Member> counts) {
+    return spareVoters(counts) >= 0;
+  }
+
+  /** How many more of the voters that count may fail; negative without a quorum. */
+  int spareVoters(Predicate<Member> counts) {
+    int spare = spareVoters(configuration.voters(), counts);
+    return configuration.isJoint()
+        ? Math.min(spare, spareVoters(configuration.votersOutgoing(), counts))
+        : spare;
+  }
+
+  private int spareVoters(List<Long> voters, Predicate<Member> counts) {
+    return (int) of(voters).stream().filter(counts).count() - (voters.size() / 2 + 1);
+  }
+}

@@ -1,0 +1,164 @@
+package io.balsa.sim;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.RefusedException;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.ProcessName;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LocalResults;
+import io.balsa.client.link.OnceKey;
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.kit.Await;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.WatchEvent;
+import io.balsa.protocol.Fields;
+import io.balsa.protocol.HexId;
+import io.balsa.protocol.Problem;
+import io.balsa.protocol.Requests;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.UnaryOperator;
+
+/**
+ * Takes the place of {@code LocalLink} and the event bus: each call goes once to the engine in the
+ * caller's own process.
+ */
+final class EmbeddedLink implements Link {
+  private static final Requests.Limits LIMITS = new Requests.Limits(1 << 20, 128);
+  private static final long WINDOW_BYTES = 4 << 10;
+  private static final Bytes PROCESS_NAME = findProcessName();
+
+  private final SimEngine engine;
+  private final ClientScheduler scheduler;
+  private final UnaryOperator<Request> flaw;
+
+  /**
+   * @param flaw gives a request as the engine gets it
+   */
+  EmbeddedLink(SimEngine engine, ClientScheduler scheduler, UnaryOperator<Request> flaw) {
+    this.engine = engine;
+    this.scheduler = scheduler;
+    this.flaw = flaw;
+  }
+
+  /** Another thread finds it, which must not touch the timeline of a run. */
+  private static Bytes findProcessName() {
+    Await.until(() -> ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).isComplete());
+    return Bytes.utf8(ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).result());
+  }
+
+  @Override
+  public <T> Future<T> send(LinkCall<T> call) {
+    long millis = Math.min(timeoutMillis(), call.deadline().remainingMillis());
+    if (millis <= 0) {
+      return Future.failedFuture(ClientErrors.queuedTooLong());
+    }
+    OnceKey key = call.once();
+    Once once =
+        key == null ? null : new Once(HexId.parse(key.session(), "session"), key.sequence());
+    Request request =
+        Requests.read(call.kind(), call.local().fields().get(), once, LIMITS).request();
+    if (request instanceof Request.Write write) {
+      request = new Request.Write(anonymous(write.op()), write.onlyIf(), write.once());
+    }
+    Promise<Reply> answered = Promise.promise();
+    engine.call(
+        flaw.apply(request),
+        millis,
+        reply ->
+            scheduler.later(
+                () -> {
+                  if (reply instanceof Reply.Refused refused) {
+                    answered.fail(Fault.of(Problem.of(refused)).asException());
+                  } else {
+                    answered.complete(reply);
+                  }
+                }));
+    return answered.future().map(call.local().result());
+  }
+
+  /** A job's lock names the JVM. The length of that name would decide when a segment is full. */
+  private static Op anonymous(Op op) {
+    if (op instanceof Op.Txn txn) {
+      return new Op.Txn(
+          txn.compares(),
+          txn.then().stream().map(EmbeddedLink::anonymous).toList(),
+          txn.otherwise().stream().map(EmbeddedLink::anonymous).toList());
+    }
+    return op instanceof Op.Put put && put.value().equals(PROCESS_NAME)
+        ? new Op.Put(put.key(), Bytes.EMPTY, put.lease(), put.previous(), false, false)
+        : op;
+  }
+
+  @Override
+  public long timeoutMillis() {
+    return BalsaClientOptions.REQUEST_TIMEOUT_MILLIS;
+  }
+
+  @Override
+  public long outageMillis() {
+    return timeoutMillis();
+  }
+
+  @Override
+  public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
+    KeyRange keys = Requests.watched(Fields.local(options.toJson()));
+    Watch watch = new Watch(sink);
+    engine.tell(
+        new Request.WatchOpen(
+            watch.number, keys, options.getFrom(), options.isPrevious(), WINDOW_BYTES, null, true));
+    return watch.opened.future();
+  }
+
+  @Override
+  public Future<Void> close() {
+    return Future.succeededFuture();
+  }
+
+  private final class Watch implements OpenWatch {
+    private final long number = engine.addWatch(event -> scheduler.later(() -> take(event)));
+    private final Promise<OpenWatch> opened = Promise.promise();
+    private final WatchSink sink;
+    private boolean isClosed;
+
+    Watch(WatchSink sink) {
+      this.sink = sink;
+    }
+
+    private void take(WatchEvent event) {
+      if (isClosed) {
+        return;
+      }
+      isClosed = event.isLast();
+      if (!(event instanceof WatchEvent.Ended ended)) {
+        opened.tryComplete(this);
+        LocalResults.deliver(event, sink);
+      } else if (ended.refusal() != null) {
+        RefusedException why = Fault.of(Problem.of(ended.refusal(), ended.reason())).asRefused();
+        if (!opened.tryFail(why)) {
+          sink.denied(why);
+        }
+      } else if (!opened.tryFail(Fault.unavailable(ended.reason()).asRefused())) {
+        sink.ended(ended.reason());
+      }
+    }
+
+    @Override
+    public void credit(long bytes) {
+      engine.tell(new Request.WatchCredit(number, bytes));
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      engine.tell(new Request.WatchClose(number));
+    }
+  }
+}
