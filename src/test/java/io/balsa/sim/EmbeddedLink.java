@@ -112,8 +112,15 @@ final class EmbeddedLink implements Link {
     KeyRange keys = Requests.watched(Fields.local(options.toJson()));
     Watch watch = new Watch(sink);
     engine.tell(
-        new Request.WatchOpen(
-            watch.number, keys, options.getFrom(), options.isPrevious(), WINDOW_BYTES, null, true));
+        flaw.apply(
+            new Request.WatchOpen(
+                watch.number,
+                keys,
+                options.getFrom(),
+                options.isPrevious(),
+                WINDOW_BYTES,
+                null,
+                true)));
     return watch.opened.future();
   }
 

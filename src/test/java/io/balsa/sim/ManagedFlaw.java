@@ -79,6 +79,32 @@ enum ManagedFlaw {
     }
   },
 
+  /** A member answers reads from its own state, also while it is cut off. */
+  READS_WITHOUT_A_QUORUM(
+      FailureScenario.PARTITIONED_VOTER_RETURNS_AS_A_LEARNER, "NOT_LINEARIZABLE") {
+    @Override
+    Request request(SimEngine engine, Request sent) {
+      return sent instanceof Request.Read read ? new Request.Read(read.op(), true) : sent;
+    }
+  },
+
+  /** A watch resumes too late. */
+  WATCH_RESUMES_WITH_A_GAP(FailureScenario.PARTITIONED_VOTER_RETURNS_AS_A_LEARNER, "has skipped") {
+    @Override
+    Request request(SimEngine engine, Request sent) {
+      return sent instanceof Request.WatchOpen open && open.startRevision() > 0
+          ? new Request.WatchOpen(
+              open.watch(),
+              open.keys(),
+              open.startRevision() + 20,
+              false,
+              open.creditBytes(),
+              null,
+              true)
+          : sent;
+    }
+  },
+
   /** A learner does not report that its disk is full. */
   LEARNER_HIDES_ITS_FULL_DISK(
       HealthScenario.STOPPING_VOTER_PREFERS_A_LEARNER_THAT_WORKS, "whose disk is FULL") {
