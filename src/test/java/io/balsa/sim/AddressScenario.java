@@ -3,6 +3,7 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
+import io.balsa.engine.request.Reply.Warning;
 import java.util.Optional;
 
 /** Seeds that name only some instances, and advertised addresses that lead nowhere. */
@@ -29,7 +30,9 @@ enum AddressScenario implements ManagedScenario {
       world.deploy(3);
       SimHost newcomer = world.add();
       newcomer.advertised = Optional.of(world.newUrl());
-      world.run(30);
+      newcomer.isSeed = world.random.nextBoolean();
+      world.awaitWarning(
+          newcomer.isSeed ? world.leader() : newcomer, Warning.ADDRESS_UNREACHABLE, 120);
       assertThat(world.voterHosts()).hasSize(3);
 
       newcomer.advertised = Optional.empty();

@@ -5,6 +5,7 @@ import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Roster;
 import io.balsa.raft.message.ConfState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -54,6 +55,9 @@ final class Conditions {
     /** For how long it has had no trouble that the others lacked, while entries were committed. */
     long untroubledNanos;
 
+    /** When it last had a fault that left it running. */
+    long troubledNanos = Long.MIN_VALUE;
+
     private SimProcess process; // Null while it is gone.
     private SimEngine engine;
 
@@ -75,7 +79,11 @@ final class Conditions {
   private ConfState configuration;
   private long ledSince;
   private long unchangedSince;
-  private long leaseAtRiskNanos;
+  private long leaseAtRiskNanos = Long.MIN_VALUE;
+  private boolean hadQuorum;
+  private boolean hadTrouble;
+  private boolean hadWrongAddress;
+  private boolean hadCriticalNode;
 
   Conditions(ManagedWorld world) {
     this.world = world;
@@ -87,6 +95,40 @@ final class Conditions {
 
   List<Member> of(List<Long> ids) {
     return ids.stream().map(this::of).toList();
+  }
+
+  List<Member> all() {
+    return List.copyOf(members.values());
+  }
+
+  boolean isWell(SimProcess process) {
+    Member member = members.get(process.host.memberId());
+    return member != null && member.process == process && member.condition == Condition.WELL;
+  }
+
+  /** Whether any process has ever had trouble with its disk or the network, or has paused. */
+  boolean hadTrouble() {
+    return hadTrouble;
+  }
+
+  boolean hadWrongAddress() {
+    return hadWrongAddress;
+  }
+
+  boolean hadCriticalNode() {
+    return hadCriticalNode;
+  }
+
+  /**
+   * A node with so many of the voters that count that its loss would end a quorum of three or more.
+   */
+  Optional<String> criticalNode(Predicate<Member> counts) {
+    List<Member> voters = of(configuration.voters());
+    List<String> nodes = voters.stream().filter(counts).map(each -> each.node).toList();
+    return nodes.stream()
+        .filter(node -> !node.isEmpty() && voters.size() >= 3)
+        .filter(node -> voters.size() - Collections.frequency(nodes, node) <= voters.size() / 2)
+        .findFirst();
   }
 
   /**
@@ -104,7 +146,7 @@ final class Conditions {
 
   /** Whether a fault may have kept the application of this process from renewing its lease. */
   boolean excusesLostLease(SimProcess process) {
-    return world.timeline.now() - leaseAtRiskNanos < 2 * LEASE_NANOS
+    return leaseAtRiskNanos > world.timeline.now() - 2 * LEASE_NANOS
         || world.votes.removed.contains(process.host.memberId())
         || process.disk.hasRelatives;
   }
@@ -139,9 +181,16 @@ final class Conditions {
     }
     boolean isDisturbed = running.stream().anyMatch(this::isDisturbed);
     lookAtLeader(isCommitting && !isDisturbed && running.stream().noneMatch(this::hasSlowDisk));
-    if (isDisturbed
-        || running.stream().anyMatch(each -> each.host.diskTrouble.isPresent())
-        || !hasQuorum(it -> it.condition == Condition.WELL || it.condition == Condition.STOPPING)) {
+    boolean isTroubled =
+        isDisturbed || running.stream().anyMatch(each -> each.host.diskTrouble.isPresent());
+    hadTrouble |= isTroubled;
+    hadWrongAddress |= world.hosts.stream().anyMatch(host -> host.advertised.isPresent());
+    hadCriticalNode |= criticalNode(any -> true).isPresent();
+    boolean hasQuorum =
+        spareVoters(it -> it.condition == Condition.WELL || it.condition == Condition.STOPPING)
+            >= 0;
+    hadQuorum |= hasQuorum;
+    if (isTroubled || (hadQuorum && !hasQuorum)) {
       leaseAtRiskNanos = now;
     }
   }
@@ -169,6 +218,9 @@ final class Conditions {
     member.process = process;
     member.engine = engine;
     if (process != null) {
+      if (process.host.diskTrouble.isPresent() || isDisturbed(process)) {
+        member.troubledNanos = lookedNanos;
+      }
       member.name = process.host.name;
       member.zone = process.host.managed.map(ManagedSettings::zone).orElse("");
       member.node = process.host.managed.map(ManagedSettings::node).orElse("");
@@ -241,10 +293,6 @@ final class Conditions {
     }
     leader = found.orElse(null);
     term = termNow;
-  }
-
-  private boolean hasQuorum(Predicate<Member> counts) {
-    return spareVoters(counts) >= 0;
   }
 
   /** How many more of the voters that count may fail; negative without a quorum. */

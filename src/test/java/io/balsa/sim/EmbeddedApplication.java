@@ -97,6 +97,7 @@ final class EmbeddedApplication {
   /** Its other holds share the lease of this one. */
   private void lost(Throwable why) {
     world.count("lock lost");
+    world.note(holder.name() + " has lost its locks");
     world.verdict.require(
         world.conditions.excusesLostLease(process),
         "%s has lost a lock without a fault: %s",

@@ -3,6 +3,7 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RosterEntry.Kind;
+import io.balsa.engine.request.Reply.Warning;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -33,6 +34,7 @@ enum HealthScenario implements ManagedScenario {
       world.runUntilDue();
 
       assertThat(failuresTolerated(world)).isZero();
+      world.awaitWarning(world.leader(), Warning.MEMBER_IMPAIRED, 0);
       ill.diskTrouble.end();
       world.await("its redundancy", 30, () -> failuresTolerated(world) == 1);
       world.settle();
@@ -101,6 +103,7 @@ enum HealthScenario implements ManagedScenario {
       String zone = world.any(List.of("", "a"));
       List.of("x", "x", "x").forEach(node -> world.add(zone, node));
       world.settle();
+      world.awaitWarning(world.any(world.hosts), Warning.VOTERS_SHARE_NODE, 20);
       List.of("y", "y", "z").forEach(node -> world.add(zone, node));
       world.settle();
       world.awaitDueMoves();
@@ -151,8 +154,8 @@ enum HealthScenario implements ManagedScenario {
       SimHost leader = world.leader();
 
       ManagedFault.keepPausing(world, leader, 12, 700 * Timeline.MILLIS);
-      world.run(40);
 
+      world.awaitWarning(leader, Warning.LEADER_PAUSING, 40);
       world.settle();
       assertThat(world.membership().roster().count(Kind.SWAP)).isZero();
     }

@@ -402,7 +402,7 @@ final class ManagedProcess extends SimProcess implements Run {
     Runnable end =
         () -> {
           if (engine != null && isStopping()) {
-            votes.exits(engine);
+            votes.exits(engine, hasFailed);
           }
           instance.released();
           instance.later(() -> then.accept(new Released(true, Optional.empty())));

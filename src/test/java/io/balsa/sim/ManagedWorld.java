@@ -395,7 +395,7 @@ final class ManagedWorld extends HostWorld {
   private void observe(int looks) {
     conditions.look();
     moves.judgeDelay();
-    if (looks % 10 == 0) {
+    if (looks % 20 == 0) {
       statuses.judge();
     }
     timeline.after(SimMember.TICK_NANOS, () -> observe(looks + 1));
@@ -461,6 +461,16 @@ final class ManagedWorld extends HostWorld {
 
   void awaitReady(SimHost host) {
     await(host.name + " to be ready", SETTLE_SECONDS_MAX, host::isReady);
+  }
+
+  void awaitWarning(SimHost host, String name, int seconds) {
+    await(
+        "the warning " + name,
+        seconds,
+        () ->
+            host.engine() != null
+                && host.engine().isRunning()
+                && Statuses.warning(host.engine().status(), name).isPresent());
   }
 
   /** Waits until the cluster is at its target, and checks that no write is lost. */

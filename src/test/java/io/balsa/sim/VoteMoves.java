@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  */
 final class VoteMoves {
   private static final long MARGIN_NANOS = 3 * Timeline.SECONDS;
+  private static final int TRUST_VOTER_TIMEOUTS = 10;
 
   private final ManagedWorld world;
   private final Conditions conditions;
@@ -104,7 +105,7 @@ final class VoteMoves {
       return "";
     }
     if (failed.isEmpty()) {
-      return dueSpread(voters, spares);
+      return dueSpread(voters, spares.stream().filter(this::isTrusted).toList());
     }
     if (!spares.isEmpty()) {
       return "a vote stays with %s (%s), although %s works"
@@ -116,6 +117,12 @@ final class VoteMoves {
             && working % 2 == 1
             && working >= Math.max(3, world.instancesMin);
     return mayShrink ? "votes stay with %s, which have stopped".formatted(names(failed)) : "";
+  }
+
+  /** So that a fault which comes and goes moves no vote back and forth, spreading waits. */
+  private boolean isTrusted(Member spare) {
+    long waitNanos = TRUST_VOTER_TIMEOUTS * world.voterTimeoutMillis * Timeline.MILLIS + dueNanos();
+    return spare.troubledNanos < world.timeline.now() - waitNanos;
   }
 
   private boolean hasLeft(Member member) {

@@ -116,7 +116,7 @@ final class Votes {
   }
 
   /** A process exits after an announced stop. */
-  void exits(SimEngine engine) {
+  void exits(SimEngine engine, boolean hasFailed) {
     long member = engine.identity.memberId();
     Membership known = engine.state().membership();
     if (!known.isVoter(member) && known.roster().isAt(Roster.Stage.DISMISSED, member)) {
@@ -124,6 +124,8 @@ final class Votes {
     }
     Long since = stoppingSince.remove(engine);
     if (since != null
+        && !hasFailed
+        && !removed.contains(member)
         && known.isManaged()
         && known.isVoter(member)
         && !known.roster().isAt(Roster.Stage.DISMISSED, member)) {
@@ -134,6 +136,12 @@ final class Votes {
   /** A voter exits with its vote, and no leader has agreed. */
   private void judgeHaste(SimEngine voter, long waitedMillis) {
     Membership known = voter.state().membership();
+    List<Long> voters = known.confState().voters();
+    Set<Long> remaining = new TreeSet<>(voters);
+    remaining.removeIf(id -> known.roster().isAt(Roster.Stage.DISMISSED, id));
+    if (!isMajority(remaining, voters)) {
+      return; // There will be no leader to move its vote.
+    }
     for (SimProcess other : world.running()) {
       long id = other.host.memberId();
       Violation.unless(
