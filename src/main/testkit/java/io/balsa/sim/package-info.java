@@ -96,7 +96,10 @@
  * join, and wipes, reverts, clones, moves, upgrades and restores them. A run that meets a limit of
  * {@code docs/membership.md} is counted under that limit's name. {@code ManagedSimulationTest} does
  * the same without an operator, and plays named scenarios of foundings, deployments, failures and
- * damage. No write may take more than 0.2 s of simulated time in a graceful deployment.
+ * damage. No write may take more than 0.2 s of simulated time in a graceful deployment. Each
+ * instance there runs an application, which {@code Observations} judges. {@code Conditions} knows
+ * which members really work; by that, {@code VoteMoves} judges the votes and {@code Statuses} the
+ * tolerated failures and the warnings.
  *
  * <p>{@code GoodputTest} puts an open loop on each queue, at a half, twice and ten times its
  * capacity, with round trips of 1 to 300 ms. {@code .ci/run} tries the tenfold load only at 300 ms,
