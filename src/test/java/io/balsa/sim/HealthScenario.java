@@ -136,13 +136,18 @@ enum HealthScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       world.deploy(5);
-      List<SimHost> stopped = world.voterHosts().subList(0, 2);
-      world.hosts.forEach(host -> world.cut(host, world.hosts, 6 * Timeline.SECONDS));
-      world.timeline.runUntil(world.timeline.now() + 3 * Timeline.SECONDS + world.millis(2_900));
+      stopTwoVotersInACut(world);
+    }
+  },
 
-      stopped.forEach(world::terminate);
-
-      world.settle();
+  /** A follower sees a learner's process end, but hears nothing from the next one. */
+  TWO_VOTERS_STOP_DURING_A_CUT_AFTER_THE_LEARNERS_RESTARTED {
+    @Override
+    public void play(ManagedWorld world) {
+      world.deploy(5);
+      world.learnerHosts().forEach(host -> DeploymentScenario.restart(world, host));
+      world.run(3);
+      stopTwoVotersInACut(world);
     }
   },
 
@@ -192,6 +197,16 @@ enum HealthScenario implements ManagedScenario {
 
     assertThat(world.voterHosts()).isEqualTo(voters);
     assertThat(world.membership().roster().count(Kind.SWAP)).isZero();
+  }
+
+  private static void stopTwoVotersInACut(ManagedWorld world) {
+    List<SimHost> stopped = world.voterHosts().subList(0, 2);
+    world.hosts.forEach(host -> world.cut(host, world.hosts, 6 * Timeline.SECONDS));
+    world.timeline.runUntil(world.timeline.now() + 3 * Timeline.SECONDS + world.millis(2_900));
+
+    stopped.forEach(world::terminate);
+
+    world.settle();
   }
 
   private static void fillOrHang(ManagedWorld world, SimHost host) {

@@ -6,6 +6,7 @@ import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Roster;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.Message;
 import io.balsa.sim.Histories.Limit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +39,8 @@ final class Votes {
   private final Set<Long> announced = new TreeSet<>(); // Their stop, and have not returned.
   private final Set<Long> released = new TreeSet<>(); // Were dismissed as learners.
   private final Map<SimEngine, Long> stoppingSince = new HashMap<>();
+  private final Map<SimEngine, Long> startedAt = new HashMap<>();
+  private final Map<SimEngine, Long> ledAt = new HashMap<>(); // When it last knew a leader.
   private Membership membership; // Null before the first entry.
   private ConfState configuration = ConfState.ofVoters(List.of());
   private long appliedIndex;
@@ -70,6 +73,10 @@ final class Votes {
     EngineInsight.State state = process.engine.state();
     long member = process.engine.identity.memberId();
     Roster roster = state.membership().roster();
+    startedAt.putIfAbsent(process.engine, world.timeline.now());
+    if (process.engine.raft().leader() != Message.NOBODY) {
+      ledAt.put(process.engine, world.timeline.now());
+    }
     if (process.isStopping()) {
       announced.add(member);
       stoppingSince.putIfAbsent(process.engine, world.timeline.now());
@@ -147,6 +154,7 @@ final class Votes {
       Violation.unless(
           waitedMillis >= ManagedSettings.HANDOVER_MILLIS_MAX - MARGIN_MILLIS
               || other.isStopping()
+              || mayHaveMissedReturn(voter, other.engine)
               || !known.confState().learners().contains(id)
               || !known.roster().isAt(Roster.Stage.STAYING, id)
               || known.roster().absent().contains(id),
@@ -155,6 +163,12 @@ final class Votes {
           waitedMillis,
           other.host.name);
     }
+  }
+
+  /** Without a leader, a voter learns that a learner has exited, but not that it is back. */
+  private boolean mayHaveMissedReturn(SimEngine voter, SimEngine learner) {
+    return startedAt.getOrDefault(learner, Long.MAX_VALUE)
+        > ledAt.getOrDefault(voter, 0L) - 2 * Timeline.SECONDS;
   }
 
   /**

@@ -31,7 +31,7 @@ final class ConditionReports {
   private final Consumer<Message> toPeers;
   private final Runnable onChange;
   private final Map<Long, Received> received = new TreeMap<>();
-  private final Set<Long> exited = new TreeSet<>(); // And not heard since.
+  private final Set<Long> exited = new TreeSet<>(); // Since there last was a leader.
   private RaftInput.Managed managed; // Null in manual mode.
   private boolean isStopping;
   private long diskAskedAt = NEVER; // The oldest question that the disk writer has not answered.
@@ -95,12 +95,24 @@ final class ConditionReports {
     if (received.values().removeIf(each -> each.at() < oldest)) {
       onChange.run();
     }
-    if (!exited.isEmpty() && ticks % electionTicks == 0) {
-      exited.removeIf(id -> !isMember(id));
+    if (!exited.isEmpty()) {
+      forgetExits();
     }
     update();
     if (!own.equals(Condition.PLAIN) && ticks - sentAt >= electionTicks) {
       send();
+    }
+  }
+
+  /**
+   * A learner that returns speaks only to the leader. While there is one, the log has the stops.
+   */
+  private void forgetExits() {
+    if (node.leader() != Message.NOBODY && !exited.contains(node.leader())) {
+      exited.clear();
+      onChange.run();
+    } else if (ticks % electionTicks == 0) {
+      exited.removeIf(id -> !isMember(id));
     }
   }
 
