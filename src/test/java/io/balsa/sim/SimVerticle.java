@@ -91,7 +91,7 @@ public final class SimVerticle implements Scheduler {
   @Override
   public Pending onEnd(Supplier<Future<?>> action) {
     if (hasEnded) {
-      action.get();
+      var unused = action.get();
     } else {
       hooks.add(action);
     }
