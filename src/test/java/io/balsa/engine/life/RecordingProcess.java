@@ -33,23 +33,24 @@ final class RecordingProcess {
 
   @SuppressWarnings("ReferenceEquality") // It implements equals.
   private Object answer(Object self, String name, Object[] given) {
-    switch (name) {
-      case "equals":
-        return self == given[0];
-      case "nanos":
-        return nanos;
-      case "after":
+    return switch (name) {
+      case "equals" -> self == given[0];
+      case "nanos" -> nanos;
+      case "after" -> {
         long due = nanos + (long) given[0] * 1_000_000;
         timers.put(due, (Runnable) given[1]);
-        return (Runnable) () -> timers.remove(due);
-      case "newRun":
+        yield (Runnable) () -> timers.remove(due);
+      }
+      case "newRun" -> {
         run = recording(Run.class);
-        return run;
-      default:
+        yield run;
+      }
+      default -> {
         calls.add(name);
         arguments.put(name, given);
-        return null;
-    }
+        yield null;
+      }
+    };
   }
 
   /** The names of the methods that were called since the last time. */
