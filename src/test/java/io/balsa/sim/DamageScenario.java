@@ -112,6 +112,35 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
+  /** The copy is of a time with three voters, so it runs, but cannot lead. */
+  SOLE_VOTER_RESTARTS_BESIDE_AN_OLDER_COPY {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      List<SimHost> hosts = world.deploy(3);
+      SimHost host = hosts.get(0);
+      SimDisk copy = world.copyAtRestart(host);
+      for (SimHost other : hosts.subList(1, 3)) {
+        world.settle();
+        world.terminate(other);
+      }
+      world.settle();
+      assertThat(world.voterHosts()).containsExactly(host);
+      long id = host.memberId();
+      host.stop();
+      SimHost older = world.add();
+      world.revert(older, copy);
+      world.run(5);
+
+      host.restart();
+      world.awaitReady(host);
+      world.destroy(older);
+      world.settle();
+
+      assertThat(host.memberId()).isEqualTo(id);
+    }
+  },
+
   CORRUPT_SOLE_VOTER_FOUNDS_NOTHING {
     @Override
     public void play(ManagedWorld world) {

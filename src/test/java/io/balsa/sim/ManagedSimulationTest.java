@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clusters with {@code membership=managed} under deployments and faults. {@code -Dsim.seed=N}
@@ -60,20 +59,6 @@ class ManagedSimulationTest {
   @Tag("extended")
   void twoHundredReplacementsLeaveNothing() {
     holdsIn(LONG);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        1018531995, // The only voter restarts beside an older copy, which cannot lead.
-        720175299, // An old copy of a forgotten learner returns.
-        720176769,
-        1018532305 // The only disk is reverted to the time before the founding.
-      })
-  void holdsInTheLifeOfASeed(long seed) {
-    ManagedWorld world = new ManagedWorld(seed, ManagedFlaw.NONE);
-
-    assertThat(failure(new RandomLife(), world)).as("%s", world).isEmpty();
   }
 
   /** Each seed has a random life, and one of the scenarios. */
