@@ -232,6 +232,9 @@ final class Conditions {
     if (isDisturbed(process)) {
       return Condition.UNSURE;
     }
+    if (process.engine.streams.gate.isDisqualified()) {
+      return Condition.GONE; // It runs on while its disk hangs, but speaks to nobody.
+    }
     if (process.isStopping()) {
       return Condition.STOPPING;
     }
