@@ -421,12 +421,15 @@ final class ManagedWorld extends HostWorld {
         () -> conditions.unchangedNanos() > moves.dueNanos() + Timeline.SECONDS);
   }
 
-  /** Waits until no move of a vote is due. */
+  /** Waits until no move of a vote is due or under way. */
   void awaitDueMoves() {
     await(
         "the votes to rest",
         SETTLE_SECONDS_MAX,
-        () -> moves.due().isEmpty() && conditions.unchangedNanos() > Timeline.SECONDS);
+        () ->
+            !votes.configuration().isJoint()
+                && moves.due().isEmpty()
+                && conditions.unchangedNanos() > Timeline.SECONDS);
   }
 
   void skipDay() {
