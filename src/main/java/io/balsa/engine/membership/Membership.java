@@ -272,11 +272,19 @@ public final class Membership {
 
   public Reply.Members toReply(long clusterId, long leader, long changed) {
     List<Reply.Member> list = new ArrayList<>(members.size());
-    members.values().forEach(member -> list.add(toReply(member)));
+    // A swap is answered as it begins, and its caller expects the new roles.
+    for (MemberInfo member : members.values()) {
+      list.add(toReply(member, confState.learnersNext().contains(member.id())));
+    }
     return new Reply.Members(clusterId, leader, changed, list);
   }
 
+  /** For the status, where an outgoing voter is a voter: the quorum still depends on it. */
   public Reply.Member toReply(MemberInfo member) {
+    return toReply(member, false);
+  }
+
+  private Reply.Member toReply(MemberInfo member, boolean isDemoted) {
     boolean lacksClientPort = member.clientUrls().equals(MemberInfo.NO_CLIENT_PORT);
     return new Reply.Member(
         member.id(),
@@ -284,7 +292,7 @@ public final class Membership {
         member.peerUrls(),
         lacksClientPort ? List.of() : member.clientUrls(),
         lacksClientPort,
-        confState.learners().contains(member.id()), // An outgoing voter still counts for a quorum.
+        isDemoted || confState.learners().contains(member.id()),
         stateOf(member.id()),
         roster.seat(member.id()).map(seat -> seat.profile().zone()).orElse(""));
   }
