@@ -104,8 +104,10 @@ class AdaptersTest {
 
               until(() -> isUpAndTolerates(context, 0));
               MeterRegistry registry = metrics(context);
+              // The leader's assessment can lower the tolerance before this member sees the
+              // silence.
+              until(() -> gauge(registry, "balsa.silent.members") == 1);
               until(() -> gauge(registry, "balsa.failures.tolerated") == 0);
-              assertThat(gauge(registry, "balsa.silent.members")).isEqualTo(1);
               assertThat(gauge(registry, "balsa.foreign.members")).isZero();
               assertThat(health(context).getDetails().get("silentMembers"))
                   .asString()
