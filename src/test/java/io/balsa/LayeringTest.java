@@ -25,6 +25,7 @@ import io.balsa.engine.request.Request;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -320,6 +321,7 @@ class LayeringTest {
                   "engine.machine",
                   "machine",
                   "engine.RecoveryOrder",
+                  "engine.RestoreOrder",
                   "engine.ReplicaOptions",
                   "port",
                   "engine.membership.ManagedSettings",
@@ -390,6 +392,7 @@ class LayeringTest {
           "java.lang.runtime",
           "java.nio", // Buffers; files and channels are packages of their own.
           "java.time.Instant", // Only as a value.
+          "java.time.LocalDate", // The same.
           "java.util",
           "java.util.function",
           "java.util.random",
@@ -464,6 +467,8 @@ class LayeringTest {
         .callMethod(System.class, "currentTimeMillis")
         .orShould()
         .callMethod(Instant.class, "now")
+        .orShould()
+        .callMethod(LocalDate.class, "now")
         .orShould()
         .callMethod(Math.class, "random")
         .orShould()

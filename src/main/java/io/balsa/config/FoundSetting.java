@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.membership.ManagedSettings;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -13,8 +14,6 @@ import java.util.regex.Pattern;
 
 /** Reads {@link Flag#FOUND}, the permission to found a cluster. */
 final class FoundSetting {
-  // A permission that is left in place must have expired before the first total loss.
-  private static final int DAYS_AHEAD_MAX = 7;
   // YAML parsers and templates add a time of day to a date.
   private static final Pattern YEAR_FIRST =
       Pattern.compile(
@@ -47,10 +46,10 @@ final class FoundSetting {
     } catch (DateTimeException e) {
       throw found.refused("must be always, or a date as year-month-day, such as " + example);
     }
-    if (day.isAfter(today.plusDays(DAYS_AHEAD_MAX))) {
+    if (day.isAfter(today.plusDays(RestoreOrder.DAYS_AHEAD_MAX))) {
       throw found.refused(
           "must be at most "
-              + DAYS_AHEAD_MAX
+              + RestoreOrder.DAYS_AHEAD_MAX
               + " days ahead, so that it cannot found a second cluster later; use "
               + example);
     }

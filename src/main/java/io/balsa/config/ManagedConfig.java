@@ -77,6 +77,10 @@ public record ManagedConfig(
     Optional<Setting> zone = settings.given(Flag.ZONE);
     Optional<Setting> node = settings.given(Flag.NODE);
     Optional<Setting> found = settings.given(Flag.FOUND);
+    long foundsUntilMillis =
+        found.isPresent()
+            ? FoundSetting.untilMillis(found.get(), now)
+            : ManagedSettings.FOUNDS_NEVER;
     return new ManagedConfig(
         new ManagedSettings(
             settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
@@ -84,14 +88,14 @@ public record ManagedConfig(
             voters(settings.get(Flag.MAX_VOTERS)),
             zone.isPresent() ? zone.get().name() : "",
             node.isPresent() ? node.get().nodeName() : "",
-            found.isPresent()
-                ? FoundSetting.untilMillis(found.get(), now)
-                : ManagedSettings.FOUNDS_NEVER,
+            foundsUntilMillis,
             isAlone,
             voterTimeoutMillis(settings, electionMillis),
             settings.get(Flag.UPGRADE_DELAY).millis(Duration.ZERO, UPGRADE_DELAY_MAX),
-            RescueSettings.restore(settings, now),
-            RescueSettings.recovery(settings)),
+            RescueSettings.restore(settings, foundsUntilMillis, now),
+            RescueSettings.recovery(settings),
+            SecretSetting.source(settings).isPresent(),
+            List.of()),
         seeds,
         RescueSettings.restoreFrom(settings));
   }

@@ -1,11 +1,10 @@
 package io.balsa.config;
 
 import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.RestoreOrder;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,23 +32,27 @@ final class RescueSettings {
     return Optional.of(new Setting(given.get().origin(), path, true).path());
   }
 
-  static Optional<ManagedSettings.Restore> restore(Settings settings, Instant now)
+  /**
+   * @param foundsUntilMillis applies if it has no date of its own
+   */
+  static Optional<RestoreOrder> restore(Settings settings, long foundsUntilMillis, Instant now)
       throws BadSettingException {
     Optional<Setting> given = settings.given(Flag.RESTORE_FROM);
     if (given.isEmpty()) {
       return Optional.empty();
     }
     Matcher dated = DATED.matcher(given.get().value());
+    long untilMillis =
+        dated.matches()
+            ? FoundSetting.untilMillis(
+                given.get(),
+                dated.group(2),
+                Flag.RESTORE_FROM.key() + "=" + dated.group(1) + "@",
+                now)
+            : foundsUntilMillis;
     return Optional.of(
-        new ManagedSettings.Restore(
-            dated.matches()
-                ? OptionalLong.of(
-                    FoundSetting.untilMillis(
-                        given.get(),
-                        dated.group(2),
-                        Flag.RESTORE_FROM.key() + "=" + dated.group(1) + "@",
-                        now))
-                : OptionalLong.empty()));
+        new RestoreOrder(
+            restoreFrom(settings).orElseThrow().toString(), untilMillis, dated.matches()));
   }
 
   static Optional<RecoveryOrder> recovery(Settings settings) throws BadSettingException {

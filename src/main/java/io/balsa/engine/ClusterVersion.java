@@ -10,7 +10,7 @@ package io.balsa.engine;
  * in the log, in place of the commands, additions to numbers, owners of sessions, and a limit on
  * the answers that sessions remember. In version 5 they also remember which counter or machine an
  * answer is from, voters can be demoted, a change of members can name the configuration that it was
- * decided on, and there are {@link RosterEntry}s.
+ * decided on, and there are {@link RosterEntry}s. Version 6 adds the cluster's lineage.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
@@ -28,8 +28,11 @@ public final class ClusterVersion {
   /** From this version on, a cluster can manage its own members. */
   public static final int MANAGED = 5;
 
+  /** From this version on, a restored or recovered cluster knows its predecessors. */
+  public static final int LINEAGE = 6;
+
   /** Of this release. */
-  public static final int LATEST = 5;
+  public static final int LATEST = 6;
 
   private ClusterVersion() {}
 }

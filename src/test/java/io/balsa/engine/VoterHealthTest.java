@@ -49,7 +49,9 @@ class VoterHealthTest {
         30_000,
         0,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false,
+        List.of());
   }
 
   @ParameterizedTest

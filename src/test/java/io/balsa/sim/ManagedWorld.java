@@ -6,6 +6,7 @@ import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
@@ -60,7 +61,7 @@ final class ManagedWorld extends HostWorld {
   long foundsUntilMillis = wallMillis() + DAY_MILLIS;
   long voterTimeoutMillis = 6_000;
   long upgradeDelayMillis = DAY_MILLIS;
-  Optional<ManagedSettings.Restore> restore = Optional.empty();
+  Optional<RestoreOrder> restore = Optional.empty();
   Optional<RecoveryOrder> recovery = Optional.empty();
 
   /** For up to so long, DNS gives answers that are out of date. */
@@ -106,7 +107,9 @@ final class ManagedWorld extends HostWorld {
         voterTimeoutMillis,
         upgradeDelayMillis,
         restore,
-        recovery);
+        recovery,
+        false,
+        List.of());
   }
 
   /** Gives instances the present settings, for their next start. */

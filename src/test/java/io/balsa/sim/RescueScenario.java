@@ -3,13 +3,13 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.request.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /** One setting, given to all instances, brings a cluster back. It acts once. */
@@ -288,8 +288,7 @@ enum RescueScenario implements ManagedScenario {
     world.skipDay();
     world.restore =
         Optional.of(
-            new ManagedSettings.Restore(
-                OptionalLong.of(world.wallMillis() + ManagedWorld.DAY_MILLIS)));
+            new RestoreOrder("backups", world.wallMillis() + ManagedWorld.DAY_MILLIS, true));
     return List.of(older, newer);
   }
 

@@ -136,6 +136,9 @@ final class ManagedJoining implements Joining {
           ? ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), why)
           : new JoinStep.Refused(why);
     }
+    if (!settings.mistakes().isEmpty()) {
+      return refuseMistakes();
+    }
     Founding plan = Founding.of(List.of(self));
     if (self.plan().equals(Optional.of(plan))) {
       return founded(plan);
@@ -275,8 +278,11 @@ final class ManagedJoining implements Joining {
           sight,
           obstacle.map(why -> "waiting to join or found a cluster: " + why).orElse(""));
     }
-    Optional<Founding> plan = Optional.of(Founding.of(candidates.values()));
     boolean isSettled = nowNanos - seenSinceNanos >= SETTLE_NANOS;
+    if (isSettled && !settings.mistakes().isEmpty()) {
+      return refuseMistakes();
+    }
+    Optional<Founding> plan = Optional.of(Founding.of(candidates.values()));
     boolean isAgreed =
         isSettled
             && self.plan().equals(plan)
@@ -297,6 +303,10 @@ final class ManagedJoining implements Joining {
         Text.format(
             "waiting for %d instances to agree on %s a cluster",
             candidates.size(), plan.get().restores() ? "restoring" : "founding"));
+  }
+
+  private JoinStep refuseMistakes() {
+    return new JoinStep.Refused(String.join("; ", settings.mistakes()));
   }
 
   private void lookAtBackup() {

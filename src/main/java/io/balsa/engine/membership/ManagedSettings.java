@@ -1,8 +1,9 @@
 package io.balsa.engine.membership;
 
 import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RestoreOrder;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The settings of a member with {@code membership=managed}.
@@ -21,6 +22,8 @@ import java.util.OptionalLong;
  * @param upgradeDelayMillis how long the cluster version stays after the last member's upgrade
  * @param restore present if a new cluster must begin with a backup
  * @param recovery present if a person has given up a lost majority
+ * @param hasSecret whether it has a cluster secret, and so was meant to have peers
+ * @param mistakes in its settings, each with its cure. With any, it refuses to found a cluster
  */
 public record ManagedSettings(
     String token,
@@ -32,26 +35,24 @@ public record ManagedSettings(
     boolean isAlone,
     long voterTimeoutMillis,
     long upgradeDelayMillis,
-    Optional<Restore> restore,
-    Optional<RecoveryOrder> recovery) {
+    Optional<RestoreOrder> restore,
+    Optional<RecoveryOrder> recovery,
+    boolean hasSecret,
+    List<String> mistakes) {
   /** Without a permission to found. */
-  public static final long FOUNDS_NEVER = 0;
+  public static final long FOUNDS_NEVER = RestoreOrder.UNDATED;
 
   /** The team would rather start empty after a total loss than wait for a person. */
-  public static final long FOUNDS_ALWAYS = Long.MAX_VALUE;
+  public static final long FOUNDS_ALWAYS = RestoreOrder.ALWAYS;
 
   /** The longest that a stopping member waits for the others to take over. */
   public static final long HANDOVER_MILLIS_MAX = 10_000;
 
-  /**
-   * When the setting {@code restore-from} applies.
-   *
-   * @param untilMillis the end of its own permission to found, after which it counts as not set;
-   *     empty if it depends on that of {@code found}
-   */
-  public record Restore(OptionalLong untilMillis) {}
+  public ManagedSettings {
+    mistakes = List.copyOf(mistakes);
+  }
 
-  /** Without a node, a backup to restore and an order to recover. */
+  /** Without a node, orders, a secret and mistakes. */
   public ManagedSettings(
       String token,
       int instancesMin,
@@ -72,19 +73,20 @@ public record ManagedSettings(
         voterTimeoutMillis,
         upgradeDelayMillis,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false,
+        List.of());
   }
 
-  /** Whether a cluster that is founded at this time of day must begin with a backup. */
+  /** Whether a cluster that is founded at this time of day begins with a backup. */
   public boolean restores(long clockMillis) {
-    return restore.isPresent() && clockMillis < restore.get().untilMillis().orElse(Long.MAX_VALUE);
+    return restore.filter(order -> !order.isExpired(clockMillis)).isPresent();
   }
 
   /** Whether it permits a founding at this time of day. */
   boolean mayFound(long clockMillis) {
-    long restoresUntilMillis =
-        restore.map(it -> it.untilMillis().orElse(FOUNDS_NEVER)).orElse(FOUNDS_NEVER);
-    return clockMillis < Math.max(foundsUntilMillis, restoresUntilMillis);
+    return clockMillis < foundsUntilMillis
+        || restore.filter(order -> order.permitsFounding(clockMillis)).isPresent();
   }
 
   /** Whether it may found an empty cluster after a total loss. */
