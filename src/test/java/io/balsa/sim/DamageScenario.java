@@ -65,6 +65,20 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
+  /** The original cannot lead, but may at any time. */
+  CLONE_OF_A_SOLE_VOTER_WHOSE_DISK_HANGS {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      SimHost host = world.deploy(1).get(0);
+      host.restart(0, 0);
+      world.stepUntil(() -> host.engine() != null);
+      host.diskTrouble.hang(20 * Timeline.SECONDS);
+
+      assertCloneJoins(world, host);
+    }
+  },
+
   /** It became the only voter by a change in its log, and DNS does not list it yet. */
   CLONED_SUCCESSOR_OF_A_SOLE_VOTER {
     @Override

@@ -75,7 +75,8 @@ final class Returning implements Joining {
           "waiting for an instance that may have recovered the cluster: ");
     }
     for (ClusterDescription cluster : ours) {
-      if (cluster.memberId() == identity.memberId() && cluster.pulse().isLed()) {
+      if (cluster.memberId() == identity.memberId()
+          && (cluster.pulse().isLed() || cluster.pulse().last().index() >= holdings.lastIndex())) {
         return new JoinStep.Outdated(
             identity + " is running in another process: this data directory is a copy");
       }
@@ -90,7 +91,7 @@ final class Returning implements Joining {
       return ask(
           answers, sight, "waiting for another process, which has a copy of this data directory");
     }
-    // It is about to lead; or it is an older copy, from before this member was the only voter.
+    // It is an older copy, perhaps from before this member was the only voter.
     boolean hasRival = ours.stream().anyMatch(cluster -> cluster.memberId() == identity.memberId());
     return unlessInDoubt(
         hasRival

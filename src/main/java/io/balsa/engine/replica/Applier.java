@@ -273,7 +273,7 @@ final class Applier implements StateMachine.Listener {
   @Override
   public void skipped(Envelope proposal) {
     if (proposal.origin() == self) {
-      proposals.skipped(proposal.number());
+      proposals.skipped(state.machine().lastNumber(self));
     }
   }
 

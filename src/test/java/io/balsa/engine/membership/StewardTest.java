@@ -412,6 +412,16 @@ class StewardTest {
   }
 
   @Test
+  void aVoterWithoutANodeMayShareThatOfTheLearner() {
+    cluster(3, 1, 3);
+    onNodes("x", "x", "", "y");
+
+    pass(120_000);
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
   void aSuccessorComesFromAnotherNode() {
     cluster(3, 2, 3);
     onNodes("x", "y", "z", "x", "z");

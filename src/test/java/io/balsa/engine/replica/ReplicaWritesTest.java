@@ -1,5 +1,7 @@
 package io.balsa.engine.replica;
 
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.Envelope;
 import static io.balsa.engine.replica.SoloReplica.CLIENT;
 import static io.balsa.engine.replica.SoloReplica.FIRST_NUMBER;
 import static io.balsa.engine.replica.SoloReplica.put;
@@ -137,6 +139,19 @@ class ReplicaWritesTest {
     assertThat(solo.replies).doesNotContainKey(call);
 
     solo.commit(1, proposals);
+    assertThat(solo.replies.get(call)).isInstanceOf(Reply.Done.class);
+  }
+
+  @Test
+  void aRosterEntryOfAnEarlierRunDoesNotSilenceThisOne() {
+    solo.leader(2, 1);
+    Bytes last = Envelope.seal(1, FIRST_NUMBER + 1_000_000, Envelope.encode(new RosterEntry.Withdrawal()));
+    solo.commit(new Entry(1, ++solo.index, EntryType.NORMAL, last));
+    long call = solo.ask(write("a", "1"));
+
+    solo.commitProposed(); // It is skipped, and sent again.
+    solo.commitProposed();
+
     assertThat(solo.replies.get(call)).isInstanceOf(Reply.Done.class);
   }
 

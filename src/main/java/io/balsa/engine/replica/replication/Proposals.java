@@ -380,10 +380,14 @@ public final class Proposals {
         : null;
   }
 
-  /** The entry of this number was skipped: it came behind a larger one. */
-  public void skipped(long number) {
-    keepAwayFrom(number);
-    passed(number + 1);
+  /**
+   * An entry was skipped, because it came behind a larger number.
+   *
+   * @param lastNumber the largest that was applied; it may be of an earlier run
+   */
+  public void skipped(long lastNumber) {
+    keepAwayFrom(lastNumber);
+    passed(lastNumber + 1);
   }
 
   /**
