@@ -180,7 +180,14 @@ class LayeringTest {
                   "engine.request")),
           entry(
               "engine.backup",
-              List.of("data", "raft.message", "mvcc..", "storage.bolt", "storage.file")),
+              List.of(
+                  "data",
+                  "raft.message",
+                  "mvcc..",
+                  "storage.bolt",
+                  "storage.file",
+                  "engine.BackupLabel",
+                  "engine.Lineage")),
           entry(
               "engine.replica.replication",
               List.of("data", "raft.message", "engine", "engine.request")),

@@ -10,7 +10,8 @@ package io.balsa.engine;
  * in the log, in place of the commands, additions to numbers, owners of sessions, and a limit on
  * the answers that sessions remember. In version 5 they also remember which counter or machine an
  * answer is from, voters can be demoted, a change of members can name the configuration that it was
- * decided on, and there are {@link RosterEntry}s. Version 6 adds the cluster's lineage.
+ * decided on, and there are {@link RosterEntry}s. Version 6 adds the cluster's {@link Lineage}, and
+ * the step of a copy that has voted.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */

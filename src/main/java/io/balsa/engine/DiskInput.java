@@ -112,6 +112,9 @@ public sealed interface DiskInput {
     }
   }
 
+  /** Keeps what the member will need to judge a successor. Not durable; no answer. */
+  record KeepService(ServiceRecord service) implements DiskInput {}
+
   /**
    * A step towards the next log segment was done.
    *

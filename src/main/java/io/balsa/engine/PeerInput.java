@@ -53,6 +53,8 @@ public sealed interface PeerInput {
    * @param hadLeader whether it has had one since its start
    * @param last the last entry of its log
    * @param order of its settings
+   * @param log empty from release 0.5.0
+   * @param service not told to other members
    */
   record Pulse(
       String token,
@@ -60,10 +62,21 @@ public sealed interface PeerInput {
       boolean isLed,
       boolean hadLeader,
       EntryId last,
-      Optional<RecoveryOrder> order)
+      Optional<RecoveryOrder> order,
+      Optional<LogSummary> log,
+      Optional<ServiceRecord> service)
       implements PeerInput {
     /** Of a member in manual mode. */
-    public static final Pulse NONE = new Pulse("", 0, false, false, EntryId.ZERO, Optional.empty());
+    public static final Pulse NONE =
+        new Pulse(
+            "",
+            0,
+            false,
+            false,
+            EntryId.ZERO,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
   }
 
   /** Where members of this cluster have just answered, by id. The log may not have them yet. */

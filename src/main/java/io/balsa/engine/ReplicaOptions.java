@@ -3,6 +3,7 @@ package io.balsa.engine;
 import io.balsa.data.Bookings;
 import io.balsa.data.Checks;
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.membership.Archive;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.mvcc.Effort;
 import java.util.Optional;
@@ -25,6 +26,8 @@ public final class ReplicaOptions {
   public boolean mayLead = true; // If not, it leaves a vacancy to other learners for a while.
 
   public Optional<ManagedSettings> managed = Optional.empty(); // Empty in manual mode.
+  public Optional<ServiceRecord> service = Optional.empty(); // As earlier runs have kept it.
+  public Archive archive = Archive.NONE; // Of backup-dir, if the history has yet to begin.
   public MachineCode machines = MachineCode.NONE;
   public long machineTimeoutMillis =
       5_000; // A command, timer or query that runs longer is refused.
@@ -132,6 +135,13 @@ public final class ReplicaOptions {
   public ReplicaOptions withManaged(ManagedSettings settings) {
     managed = Optional.of(settings);
     seeksPromotion = false;
+    return this;
+  }
+
+  /** Sets what a managed member has found at its start. */
+  public ReplicaOptions withPast(Optional<ServiceRecord> kept, Archive backups) {
+    service = kept;
+    archive = backups;
     return this;
   }
 

@@ -61,7 +61,8 @@ public sealed interface RosterEntry extends Envelope.Notice {
             Kind.ABSENT,
             Kind.FORGET,
             Kind.UPGRADE,
-            Kind.HEAL);
+            Kind.HEAL,
+            Kind.COPY_VOTED);
 
     public Step {
       reason = reason.replaceAll("\\p{Cntrl}", "?"); // It quotes names and URLs.
@@ -94,6 +95,8 @@ public sealed interface RosterEntry extends Envelope.Notice {
     ENROLL,
     /** The same for a process whose data was corrupt or a copy. */
     HEAL,
+    /** The same for a copy that has voted. From {@link ClusterVersion#LINEAGE} on. */
+    COPY_VOTED,
     /** The number of voters rose. */
     PROMOTE,
     /** A learner took a voter's vote. */
@@ -111,7 +114,7 @@ public sealed interface RosterEntry extends Envelope.Notice {
 
     /** For logs, metrics and documents. */
     public String label() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 

@@ -98,7 +98,10 @@ final class Incarnation {
             done ->
                 verticles.deployEngine(
                     data.recovery(),
-                    options.replica().withPeerUrlsChanged(data.peerUrlsChanged()),
+                    options
+                        .replica()
+                        .withPeerUrlsChanged(data.peerUrlsChanged())
+                        .withPast(data.start().service(), data.archive()),
                     options.raft()))
         .compose(done -> verticles.deploy(surroundings()))
         .compose(

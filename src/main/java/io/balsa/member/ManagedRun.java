@@ -3,7 +3,6 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.bus.Addresses;
-import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.disk.Healings;
 import io.balsa.engine.disk.ManagedDirectory;
 import io.balsa.engine.life.Failure;
@@ -15,6 +14,7 @@ import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.Newcomer;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
@@ -146,8 +146,8 @@ final class ManagedRun implements Run, Incarnation.Events {
   // ---- The directory
 
   @Override
-  public void recover(RecoveryOrder order, Runnable then) {
-    step(() -> rescue.recover(order), none -> then.run());
+  public void recover(JoinStep.Recover recover, Runnable then) {
+    step(() -> rescue.recover(recover), none -> then.run());
   }
 
   @Override
@@ -168,7 +168,7 @@ final class ManagedRun implements Run, Incarnation.Events {
   }
 
   @Override
-  public void permitHealing(String damage, Consumer<Optional<Identity>> then) {
+  public void permitHealing(String damage, Consumer<Newcomer.Damaged> then) {
     step(() -> blocking(() -> files.permitHealing(damage)), then);
   }
 
@@ -196,7 +196,8 @@ final class ManagedRun implements Run, Incarnation.Events {
         "{} member={} cluster={}",
         admitted.cluster().isPresent() ? "admitted to the cluster" : "founding a cluster",
         Long.toHexString(identity.memberId()),
-        Long.toHexString(identity.clusterId()));
+        Long.toHexString(
+            admitted.cluster().map(ClusterDescription::shownId).orElse(identity.clusterId())));
     step(() -> read(identity), none -> then.run());
   }
 
@@ -211,7 +212,16 @@ final class ManagedRun implements Run, Incarnation.Events {
                         MemberStart.ofManaged(
                             store, member.joinSettings(), values, new SecureRandom())))
         .andThen(ifSucceeded(opened -> data = opened))
-        .mapEmpty();
+        .compose(opened -> lookBack(opened.recovery().state()));
+  }
+
+  private Future<Void> lookBack(StateMachine state) {
+    return !state.cluster().awaitsHistory()
+        ? Future.succeededFuture()
+        : rescue
+            .earlierBackups(state.membership().isManaged())
+            .andThen(ifSucceeded(found -> data = data.withArchive(found)))
+            .mapEmpty();
   }
 
   @Override
@@ -264,7 +274,7 @@ final class ManagedRun implements Run, Incarnation.Events {
   public void enroll(Newcomer newcomer, Consumer<JoinStep> then) {
     if (newcomer instanceof Newcomer.Replaced replaced) {
       LOG.warn(
-          "joining the recovered cluster as a new member, the old files stay until it is admitted cluster={}",
+          "joining the cluster that has taken over as a new member, the old files stay until it is admitted cluster={}",
           Long.toHexString(replaced.successor()));
     }
     step(
@@ -276,7 +286,7 @@ final class ManagedRun implements Run, Incarnation.Events {
                     newcomer,
                     new SecureRandom(),
                     System::currentTimeMillis,
-                    rescue::offer)),
+                    rescue)),
         then);
   }
 

@@ -3,6 +3,7 @@ package io.balsa.member;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Text;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.membership.Archive;
 import io.balsa.engine.replica.snapshot.AdvertisedUrls;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The data directory of a member, opened and read. Closing the store gives the directory back. */
-record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged) {
+record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged, Archive archive) {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
   /** Founds the cluster in a store, or recovers it. */
@@ -51,7 +52,7 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged)
           "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
           Long.toHexString(identity.memberId()),
           config.name(),
-          Long.toHexString(identity.clusterId()),
+          Long.toHexString(recovery.state().cluster().clusterId(identity.clusterId())),
           recovery.recovered().snapshot().last().index(),
           recovery.replayed().state().last().index(),
           recovery.recovered().entries().size());
@@ -59,7 +60,8 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged)
           store,
           start,
           AdvertisedUrls.haveChanged(
-              directory, recovery, identity.memberId(), config.advertisePeerUrls()));
+              directory, recovery, identity.memberId(), config.advertisePeerUrls()),
+          Archive.NONE);
     } catch (StorageException | RuntimeException | Error e) {
       store.close();
       throw e;
@@ -70,6 +72,11 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged)
     return recovery.state().membership().members().size() > 1
         || recovery.recovered().entries().stream()
             .anyMatch(entry -> entry.type() != EntryType.NORMAL);
+  }
+
+  /** With the backups of earlier clusters. */
+  MemberData withArchive(Archive found) {
+    return new MemberData(store, start, peerUrlsChanged, found);
   }
 
   Recovery recovery() {

@@ -2,6 +2,7 @@ package io.balsa.restore;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.Lineage;
 import io.balsa.engine.backup.EtcdBackupReader;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.replica.state.StateMachine;
@@ -31,7 +32,7 @@ public record Backup(Origin origin, StateMachine state) {
    * @param clusterId 0 for one of etcd
    * @param applied the last entry of its log that is in it
    */
-  public record Origin(long clusterId, EntryId applied) {}
+  public record Origin(long clusterId, EntryId applied, Lineage lineage) {}
 
   /**
    * Reads a backup.
@@ -47,7 +48,7 @@ public record Backup(Origin origin, StateMachine state) {
     EtcdBackupReader.Contents found = EtcdBackupReader.read(file, length, values, progress);
     Snapshot last = new Snapshot(found.applied(), ConfState.ofVoters(List.of()));
     return new Backup(
-        new Origin(found.clusterId(), found.applied()),
+        new Origin(found.clusterId(), found.applied(), found.lineage()),
         StateMachine.genesis(last, List.of(), found.keys(), found.users()));
   }
 

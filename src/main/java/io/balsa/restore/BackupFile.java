@@ -3,6 +3,7 @@ package io.balsa.restore;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Sha256;
 import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.LocalFileSystem;
@@ -60,6 +61,13 @@ public final class BackupFile implements AutoCloseable {
     } catch (MalformedException e) {
       throw new StorageException(
           Text.format("snapshot: %s cannot be read: %s", path, e.getMessage()));
+    }
+  }
+
+  /** Reads what a backup of Balsa says about its cluster, without verifying it. */
+  static BackupLabel labelOf(Path path) throws IOException, MalformedException, StorageException {
+    try (BackupFile backup = new BackupFile(path, false)) {
+      return EtcdBackupCheck.labelOf(backup.file, backup.contentBytes);
     }
   }
 

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * @param taken by its writer's clock, in whole seconds
  */
 public record BackupName(long clusterId, Instant taken, long revision) {
+  /** A backup is pinned while a file has its name with this ending. */
+  public static final String PIN = ".keep";
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final Pattern FORM =

@@ -1,7 +1,11 @@
 package io.balsa.restore;
 
+import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupFiles;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.engine.membership.BackupOffer.State;
 import io.balsa.storage.file.StorageException;
@@ -12,69 +16,90 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
- * The backup that the setting {@code restore-from} names: a file, or the newest of the scheduled
- * backups in a directory. One thread at a time; waits for the disk.
+ * The backups on this machine's file systems. A file is read only once, unless it changes or could
+ * not be read. One thread at a time; waits for the disk.
  */
-public final class BackupSource {
-  private static final int NAMED_MAX = 3;
-
+public final class BackupSource implements BackupFiles {
   private record Stamp(Path file, long bytes, FileTime modified) {}
 
-  private final Path path;
+  private final Progress progress;
+  private final Map<Path, BackupLabel> labels = new HashMap<>();
   private Stamp verified; // Null before the first file.
   private BackupOffer offer;
 
-  public BackupSource(Path path) {
-    this.path = path;
+  /**
+   * @param progress follows the reading of a whole backup, and may end it
+   */
+  public BackupSource(Progress progress) {
+    this.progress = progress;
   }
 
-  /** Looks again. A file is read only once, unless it changes or could not be opened. */
-  public BackupOffer check(Progress progress) {
+  @Override
+  public Optional<Archive> list(String path) {
+    return Files.isDirectory(Path.of(path))
+        ? Optional.of(archive(Path.of(path)))
+        : Optional.empty();
+  }
+
+  /** What a directory has; nothing if it does not exist. */
+  public Archive archive(Path directory) {
     try {
-      return Files.isDirectory(path) ? checkDirectory(progress) : check(path, progress);
+      return new Archive(directory.toString(), saved(directory, BackupName.list(directory)), "");
+    } catch (NoSuchFileException e) {
+      return new Archive(directory.toString(), List.of(), "");
+    } catch (IOException e) {
+      return Archive.unreadable(directory.toString(), why(directory, e));
+    }
+  }
+
+  private List<Archive.Saved> saved(Path directory, List<BackupName> names) {
+    Map<Long, BackupName> last = new HashMap<>();
+    names.forEach(name -> last.put(name.clusterId(), name));
+    return names.stream()
+        .map(
+            name -> {
+              Path file = directory.resolve(name.fileName());
+              return new Archive.Saved(
+                  file.toString(),
+                  name.clusterId(),
+                  name.taken().toEpochMilli(),
+                  name.revision(),
+                  Files.exists(directory.resolve(name.fileName() + BackupName.PIN)),
+                  last.containsValue(name) ? labelOf(file) : BackupLabel.NONE);
+            })
+        .toList();
+  }
+
+  /** A file that cannot be read records no link, so a person must choose. */
+  private BackupLabel labelOf(Path file) {
+    try {
+      if (!labels.containsKey(file)) {
+        labels.put(file, BackupFile.labelOf(file));
+      }
+      return labels.get(file);
+    } catch (IOException | MalformedException | StorageException e) {
+      return BackupLabel.NONE;
+    }
+  }
+
+  @Override
+  public BackupOffer verify(String file) {
+    try {
+      return verify(Path.of(file));
     } catch (NoSuchFileException e) {
       return BackupOffer.notReady(State.MISSING, e.getFile() + " does not exist");
-    } catch (AccessDeniedException e) {
-      return BackupOffer.notReady(State.UNUSABLE, "this user may not read " + e.getFile());
     } catch (IOException e) {
-      return BackupOffer.notReady(State.UNUSABLE, Text.format("%s cannot be read: %s", path, e));
+      return BackupOffer.notReady(State.UNUSABLE, why(Path.of(file), e));
     }
   }
 
-  /**
-   * The newest backup of several clusters may be that of one which was founded empty by mistake.
-   */
-  private BackupOffer checkDirectory(Progress progress) throws IOException {
-    Map<Long, BackupName> newest = new TreeMap<>();
-    BackupName.list(path).forEach(name -> newest.put(name.clusterId(), name));
-    if (newest.isEmpty()) {
-      return BackupOffer.notReady(State.MISSING, path + " has no scheduled backup");
-    }
-    List<Path> files =
-        newest.values().stream()
-            .sorted(Comparator.comparing(BackupName::taken).reversed())
-            .limit(NAMED_MAX)
-            .map(name -> path.resolve(name.fileName()))
-            .toList();
-    return files.size() == 1
-        ? check(files.get(0), progress)
-        : BackupOffer.notReady(
-            State.UNUSABLE,
-            Text.format(
-                "%s has backups of %d clusters; name the file to restore. Their newest are %s",
-                path,
-                newest.size(),
-                files.stream().map(Path::toString).collect(Collectors.joining(", "))));
-  }
-
-  private BackupOffer check(Path file, Progress progress) throws IOException {
+  private BackupOffer verify(Path file) throws IOException {
     file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
     Stamp stamp = new Stamp(file, Files.size(file), Files.getLastModifiedTime(file));
     if (stamp.equals(verified)) {
@@ -83,8 +108,7 @@ public final class BackupSource {
     try {
       Restoration.Contents contents =
           Restoration.inspect(file, new Restoration.Reading(false, progress));
-      offer =
-          new BackupOffer(State.READY, file.toString(), contents.clusterId(), contents.revision());
+      offer = BackupOffer.ready(file.toString(), contents.clusterId(), contents.revision());
     } catch (StorageException e) {
       if (e.getCause() instanceof IOException unread) {
         throw unread;
@@ -95,5 +119,19 @@ public final class BackupSource {
     }
     verified = stamp;
     return offer;
+  }
+
+  @Override
+  public long takenMillis(String file) {
+    Path path = Path.of(file);
+    return BackupName.parse(String.valueOf(path.getFileName()))
+        .map(name -> name.taken().toEpochMilli())
+        .orElseGet(() -> path.toFile().lastModified());
+  }
+
+  private static String why(Path path, IOException failure) {
+    return failure instanceof AccessDeniedException denied
+        ? "this user may not read " + denied.getFile()
+        : Text.format("%s cannot be read: %s", path, failure);
   }
 }

@@ -4,11 +4,13 @@ import io.balsa.config.InitialCluster;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput.KeepLeaderLoss;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
@@ -59,17 +61,17 @@ public final class LostMajority implements AutoCloseable {
    *     changed
    */
   public static Contents recover(
-      Path dataDir, RecoveryOrder order, MachineCode code, Progress progress)
+      Path dataDir, JoinStep.Recover step, MachineCode code, Progress progress)
       throws StorageException {
     try (LostMajority lost = open(dataDir, code, progress)) {
-      RecoveryOrder found =
-          new RecoveryOrder(lost.old.clusterId(), lost.old.memberId(), lost.survivor.last());
+      RecoveryOrder order = step.order();
+      RecoveryOrder found = lost.survivor.order();
       if (!found.equals(order)) {
         throw new StorageException(
             Text.format("data directory %s has the log of %s, not of %s", dataDir, found, order));
       }
       lost.directory.discard(DataDir.REPLACED);
-      lost.found();
+      lost.found(step.clusterVersion());
       return lost.contents;
     }
   }
@@ -252,9 +254,16 @@ public final class LostMajority implements AutoCloseable {
    * @return whose data these are now
    */
   public Identity found() throws StorageException {
+    return found(ClusterVersion.LATEST);
+  }
+
+  private Identity found(int clusterVersion) throws StorageException {
     List<String> peerUrls =
         survivor.member(old.memberId()).map(MemberInfo::peerUrls).orElse(List.of());
-    survivor.found(new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of()));
+    survivor.found(
+        new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of()),
+        clusterVersion,
+        System.currentTimeMillis());
     closeStore();
     try {
       Drafts.giveToOwner(directory.root(), draft.resolve("new"));

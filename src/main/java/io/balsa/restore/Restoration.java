@@ -4,8 +4,8 @@ import io.balsa.config.InitialCluster;
 import io.balsa.config.RestoreConfig;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
-import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.mvcc.NoValues;
 import io.balsa.storage.DataDir;
@@ -169,15 +169,20 @@ public final class Restoration {
    * @throws StorageException if the file is damaged; then nothing is changed
    */
   public static Contents restore(
-      Path file, DataDir directory, Identity identity, List<String> peerUrls, Progress progress)
+      JoinStep.Restore step, DataDir directory, List<String> peerUrls, Progress progress)
       throws StorageException {
+    Path file = Path.of(step.backup().detail());
+    long beganMillis = System.currentTimeMillis();
     Reading reading = new Reading(false, progress);
     Path draft = directory.root().resolve(DataDir.RECOVERING);
     try {
       Contents contents = inspect(file, reading, PASSES);
-      MemberInfo founder =
-          new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of());
-      write(file, identity, List.of(founder), reading, draft);
+      write(
+          file,
+          step.identity(),
+          restorer -> restorer.found(step, peerUrls, beganMillis),
+          reading,
+          draft);
       directory.replaceBy(draft);
       return contents;
     } catch (OutOfMemoryError e) {
@@ -219,17 +224,21 @@ public final class Restoration {
             .orElseThrow(() -> new IllegalArgumentException("no founder is " + config.name()))
             .id();
     Identity identity = new Identity(cluster.clusterId(), self, config.name());
-    write(path, identity, cluster.members(), reading, draft);
+    write(path, identity, restorer -> restorer.found(cluster.members()), reading, draft);
+  }
+
+  private interface Founder {
+    void found(Restorer restorer) throws StorageException;
   }
 
   private static void write(
-      Path path, Identity identity, List<MemberInfo> founders, Reading reading, Path draft)
+      Path path, Identity identity, Founder founder, Reading reading, Path draft)
       throws StorageException {
     try (MemberStore store = Drafts.open(draft, identity);
         BackupFile file = new BackupFile(path, reading.skipHashCheck())) {
       Restorer restorer = new Restorer(store);
       restorer.read(file.file(), file.contentBytes(), reading.pass(PASSES - 1, PASSES));
-      restorer.found(founders);
+      founder.found(restorer);
     } catch (MalformedException e) {
       throw unreadable(path, e);
     } catch (IOException e) {

@@ -1,21 +1,28 @@
 package io.balsa.restore;
 
 import io.balsa.data.MalformedException;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.Lineage;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.membership.BackupOffer;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreLoader;
+import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -90,11 +97,44 @@ public final class Restorer {
    * @param founders the same on every founder, as is the backup
    */
   public void found(List<MemberInfo> founders) throws StorageException {
+    found(
+        founders,
+        new ClusterState.Beginning(ClusterVersion.LATEST, 0, lineage(0, Optional.empty())));
+  }
+
+  /** The same for the only founder of a managed cluster, at this time of day. */
+  public void found(JoinStep.Restore step, List<String> peerUrls, long clockMillis)
+      throws StorageException {
+    Identity identity = step.identity();
+    found(
+        List.of(new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of())),
+        new ClusterState.Beginning(
+            step.clusterVersion(),
+            identity.clusterId(),
+            lineage(clockMillis, step.backup().terms().map(BackupOffer.Terms::order))));
+  }
+
+  private Lineage lineage(long beganMillis, Optional<RestoreOrder> order) {
+    Backup.Origin origin = backup.origin();
+    return origin
+        .lineage()
+        .followedBy(
+            new Lineage.Link(
+                origin.clusterId(),
+                backup.revision(),
+                origin.applied().index(),
+                beganMillis,
+                order,
+                Optional.empty()));
+  }
+
+  private void found(List<MemberInfo> founders, ClusterState.Beginning beginning)
+      throws StorageException {
     Store keys =
         StoreLoader.goOnAt(
             backup.revision() + ClusterState.REVISIONS_LEFT_OUT, backup.state().store());
     values.force(); // The snapshot names their places.
     check();
-    Recovery.found(store, founders, Set.of(), keys, backup.state().auth(), values);
+    Recovery.found(store, founders, Set.of(), beginning, keys, backup.state().auth(), values);
   }
 }

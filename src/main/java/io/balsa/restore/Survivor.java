@@ -1,8 +1,10 @@
 package io.balsa.restore;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.Lineage;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.ValueOptions;
@@ -17,6 +19,7 @@ import io.balsa.mvcc.StoreLoader;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
+import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.Recovered;
 import io.balsa.storage.file.StorageException;
@@ -34,13 +37,15 @@ import java.util.TreeSet;
  * After an exception neither the survivor nor the stores are of any more use.
  */
 public final class Survivor {
+  private final Identity old;
   private final MemberStore fresh;
   private final FirstKeeper keeper;
   private final Recovered recovered;
   private final StateMachine state;
   private List<MemberInfo> voters; // Later entries may not have been committed.
 
-  private Survivor(MemberStore fresh, FirstKeeper keeper, Recovery recovery) {
+  private Survivor(Identity old, MemberStore fresh, FirstKeeper keeper, Recovery recovery) {
+    this.old = old;
     this.fresh = fresh;
     this.keeper = keeper;
     this.recovered = recovery.recovered();
@@ -67,7 +72,7 @@ public final class Survivor {
       MemberStore store, MemberStore fresh, MachineCode code, Progress progress)
       throws StorageException {
     FirstKeeper keeper = new FirstKeeper(fresh.values(), ValueOptions.of(0));
-    Survivor survivor = new Survivor(fresh, keeper, Recovery.of(store, keeper));
+    Survivor survivor = new Survivor(store.identity(), fresh, keeper, Recovery.of(store, keeper));
     survivor.apply(code, progress);
     return survivor;
   }
@@ -118,6 +123,11 @@ public final class Survivor {
     return state.applied();
   }
 
+  /** The order that names it. */
+  public RecoveryOrder order() {
+    return new RecoveryOrder(old.clusterId(), old.memberId(), last());
+  }
+
   /** The last entry that it knows to be committed. */
   public long committedIndex() {
     return recovered.hardState().commit();
@@ -144,12 +154,27 @@ public final class Survivor {
    *
    * @param founder with an id that no member of the old cluster had
    */
-  public void found(MemberInfo founder) throws StorageException {
-    Set<Long> old = new TreeSet<>(state.membership().members().keySet());
-    old.addAll(state.membership().removed());
+  public void found(MemberInfo founder, int clusterVersion, long clockMillis)
+      throws StorageException {
+    Set<Long> gone = new TreeSet<>(state.membership().members().keySet());
+    gone.addAll(state.membership().removed());
+    ClusterState cluster = state.cluster();
+    Lineage.Link link =
+        new Lineage.Link(
+            cluster.clusterId(old.clusterId()),
+            revision(),
+            last().index(),
+            clockMillis,
+            Optional.empty(),
+            Optional.of(order()));
+    ClusterState.Beginning beginning =
+        new ClusterState.Beginning(
+            Math.max(clusterVersion, cluster.version()),
+            fresh.identity().clusterId(),
+            cluster.lineage().followedBy(link));
     Store keys = StoreLoader.goOnAt(revision() + ClusterState.REVISIONS_LEFT_OUT, state.store());
     keeper.values().force(); // The snapshot names their places.
     keeper.check();
-    Recovery.found(fresh, List.of(founder), old, keys, state.auth(), keeper.values());
+    Recovery.found(fresh, List.of(founder), gone, beginning, keys, state.auth(), keeper.values());
   }
 }

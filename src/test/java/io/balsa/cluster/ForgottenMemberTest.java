@@ -40,7 +40,8 @@ class ForgottenMemberTest {
     long clusterId = await(peers.describe(leader.peerUrl())).clusterId();
     List<String> nowhere = List.of(Ports.freeUrl());
     for (long gone = 1; gone <= 54; gone++) {
-      PeerQuestion question = new PeerQuestion.Enroll(clusterId, "gone", nowhere, gone, false);
+      PeerQuestion question =
+          new PeerQuestion.Enroll(clusterId, "gone", nowhere, gone, false, false);
       until(
           "enrolled",
           () -> await(peers.ask(leader.peerUrl(), question)).equals(new PeerAnswer.Enrolled("")));

@@ -303,7 +303,7 @@ class VoterHealthTest {
   private EngineMember enroll(long id, ManagedSettings settings) throws StorageException {
     cluster.call(
         cluster.leader(),
-        new Request.MemberAdd("m" + id, List.of("http://m" + id), true, id, false));
+        new Request.MemberAdd("m" + id, List.of("http://m" + id), true, id, false, false));
     cluster.managed.put(id, settings);
     return cluster.join(id, "m" + id);
   }

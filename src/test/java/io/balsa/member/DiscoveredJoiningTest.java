@@ -461,7 +461,7 @@ class DiscoveredJoiningTest {
 
   private Optional<String> enroll(Process asked, long cluster, String name) {
     PeerQuestion question =
-        new PeerQuestion.Enroll(cluster, name, List.of("http://127.0.0.1:1"), 0, false);
+        new PeerQuestion.Enroll(cluster, name, List.of("http://127.0.0.1:1"), 0, false, false);
     PeerAnswer answer =
         await(new PeerDirectory(asker, Optional.empty(), 10_000).ask(asked.peerUrl, question));
     return Optional.of(((PeerAnswer.Enrolled) answer).refusal()).filter(why -> !why.isEmpty());

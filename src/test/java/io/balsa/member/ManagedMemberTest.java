@@ -291,6 +291,27 @@ class ManagedMemberTest {
     awaitVoters(List.of(all.get(0), all.get(1), c));
     assertThat(c.status().id()).isNotEqualTo(former);
     assertThat(value(c, "k")).isEqualTo("v");
+    assertThat(c.status().warnings().toString()).doesNotContain("copy-voted");
+  }
+
+  @Test
+  void anOldCopyThatHasVotedMakesTheClusterWarn() throws Exception {
+    List<BalsaMember> all = three();
+    all.get(2).close();
+    copy(directory.resolve("c"), directory.resolve("copy"));
+    all.get(0).close();
+    BalsaMember newer = start(settings("c", 2));
+    until("b has met its later run", LIMIT, () -> get(newer, "/readyz").statusCode() == 200);
+    all.get(1).close();
+    newer.close();
+    takeAway("c");
+    Files.move(directory.resolve("copy"), directory.resolve("c"));
+    BalsaMember a = start(List.of(settings("a", 0), settings("c", 2))).get(0);
+    until("a and the copy serve", LIMIT, () -> get(a, "/readyz").statusCode() == 200);
+
+    start(settings("b", 1));
+
+    until("it warns", LIMIT, () -> a.status().warnings().toString().contains("copy-voted"));
   }
 
   @Test

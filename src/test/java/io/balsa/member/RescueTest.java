@@ -11,9 +11,12 @@ import io.balsa.jdk.Hold;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Mirror;
 import io.balsa.kit.Http;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.restore.BackupName;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,12 +119,16 @@ class RescueTest {
     BalsaMember survivor = old.get(0);
     String large = "v".repeat(100_000);
     survivor.put("large", large);
+    String oldId =
+        new JsonObject(Http.get(survivor.clientPorts().get(0), "/v1/status").body())
+            .getString("clusterId");
     Hold hold =
         survivor.lock("job", Duration.ofSeconds(2)).lockAsync().toCompletableFuture().join();
     Mirror mirror = survivor.mirror("after");
     close(old.subList(1, 3));
     until("the warning has the order", LIMIT, () -> ORDER.matcher(warnings(survivor)).find());
     String order = ORDER.matcher(warnings(survivor)).results().findFirst().orElseThrow().group(1);
+    assertThat(order).startsWith(oldId + "-");
 
     BalsaMember fresh = start(settings("b", 1).set("recover", order));
     awaitReady(List.of(survivor, fresh));
@@ -170,6 +177,64 @@ class RescueTest {
     List<BalsaMember> again = startThree("b", restoring);
     awaitReady(again);
     assertThat(again.get(0).get("k").orElseThrow().text()).isEqualTo("newer");
+  }
+
+  private MemberSettings backingUp(String name) {
+    return alone(name)
+        .set("backup-dir", directory.resolve("backups").toString())
+        .set("backup-interval", "1s");
+  }
+
+  /** Writes a key, closes the member, and returns a backup with that key. */
+  private Path writeAndClose(BalsaMember member, String key) throws IOException {
+    long revision = member.put(key, "v");
+    Path backups = directory.resolve("backups");
+    until(
+        "a backup has the key",
+        LIMIT,
+        () -> Files.exists(backups) && !withRevision(backups, revision).isEmpty());
+    member.close();
+    return withRevision(backups, revision).get(0);
+  }
+
+  private static List<Path> withRevision(Path backups, long revision) {
+    try {
+      return BackupName.list(backups).stream()
+          .filter(name -> name.revision() == revision)
+          .map(name -> backups.resolve(name.fileName()))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void assertWaits(MemberSettings settings, String reason) {
+    BalsaMember waiting = start(settings);
+    until("it says why it waits", LIMIT, () -> warnings(waiting).contains(reason));
+    waiting.close();
+  }
+
+  @Test
+  void oneDirectoryServesEveryLossAndTokensRiseThroughout() throws IOException {
+    String yesterday = LocalDate.now(ZoneOffset.UTC).minusDays(1).toString();
+    String backups = directory.resolve("backups").toString();
+    BalsaMember first = start(backingUp("a"));
+    String file = writeAndClose(first, "first") + "@" + tomorrow;
+    Path newer = writeAndClose(start(backingUp("b").set("restore-from", file)), "second");
+
+    assertWaits(backingUp("c").set("restore-from", file), newer.getFileName() + "@");
+    assertWaits(backingUp("c").set("found", yesterday), "backup-dir has backups");
+    assertWaits(backingUp("c").set("restore-from", backups + "@" + yesterday), "has passed");
+    BalsaMember third = start(backingUp("c").set("restore-from", backups + "@" + tomorrow));
+    assertThat(third.list("")).hasSize(2);
+    long token = third.put("third", "v");
+    third.close();
+
+    try (LogLines log = LogLines.of(Rescue.class.getPackage())) {
+      assertThat(start(backingUp("d").set("found", tomorrow)).put("k", "v")).isGreaterThan(token);
+      assertThat(log.count("WARN", "founding an empty cluster", "the newest is " + backups))
+          .isOne();
+    }
   }
 
   @Test

@@ -2,52 +2,211 @@ package io.balsa.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.BackupLabel;
+import io.balsa.engine.Lineage;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.Archive;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.engine.membership.BackupOffer.State;
+import io.balsa.engine.membership.BackupSelection;
 import io.balsa.engine.replica.SampleBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** What {@code restore-from} makes of real files. */
 class BackupSourceTest {
-  @TempDir Path directory;
+  private static final String TOKEN = "shop";
+  private static final long NOW = Instant.parse("2027-01-05T12:00:00Z").toEpochMilli();
+  private static final long TODAY = Instant.parse("2027-01-06T00:00:00Z").toEpochMilli();
+  private static final long DAY = 86_400_000;
 
-  private Path backUp(long cluster, long second, int keys) throws IOException {
+  @TempDir Path directory;
+  private final AtomicInteger reads = new AtomicInteger();
+  private final BackupSource source = new BackupSource((done, total) -> reads.incrementAndGet());
+
+  private Path backUp(long cluster, long second, int revision, BackupLabel label)
+      throws IOException {
     Path file =
-        directory.resolve(new BackupName(cluster, Instant.ofEpochSecond(second), keys).fileName());
-    SampleBackup.write(file, keys, 10, 10);
+        directory.resolve(
+            new BackupName(cluster, Instant.ofEpochSecond(second), revision).fileName());
+    SampleBackup.write(file, cluster, label, revision - 1);
     return file;
+  }
+
+  private Path backUp(long cluster, long second, int revision, Lineage.Link... oldestFirst)
+      throws IOException {
+    return backUp(cluster, second, revision, label(TOKEN, oldestFirst));
+  }
+
+  private static BackupLabel label(String token, Lineage.Link... oldestFirst) {
+    Lineage lineage = Lineage.NONE;
+    for (Lineage.Link link : oldestFirst) {
+      lineage = lineage.followedBy(link);
+    }
+    return new BackupLabel(token, lineage);
+  }
+
+  private static Lineage.Link from(long cluster, long revision) {
+    return new Lineage.Link(cluster, revision, 1, 1, Optional.empty(), Optional.empty());
+  }
+
+  private static Lineage.Link from(long cluster, long revision, RestoreOrder order) {
+    return new Lineage.Link(cluster, revision, 1, 1, Optional.of(order), Optional.empty());
+  }
+
+  private static RestoreOrder order(Path path, long untilMillis) {
+    return new RestoreOrder(path.toString(), untilMillis, true);
+  }
+
+  private BackupOffer offer(RestoreOrder order) {
+    Archive own = new BackupSource(Progress.NONE).archive(directory);
+    return new BackupSelection(order, TOKEN, own, source, NOW).offer();
+  }
+
+  private BackupOffer offer() {
+    return offer(order(directory, TODAY));
+  }
+
+  private void assertOffers(Path file) {
+    assertThat(offer())
+        .returns(State.READY, BackupOffer::state)
+        .returns(file.toString(), BackupOffer::detail);
+  }
+
+  private void assertChoice(Path... latestFirst) {
+    assertThat(offer().state()).isEqualTo(State.UNUSABLE);
+    assertThat(offer().detail())
+        .contains(latestFirst.length + " histories")
+        .containsSubsequence(
+            Arrays.stream(latestFirst)
+                .map(file -> "restore-from=" + file + "@2027-01-06 (cluster")
+                .toList());
   }
 
   @Test
   void offersTheHighestRevisionOfADirectoryWhateverTheClocksSaid() throws IOException {
-    BackupSource source = new BackupSource(directory);
     Files.writeString(directory.resolve("notes.txt"), "no backup");
-    assertThat(source.check(Progress.NONE).state()).isEqualTo(State.MISSING);
+    assertThat(offer().state()).isEqualTo(State.MISSING);
 
     backUp(1, 2_000, 3);
     Path newest = backUp(1, 1_000, 5);
 
-    assertThat(source.check(Progress.NONE))
-        .returns(State.READY, BackupOffer::state)
-        .returns(newest.toString(), BackupOffer::detail)
-        .returns(6L, BackupOffer::revision);
+    assertOffers(newest);
   }
 
   @Test
-  void doesNotChooseBetweenClusters() throws IOException {
-    Path lost = backUp(1, 1_000, 5);
-    Path empty = backUp(2, 2_000, 0);
+  void followsLinksAlsoFromAnEarlierReleaseAndAcrossAClusterWithoutBackups() throws IOException {
+    backUp(1, 1_000, 5, BackupLabel.NONE);
+    backUp(2, 2_000, 7, from(1, 5));
+    Path last = backUp(4, 3_000, 9, from(1, 5), from(2, 8), from(3, 8));
 
-    BackupOffer offer = new BackupSource(directory).check(Progress.NONE);
+    assertOffers(last);
+  }
+
+  @Test
+  void clustersWithoutALinkNeedAChoice() throws IOException {
+    Path lost = backUp(1, 1_000, 5, BackupLabel.NONE);
+    Path empty = backUp(2, 2_000, 1, BackupLabel.NONE);
+
+    assertChoice(empty, lost);
+    assertThat(offer().detail()).contains("taken 1970-01-01T00:16:40Z");
+  }
+
+  @Test
+  void aForkNeedsAChoice() throws IOException {
+    backUp(1, 1_000, 5);
+    Path one = backUp(2, 3_000, 7, from(1, 5));
+    Path other = backUp(3, 2_000, 9, from(1, 5));
+
+    assertChoice(one, other);
+  }
+
+  @Test
+  void aPredecessorThatHasGoneOnNeedsAChoice() throws IOException {
+    backUp(1, 1_000, 5);
+    Path successor = backUp(2, 2_000, 9, from(1, 5));
+    Path predecessor = backUp(1, 3_000, 6);
+
+    assertChoice(predecessor, successor);
+  }
+
+  @Test
+  void aStagingCopyNeedsAChoice() throws IOException {
+    Path production = backUp(1, 1_000, 5, BackupLabel.NONE);
+    Path staging = backUp(2, 2_000, 9, label("staging", from(1, 5)));
+
+    assertChoice(staging, production);
+    assertThat(offer().detail()).contains("token staging");
+  }
+
+  @Test
+  void theOnlyClusterIsRestoredUnderAnyToken() throws IOException {
+    assertOffers(backUp(1, 1_000, 5, label("production")));
+  }
+
+  @Test
+  void aPinnedTrialNeedsAChoiceAndAPinnedNewestBackupNone() throws IOException {
+    backUp(1, 500, 2);
+    Path pinned = backUp(1, 1_000, 9);
+    Files.createFile(Path.of(pinned + BackupName.PIN));
+    assertOffers(pinned);
+
+    Path later = backUp(1, 2_000, 3);
+
+    assertChoice(later, pinned);
+  }
+
+  @Test
+  void anOrderForAFileActsOnceAndANewDateIsANewOrder() throws IOException {
+    Path file = backUp(1, 1_000, 5);
+    RestoreOrder order = order(file, TODAY);
+    assertThat(offer(order).state()).isEqualTo(State.READY);
+
+    Path newer = backUp(3, 2_000, 9, from(1, 5, order), from(2, 7));
+
+    assertThat(offer(order).state()).isEqualTo(State.UNUSABLE);
+    assertThat(offer(order).detail()).contains("restore-from=" + newer + "@2027-01-06");
+    BackupOffer renewed = offer(order(file, TODAY + DAY));
+    assertThat(renewed.state()).isEqualTo(State.READY);
+    assertThat(renewed.terms().orElseThrow().caution()).contains(newer.toString());
+  }
+
+  @Test
+  void alwaysActsAgainWithAWarning() throws IOException {
+    Path file = backUp(1, 1_000, 5);
+    RestoreOrder order = order(file, RestoreOrder.ALWAYS);
+    Path newer = backUp(2, 500, 9, from(1, 5, order));
+
+    assertThat(offer(order).state()).isEqualTo(State.READY);
+    assertThat(offer(order).terms().orElseThrow().caution()).contains(newer.toString());
+  }
+
+  @Test
+  void anExpiredOrderForAFileAdvisesTheDirectory() throws IOException {
+    BackupOffer offer = offer(order(backUp(1, 1_000, 5), TODAY - DAY));
 
     assertThat(offer.state()).isEqualTo(State.UNUSABLE);
-    assertThat(offer.detail()).contains("2 clusters", lost.toString(), empty.toString());
+    assertThat(offer.detail())
+        .contains("@2027-01-04 has passed", "restore-from=" + directory + "@2027-01-06");
+  }
+
+  @Test
+  void aLostBackupDirectoryPreventsNoRestoreFromAFile() throws IOException {
+    Path file = backUp(1, 1_000, 5);
+
+    BackupOffer offer =
+        new BackupSelection(order(file, TODAY), TOKEN, source.archive(file), source, NOW).offer();
+
+    assertThat(offer.state()).isEqualTo(State.READY);
+    assertThat(offer.terms().orElseThrow().caution()).contains("cannot be read");
   }
 
   @Test
@@ -56,16 +215,13 @@ class BackupSourceTest {
     Path newest = backUp(1, 2_000, 5);
     byte[] whole = Files.readAllBytes(newest);
     Files.write(newest, Arrays.copyOf(whole, whole.length / 2)); // It is still being copied.
-    BackupSource source = new BackupSource(directory);
-    assertThat(source.check(Progress.NONE).state()).isEqualTo(State.UNUSABLE);
+    assertThat(offer().state()).isEqualTo(State.UNUSABLE);
 
     Files.write(newest, whole);
 
-    assertThat(source.check(Progress.NONE).state()).isEqualTo(State.READY);
-    Progress unread =
-        (done, total) -> {
-          throw new AssertionError("it is read again");
-        };
-    assertThat(source.check(unread).state()).isEqualTo(State.READY);
+    assertOffers(newest);
+    reads.set(0);
+    assertOffers(newest);
+    assertThat(reads).hasValue(0);
   }
 }

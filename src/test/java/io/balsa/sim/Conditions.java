@@ -148,6 +148,7 @@ final class Conditions {
   boolean excusesLostLease(SimProcess process) {
     return leaseAtRiskNanos > world.timeline.now() - 2 * LEASE_NANOS
         || world.votes.removed.contains(process.host.memberId())
+        || !world.isOfCluster(process)
         || process.disk.hasRelatives;
   }
 

@@ -55,6 +55,7 @@ final class Histories {
   static final class History {
     final Map<Long, Entry> entries = new HashMap<>();
     final List<Bytes> acknowledged = new ArrayList<>();
+    final Map<Bytes, Long> sentAt = new HashMap<>(); // Of those, and of any after it was replaced.
     long revision; // The highest that a client was given.
   }
 
@@ -95,10 +96,12 @@ final class Histories {
 
   /** The same with these of its acknowledged writes. */
   void restore(History from, List<Bytes> writes, long cluster) {
+    long highest =
+        living.stream().mapToLong(each -> each.revision).reduce(from.revision, Math::max);
     living.clear();
     restored = new History();
     restored.acknowledged.addAll(writes);
-    restored.revision = from.revision;
+    restored.revision = highest;
     restoredCluster = cluster;
     living.add(restored);
   }
@@ -262,10 +265,14 @@ final class Histories {
       return;
     }
     long floor = history.revision;
+    long sentNanos = world.timeline.now();
     process.engine.call(
         new Request.Write(Op.Put.of(key, key, 0)),
         2_000,
         reply -> {
+          if (reply instanceof Reply.Done) {
+            history.sentAt.put(key, sentNanos);
+          }
           if (reply instanceof Reply.Done done && living.contains(history)) {
             Violation.unless(
                 done.revision() > floor, "a token fell from %d to %d", floor, done.revision());

@@ -11,8 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +35,12 @@ abstract class HostWorld {
   final List<SimHost> hosts = new ArrayList<>();
   final Histories histories = new Histories(this);
   final Map<String, Integer> counts = new TreeMap<>();
+
+  /** What processes have said that they wait for. */
+  final Set<String> logged = new TreeSet<>();
+
+  /** Whether hosts have ever had different secrets. */
+  boolean hasSecrets;
 
   /** Whether a disk was emptied, reverted or cloned. */
   boolean hasLostDisks;
@@ -129,7 +137,22 @@ abstract class HostWorld {
     return wasCutSince(timeline.now(), from, to);
   }
 
+  /** Processes with different secrets count as cut off from each other. */
   boolean wasCutSince(long nanos, String from, String to) {
+    return wasLinkCutSince(nanos, from, to) || (hasSecrets && haveOtherSecrets(from, to));
+  }
+
+  boolean isLinkCut(String from, String to) {
+    return wasLinkCutSince(timeline.now(), from, to);
+  }
+
+  private boolean haveOtherSecrets(String from, String to) {
+    SimProcess one = processAt(from);
+    SimProcess other = processAt(to);
+    return one != null && other != null && !one.secret.equals(other.secret);
+  }
+
+  boolean wasLinkCutSince(long nanos, String from, String to) {
     return !cutUntil.isEmpty() && nanos < cutUntil.getOrDefault(List.of(from, to), 0L);
   }
 

@@ -1,7 +1,9 @@
 package io.balsa.sim;
 
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RosterEntry.Kind;
+import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.Holdings;
@@ -11,6 +13,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** A mistake in managed mode made on purpose, and the scenario and symptom that must show it. */
 enum ManagedFlaw {
@@ -42,7 +45,13 @@ enum ManagedFlaw {
   SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "beside a witness") {
     @Override
     Holdings holdings(Holdings real) {
-      return new Holdings(real.knowsMembers(), false, real.lastIndex(), real.listedUrls());
+      return new Holdings(
+          real.knowsMembers(),
+          false,
+          real.lastIndex(),
+          real.listedUrls(),
+          real.log(),
+          real.service());
     }
   },
 
@@ -61,6 +70,47 @@ enum ManagedFlaw {
       return taken;
     }
   },
+
+  /** An address that refuses the secret counts as silent. */
+  REFUSAL_COUNTS_AS_SILENCE(
+      MistakeScenario.SECRET_IS_REPLACED_IN_ONE_STEP, "recovers beside a majority") {
+    @Override
+    Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
+      Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
+      taken.replaceAll(
+          (url, its) ->
+              its instanceof PeerAnswer.None
+                  ? new PeerAnswer.None(PeerAnswer.Cause.ABSENT, url)
+                  : its);
+      return taken;
+    }
+  },
+
+  /** Backups do not record their lineage. */
+  BACKUPS_LACK_A_LINEAGE(MistakeScenario.ORDER_FOR_A_FILE_ACTS_ONCE, "acts twice") {
+    @Override
+    BackupLabel label(BackupLabel real) {
+      return BackupLabel.NONE;
+    }
+  },
+
+  /** A member that returns does not remember its last order, nor its last write. */
+  FORGETS_ITS_SERVICE(MistakeScenario.LEFTOVER_ORDER_RETIRES_NOBODY, "without a new order") {
+    @Override
+    Holdings holdings(Holdings real) {
+      return new Holdings(
+          real.knowsMembers(),
+          real.isSoleVoter(),
+          real.lastIndex(),
+          real.listedUrls(),
+          real.log(),
+          Optional.of(new ServiceRecord(Optional.empty(), 0)));
+    }
+  },
+
+  /** A new cluster does not look at the backups of earlier ones. */
+  BEGINS_BY_THE_CLOCK_ALONE(
+      MistakeScenario.TOKENS_RISE_THROUGH_RESTORES_AND_FOUNDINGS, "a token fell"),
 
   /** A member without a leader dials only the addresses in its log. */
   NO_LOOKOUT(DeploymentScenario.ALL_RESTART_AT_NEW_ADDRESSES, "not back at the target"),
@@ -146,6 +196,10 @@ enum ManagedFlaw {
   }
 
   Holdings holdings(Holdings real) {
+    return real;
+  }
+
+  BackupLabel label(BackupLabel real) {
     return real;
   }
 

@@ -1,7 +1,6 @@
 package io.balsa.sim;
 
 import io.balsa.engine.RaftInput;
-import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.disk.ManagedDirectory;
 import io.balsa.engine.disk.ValueOptions;
@@ -32,7 +31,7 @@ import java.util.function.Consumer;
 final class ManagedProcess extends SimProcess implements Run {
   static final String DAMAGED_TWICE = "damaged twice";
 
-  private final ManagedSettings managed;
+  final ManagedSettings managed;
   private final Votes votes;
   private final ManagedFlaw flaw;
   private final ManagedWorld platform;
@@ -94,14 +93,14 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void recover(RecoveryOrder order, Runnable then) {
+  public void recover(JoinStep.Recover recover, Runnable then) {
     step(
         0,
         () -> {
           if (platform.rescues.failsToRecover) {
             world.count("failed to recover");
           } else {
-            useDisk(platform.rescues.recover(former));
+            useDisk(platform.rescues.recover(former, recover));
           }
           then.run();
         });
@@ -135,11 +134,11 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void permitHealing(String damage, Consumer<Optional<Identity>> then) {
+  public void permitHealing(String damage, Consumer<Newcomer.Damaged> then) {
     step(
         0,
         () -> {
-          Optional<Identity> stored;
+          Newcomer.Damaged stored;
           try {
             stored = files().permitHealing(damage);
           } catch (StorageException e) {
@@ -169,6 +168,7 @@ final class ManagedProcess extends SimProcess implements Run {
     step(
         0,
         () -> {
+          platform.rescues.judgeFollower(this);
           files().setAsideReplaced();
           world.count("followed");
           useDisk(new SimDisk(disk.files));
@@ -181,7 +181,7 @@ final class ManagedProcess extends SimProcess implements Run {
     step(
         world.millis(2_000),
         () -> {
-          useDisk(platform.rescues.restore(this, restore.identity()));
+          useDisk(platform.rescues.restore(this, restore));
           directory = DataDir.open(disk.files, SimDisk.DIRECTORY);
           read(restore.identity());
           then.run();
@@ -300,7 +300,7 @@ final class ManagedProcess extends SimProcess implements Run {
                     newcomer,
                     world.random,
                     world::wallMillis,
-                    () -> platform.rescues.offer(host)),
+                    platform.volume.viewOf(host, managed)),
                 then::accept));
   }
 

@@ -17,7 +17,8 @@ interface ManagedScenario {
             HealthScenario.values(),
             AddressScenario.values(),
             DamageScenario.values(),
-            RescueScenario.values())
+            RescueScenario.values(),
+            MistakeScenario.values())
         .flatMap(Stream::of)
         .toList();
   }

@@ -61,7 +61,7 @@ class ManagedSimulationTest {
     holdsIn(LONG);
   }
 
-  /** Each seed has a random life, and one of the scenarios. */
+  /** Each seed has a random life, random disasters, and one of the scenarios. */
   @Test
   void freshSeeds() {
     SeedSeries seeds = SeedSeries.of(ManagedSimulationTest.class, 5);
@@ -72,7 +72,10 @@ class ManagedSimulationTest {
     long seed = first;
     do {
       for (ManagedScenario scenario :
-          List.of(new RandomLife(), named.get(Math.floorMod(seed, named.size())))) {
+          List.of(
+              new RandomLife(),
+              new RandomDisasters(),
+              named.get(Math.floorMod(seed, named.size())))) {
         ManagedWorld world = new ManagedWorld(seed, ManagedFlaw.NONE);
         Optional<Throwable> failure = failure(scenario, world);
         if (failure.isPresent()) {
@@ -80,7 +83,7 @@ class ManagedSimulationTest {
           System.out.printf("seed %d failed in %s:%n%s%n", seed, scenario, world);
           failure.get().printStackTrace(System.out);
         }
-        if (scenario instanceof RandomLife) {
+        if (!named.contains(scenario)) {
           world.counts.forEach((event, count) -> counts.merge(event, count, Integer::sum));
         }
       }

@@ -7,6 +7,7 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.membership.Archive;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
@@ -16,6 +17,7 @@ import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.Message;
 import io.balsa.sim.Histories.Excluded;
 import io.balsa.sim.Histories.Limit;
 import java.io.IOException;
@@ -46,6 +48,7 @@ final class ManagedWorld extends HostWorld {
 
   final ManagedFlaw planted;
   final Votes votes = new Votes(this);
+  final SimBackups volume = new SimBackups(this);
   final Rescues rescues = new Rescues(this);
   final Verdict verdict = new Verdict(timeline);
   final Conditions conditions = new Conditions(this);
@@ -55,6 +58,7 @@ final class ManagedWorld extends HostWorld {
   // The settings of the instances that are added from now on.
   int instancesMin = 3;
   int voters = 3;
+  boolean lacksSeeds;
   boolean hasZones;
   boolean hasNodes;
   int release = ClusterVersion.LATEST;
@@ -82,6 +86,7 @@ final class ManagedWorld extends HostWorld {
   private final Map<Histories.History, Observations> observations = new LinkedHashMap<>();
   private long clusterId; // Of the last founding.
   private int names;
+  private int awaited; // Instances that are about to return.
   private int writes;
 
   ManagedWorld(long seed, ManagedFlaw planted) {
@@ -103,12 +108,12 @@ final class ManagedWorld extends HostWorld {
         zone,
         node,
         foundsUntilMillis,
-        false,
+        lacksSeeds,
         voterTimeoutMillis,
         upgradeDelayMillis,
         restore,
         recovery,
-        false,
+        true,
         List.of());
   }
 
@@ -173,7 +178,27 @@ final class ManagedWorld extends HostWorld {
     hosts.remove(host);
   }
 
-  /** The same, and what it has sent does not arrive. */
+  /**
+   * Starts a destroyed instance on its disk after all.
+   *
+   * @param isReconfigured whether it gets the settings of that time
+   */
+  void bringBack(SimHost host, long afterNanos, boolean isReconfigured) {
+    awaited++;
+    timeline.after(
+        afterNanos,
+        () -> {
+          note(host.name + " returns");
+          awaited--;
+          hosts.add(host);
+          if (isReconfigured) {
+            reconfigure(List.of(host));
+          }
+          host.restart();
+        });
+  }
+
+  /** The same as {@link #destroy}, and what it has sent does not arrive. */
   void lose(SimHost host) {
     cut(host, hosts, Timeline.SECONDS);
     destroy(host);
@@ -241,6 +266,8 @@ final class ManagedWorld extends HostWorld {
         .managed
         .filter(any -> process instanceof ManagedProcess)
         .ifPresent(options::withManaged);
+    options.archive =
+        planted == ManagedFlaw.BEGINS_BY_THE_CLOCK_ALONE ? Archive.NONE : volume.archive();
   }
 
   // ---- Disks
@@ -333,7 +360,9 @@ final class ManagedWorld extends HostWorld {
     if (process instanceof ManagedProcess && step.cluster().isEmpty() && cluster != clusterId) {
       judgeFounding(process, cluster);
     }
-    clusterId = cluster;
+    if (step.cluster().isEmpty() || clusterId == 0) { // A predecessor may still admit members.
+      clusterId = cluster;
+    }
   }
 
   private void judgeFounding(SimProcess founder, long cluster) {
@@ -356,7 +385,7 @@ final class ManagedWorld extends HostWorld {
     Violation.unless(
         hosts.stream()
             .filter(host -> founder.described.contains(host.url) && host.process != null)
-            .noneMatch(host -> host.managed.orElseThrow().restores(wallMillis())),
+            .noneMatch(host -> host.managed.orElseThrow().restore().isPresent()),
         "%s founds an empty cluster beside a restore",
         founder.host.name);
     if (!witnesses.isEmpty()) {
@@ -379,6 +408,10 @@ final class ManagedWorld extends HostWorld {
     if (isOfCluster(process)) {
       votes.applied(process);
     }
+    if (process instanceof ManagedProcess managed
+        && process.engine.raft().leader() != Message.NOBODY) {
+      rescues.led(managed);
+    }
     EmbeddedApplication present = applications.get(process.host);
     if (process.disk.history != null && (present == null || present.engine != process.engine)) {
       Observations seen =
@@ -400,6 +433,7 @@ final class ManagedWorld extends HostWorld {
     moves.judgeDelay();
     if (looks % 20 == 0) {
       statuses.judge();
+      hosts.stream().filter(SimHost::isReady).forEach(host -> host.process.foundReady());
     }
     timeline.after(SimMember.TICK_NANOS, () -> observe(looks + 1));
   }
@@ -515,12 +549,18 @@ final class ManagedWorld extends HostWorld {
 
   /** Empty if all instances are ready, and the living ones have the votes that they should. */
   String whyUnsettled() {
+    if (awaited > 0) {
+      return "an instance has yet to return";
+    }
     for (SimHost host : hosts) {
       if (host.isWanted() ? !host.isReady() : host.process != null) {
         return host.name + " is not ready";
       }
     }
     List<SimHost> living = wanted();
+    if (!living.stream().allMatch(host -> isOfCluster(host.process))) {
+      return "two clusters serve";
+    }
     if (living.stream().map(SimHost::memberId).distinct().count() < living.size()) {
       return "two instances run as one member";
     }
@@ -548,6 +588,10 @@ final class ManagedWorld extends HostWorld {
   /** Whether its engine belongs to the cluster that was founded last. */
   boolean isOfCluster(SimProcess process) {
     return process.engine.identity.clusterId() == clusterId;
+  }
+
+  long clusterId() {
+    return clusterId;
   }
 
   boolean isStopping(long member) {

@@ -3,7 +3,6 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.request.Reply;
 import java.util.ArrayList;
@@ -182,16 +181,17 @@ enum RescueScenario implements ManagedScenario {
   RESTORE_WINS_AGAINST_AN_EMPTY_FOUNDING {
     @Override
     public void play(ManagedWorld world) {
-      Rescues.Saved saved = loseAll(world).get(1);
+      SimBackups.Taken saved = loseAll(world).get(1);
       SimHost restoring = world.add();
-      world.rescues.backups.put(restoring, saved);
-      world.rescues.unreadable.add(restoring);
+      world.volume.local.put(restoring, saved);
+      world.volume.unreadable.add(restoring);
       world.restore = Optional.empty();
       world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
       SimHost other = world.add(3).get(0);
       world.run(20);
-      assertThat(other.process.waitingFor).contains("restore-from is set, but it is unreadable");
-      world.rescues.unreadable.clear();
+      assertThat(other.process.waitingFor)
+          .contains("restore-from is set on " + restoring.name + ", but it is unreadable");
+      world.volume.unreadable.clear();
       world.settle();
       restartAll(world);
       assertThat(world.counts).containsEntry("founded", 1).containsEntry("restored", 1);
@@ -202,10 +202,10 @@ enum RescueScenario implements ManagedScenario {
   NEWEST_BACKUP_IS_RESTORED_DESPITE_KILLS {
     @Override
     public void play(ManagedWorld world) {
-      List<Rescues.Saved> saved = loseAll(world);
+      List<SimBackups.Taken> saved = loseAll(world);
       List<SimHost> hosts = world.add(3);
-      world.rescues.backups.put(hosts.get(0), saved.get(0));
-      world.rescues.backups.put(hosts.get(1), saved.get(1));
+      world.volume.local.put(hosts.get(0), saved.get(0));
+      world.volume.local.put(hosts.get(1), saved.get(1));
       world.await("a plan", 20, () -> hosts.stream().anyMatch(FoundingScenario::hasPlan));
       killNowAndThen(world, 1_500);
       world.settle();
@@ -217,13 +217,13 @@ enum RescueScenario implements ManagedScenario {
   LEFTOVER_RESTORE_OVERWRITES_NOTHING {
     @Override
     public void play(ManagedWorld world) {
-      Rescues.Saved saved = loseAll(world).get(0);
+      SimBackups.Taken saved = loseAll(world).get(0);
       List<SimHost> hosts = world.add(3);
-      hosts.forEach(host -> world.rescues.backups.put(host, saved));
+      hosts.forEach(host -> world.volume.local.put(host, saved));
       world.settle();
       hosts.forEach(SimHost::stop);
       world.wipe(hosts.get(0));
-      world.add(2).forEach(host -> world.rescues.backups.put(host, saved));
+      world.add(2).forEach(host -> world.volume.local.put(host, saved));
       world.run(20);
       hosts.subList(1, 3).forEach(SimHost::restart);
       world.settle();
@@ -231,7 +231,8 @@ enum RescueScenario implements ManagedScenario {
       world.hosts.forEach(world::wipe);
       world.run(20);
       assertThat(world.counts).containsEntry("restored", 1);
-      assertThat(hosts.get(0).process.waitingFor).contains("set restore-from=PATH@");
+      assertThat(hosts.get(0).process.waitingFor)
+          .contains("has passed in UTC; to restore, set restore-from=/backups@");
     }
   };
 
@@ -251,7 +252,7 @@ enum RescueScenario implements ManagedScenario {
   }
 
   /** Copies the order from a warning into the settings of the instances that are added. */
-  private static RecoveryOrder order(ManagedWorld world) {
+  static RecoveryOrder order(ManagedWorld world) {
     world.run(15);
     RecoveryOrder order =
         world.wanted().stream()
@@ -277,18 +278,16 @@ enum RescueScenario implements ManagedScenario {
   }
 
   /** Returns two backups, the older first. New instances may restore for a day. */
-  private static List<Rescues.Saved> loseAll(ManagedWorld world) {
+  private static List<SimBackups.Taken> loseAll(ManagedWorld world) {
     List<SimHost> hosts = world.deploy(3);
     world.run(3);
-    Rescues.Saved older = world.rescues.backUp();
+    SimBackups.Taken older = world.volume.take(world.leader()).orElseThrow();
     world.run(3);
-    Rescues.Saved newer = world.rescues.backUp();
+    SimBackups.Taken newer = world.volume.take(world.leader()).orElseThrow();
     world.run(3);
     hosts.forEach(world::destroy);
     world.skipDay();
-    world.restore =
-        Optional.of(
-            new RestoreOrder("backups", world.wallMillis() + ManagedWorld.DAY_MILLIS, true));
+    world.restore = ObedientOperator.orderFor(world, SimBackups.DIRECTORY, 0);
     return List.of(older, newer);
   }
 

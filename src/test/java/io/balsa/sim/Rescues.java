@@ -1,102 +1,152 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.membership.BackupOffer;
-import io.balsa.engine.request.Reply;
-import io.balsa.engine.request.Request;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.mvcc.Store;
+import io.balsa.restore.Restorer;
 import io.balsa.restore.Survivor;
 import io.balsa.sim.Histories.History;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.MemoryFile;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The backups of a {@link ManagedWorld}, and the work on files behind its restores and recoveries.
+ * The work on files behind the restores and recoveries of a {@link ManagedWorld}, and their judge.
  * It tells {@link Histories} what each must keep.
  */
 final class Rescues {
-  /** A backup, and the writes that were acknowledged before it. */
-  record Saved(Bytes file, long clusterId, long revision, History history, List<Bytes> writes) {}
-
-  /** What each host finds at {@code restore-from}. */
-  final Map<SimHost, Saved> backups = new HashMap<>();
-
-  /** The hosts that cannot read their backup. */
-  final Set<SimHost> unreadable = new HashSet<>();
+  /** How a cluster began; {@code order} is empty for a recovery. */
+  private record Begun(
+      long nanos, History from, long clusterId, Optional<RestoreOrder> order, String file) {}
 
   /** Whether a recovery fails, as for lack of disk space. */
   boolean failsToRecover;
 
   private final ManagedWorld world;
+  private final List<Begun> begun = new ArrayList<>();
+  // The order in the settings when a member last knew a leader.
+  private final Map<SimDisk, Optional<RestoreOrder>> ledUnder = new HashMap<>();
 
   Rescues(ManagedWorld world) {
     this.world = world;
   }
 
-  Saved backUp() {
-    SimHost host = world.leader();
-    History history = host.disk.history;
-    List<Bytes> writes = List.copyOf(history.acknowledged);
-    long revision = history.revision;
-    Reply.BackupPart part = (Reply.BackupPart) world.call(host, new Request.BackupOpen());
-    Bytes file = part.data();
-    while (!part.last()) {
-      part = (Reply.BackupPart) world.call(host, new Request.BackupNext(part.backup()));
-      file = file.append(part.data());
-    }
-    return new Saved(file, host.disk.clusterId, revision, history, writes);
-  }
-
-  BackupOffer offer(SimHost host) {
-    Saved saved = backups.get(host);
-    if (unreadable.contains(host)) {
-      return BackupOffer.notReady(BackupOffer.State.UNUSABLE, "it is unreadable");
-    }
-    return saved == null
-        ? BackupOffer.notReady(BackupOffer.State.MISSING, "it is missing")
-        : new BackupOffer(BackupOffer.State.READY, host.name, saved.clusterId(), saved.revision());
-  }
-
-  /** Returns the new data. The cluster must have all that the newest backup on any host has. */
-  SimDisk restore(SimProcess founder, Identity identity) throws StorageException {
-    Violation.unless(
-        world.hosts.stream().allMatch(host -> host.disk.clusterId == 0),
-        "%s restores beside an instance with data",
-        founder.host.name);
+  /** Returns the new data. */
+  SimDisk restore(ManagedProcess founder, JoinStep.Restore step) throws StorageException {
+    SimBackups.Taken taken = world.volume.at(step.backup().detail());
+    judgeRestore(founder, step.backup().terms().orElseThrow(), taken);
     SimDisk disk = world.emptyDisk();
-    try (MemberStore store = open(disk, identity)) {
-      Origin.fresh()
-          .restoredFrom(backups.get(founder.host).file())
-          .restore(store, List.of(info(founder, identity)));
+    try (MemberStore store = open(disk, step.identity())) {
+      Restorer restorer = new Restorer(store);
+      restorer.read(new MemoryFile(taken.file()), taken.file().length(), Progress.NONE);
+      restorer.found(step, List.of(founder.url), world.wallMillis());
+    } catch (IOException | MalformedException e) {
+      throw new Violation("a backup cannot be restored", e);
     }
-    Saved newest =
-        world.hosts.stream()
-            .filter(backups::containsKey)
-            .map(backups::get)
-            .max(Comparator.comparingLong(Saved::revision))
-            .orElseThrow();
-    begin("restored", disk, newest.history(), newest.writes());
+    begun.add(
+        new Begun(
+            world.timeline.now(),
+            taken.history(),
+            disk.clusterId,
+            founder.managed.restore(),
+            taken.facts().path()));
+    begin("restored", disk, taken.history(), taken.writes());
     return disk;
   }
 
+  /** Only a person passes over a newer backup, once for each order, and is told. */
+  private void judgeRestore(
+      ManagedProcess founder, BackupOffer.Terms terms, SimBackups.Taken taken) {
+    String path = taken.facts().path();
+    boolean isNewest =
+        world.hosts.stream()
+            .flatMap(host -> world.volume.on(host).stream())
+            .allMatch(other -> other.facts().takenMillis() <= taken.facts().takenMillis());
+    Violation.unless(
+        isNewest || (terms.order().path().equals(path) && !terms.caution().isEmpty()),
+        "%s restores %s over a newer backup without a word",
+        founder.host.name,
+        path);
+    Violation.unless(
+        isNewest
+            || terms.order().isAlways()
+            || begun.stream()
+                .filter(
+                    each ->
+                        each.order().equals(founder.managed.restore()) && each.file().equals(path))
+                .noneMatch(
+                    each ->
+                        world.volume.shared.stream()
+                            .anyMatch(it -> it.facts().clusterId() == each.clusterId())),
+        "the order %s acts twice",
+        terms.order());
+  }
+
+  /** Call it while a member knows a leader. */
+  void led(ManagedProcess process) {
+    ledUnder.put(process.disk, process.managed.restore());
+  }
+
+  /** A member sets its data aside for a successor's. */
+  void judgeFollower(ManagedProcess process) {
+    History history = process.disk.history;
+    Optional<Begun> successor =
+        begun.stream().filter(each -> each.from() == history).reduce((earlier, later) -> later);
+    if (successor.isEmpty() || process.disk.runs.isEmpty()) {
+      return;
+    }
+    Store own = process.disk.runs.get(process.disk.runs.size() - 1).engine.state().store();
+    history.sentAt.forEach(
+        (key, sentNanos) -> {
+          if (own.contains(key)) {
+            judgeLoss(process, successor.get(), key, sentNanos);
+          }
+        });
+  }
+
+  private void judgeLoss(ManagedProcess process, Begun successor, Bytes key, long sentNanos) {
+    String name = process.host.name;
+    // A member cannot tell when the writes were made that it has only caught up with.
+    Violation.unless(
+        sentNanos < successor.nanos()
+            || process.disk.runs.stream().noneMatch(run -> run.wasReadyAt(sentNanos)),
+        "%s gives up the write %s, which was acknowledged after its successor began",
+        name,
+        key);
+    Violation.unless(
+        successor.order().isEmpty()
+            || world.volume.at(successor.file()).writes().contains(key)
+            || sentNanos / Timeline.MILLIS + world.epochMillis
+                <= world.volume.at(successor.file()).facts().takenMillis() + 3_000
+            || (process.managed.restore().isPresent()
+                && !process.managed.restore().equals(ledUnder.get(process.disk))),
+        "%s gives up the write %s for a backup, without a new order",
+        name,
+        key);
+  }
+
   /** Returns the new data. The cluster must have all that any instance in reach has applied. */
-  SimDisk recover(SimProcess survivor) throws StorageException {
+  SimDisk recover(SimProcess survivor, JoinStep.Recover step) throws StorageException {
+    judgeRecovery(survivor);
     History history = survivor.disk.history;
     List<SimProcess> reached =
         Stream.concat(Stream.of(survivor), world.running().stream())
@@ -114,10 +164,30 @@ final class Rescues {
     try (MemberStore log = open(old, survivor.engine.identity);
         MemberStore fresh = open(disk, identity)) {
       copyValues(old, disk);
-      Survivor.read(log, fresh, MachineCode.NONE, Progress.NONE).found(info(survivor, identity));
+      Survivor.read(log, fresh, MachineCode.NONE, Progress.NONE)
+          .found(info(survivor, identity), step.clusterVersion(), world.wallMillis());
     }
+    begun.add(new Begun(world.timeline.now(), history, disk.clusterId, Optional.empty(), ""));
     begin("recovered", disk, history, writes);
     return disk;
+  }
+
+  private void judgeRecovery(SimProcess survivor) {
+    long sinceNanos = world.timeline.now() - 2 * world.voterTimeoutMillis * Timeline.MILLIS;
+    List<Long> voters = survivor.engine.state().confState().voters();
+    long inReach =
+        world.running().stream()
+            .filter(
+                each ->
+                    each.disk.history == survivor.disk.history
+                        && voters.contains(each.host.memberId()))
+            .filter(each -> each.startedNanos < sinceNanos && !each.wasPausedSince(sinceNanos))
+            .filter(each -> !world.wasLinkCutSince(sinceNanos, survivor.url, each.url))
+            .count();
+    Violation.unless(
+        2 * inReach <= voters.size(),
+        "%s recovers beside a majority of the voters",
+        survivor.host.name);
   }
 
   private void begin(String event, SimDisk disk, History from, List<Bytes> writes) {

@@ -187,6 +187,7 @@ final class SimEngine implements Outbox {
             .withPeerUrlsChanged(
                 AdvertisedUrls.haveChanged(store.directory(), recovery, id, self.peerUrls()));
     options.release = process.release;
+    options.service = start.service();
     options.machines = process.host.machines;
     world.configure(process, options);
     raft =

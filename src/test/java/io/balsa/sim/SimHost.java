@@ -34,6 +34,9 @@ final class SimHost {
   /** Its settings with {@code membership=managed}; empty in manual mode. */
   Optional<ManagedSettings> managed = Optional.empty();
 
+  /** Its cluster secret, from its next start on. */
+  String secret = "";
+
   MachineCode machines = MachineCode.NONE;
 
   /** Null while none runs. */

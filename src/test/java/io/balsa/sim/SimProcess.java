@@ -39,6 +39,8 @@ class SimProcess {
   final String url;
   final JoinSettings settings;
   final int release;
+  final String secret;
+  final long startedNanos;
 
   final HostWorld world;
 
@@ -65,6 +67,8 @@ class SimProcess {
   private JoinGrants.Callee granting; // Null unless it waits to be admitted.
   private boolean isAlive = true;
   private long pausedUntil;
+  private long readyNanos = Long.MAX_VALUE; // When it was first found ready.
+  private long endedNanos = Long.MAX_VALUE;
   private boolean sawWitness; // In the last round of descriptions.
   private Runnable exit; // Null until it begins to stop.
 
@@ -74,6 +78,8 @@ class SimProcess {
     this.disk = host.disk;
     this.url = host.url;
     this.release = host.release;
+    this.secret = host.secret;
+    this.startedNanos = world.timeline.now();
     this.settings = world.settings(host);
   }
 
@@ -95,6 +101,18 @@ class SimProcess {
     return pausedUntil;
   }
 
+  void foundReady() {
+    readyNanos = Math.min(readyNanos, world.timeline.now());
+  }
+
+  /**
+   * Whether it had been ready by then, and ran for long enough afterwards to apply and note a
+   * write.
+   */
+  boolean wasReadyAt(long nanos) {
+    return readyNanos < nanos && nanos < endedNanos - 3 * Timeline.SECONDS;
+  }
+
   boolean isPaused() {
     return wasPausedSince(world.timeline.now());
   }
@@ -109,6 +127,7 @@ class SimProcess {
 
   void kill() {
     isAlive = false;
+    endedNanos = Math.min(endedNanos, world.timeline.now());
     if (engine != null) {
       engine.streams.close();
     }
@@ -239,6 +258,7 @@ class SimProcess {
     if (step instanceof JoinStep.Ask ask) {
       granting = granting == null ? null : ask.granting();
       waitingFor = ask.waitingFor().isEmpty() ? waitingFor : ask.waitingFor();
+      world.logged.add(ask.waitingFor());
       if (ask.candidate().isPresent()) {
         new MembershipNotes(directory).keep(ask.candidate().get());
         candidate = ask.candidate();
@@ -288,7 +308,12 @@ class SimProcess {
                   });
       SimProcess callee = world.processAt(asked);
       PeerAnswer absent = new PeerAnswer.None(Cause.ABSENT, asked);
-      if (world.isCut(url, asked)) {
+      if (callee != null
+          && callee.hasPort()
+          && !callee.secret.equals(secret)
+          && !world.isLinkCut(url, asked)) {
+        take.accept(new PeerAnswer.None(Cause.UNTRUSTED, asked));
+      } else if (world.isCut(url, asked)) {
         later(CONNECT_NANOS, () -> take.accept(absent));
       } else if (callee == null || !callee.hasPort()) {
         take.accept(absent);

@@ -3,6 +3,7 @@ package io.balsa.engine.backup;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
 import io.balsa.storage.bolt.BoltReader;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
@@ -39,8 +40,14 @@ public final class EtcdBackupCheck {
     return new EtcdBackupCheck(new BoltReader(file, length), length, progress).check();
   }
 
+  /** Reads only the label, without a check of the rest. */
+  public static BackupLabel labelOf(StoreFile file, long length)
+      throws IOException, MalformedException {
+    return OwnState.originOf(new BoltReader(file, length)).label();
+  }
+
   private Found check() throws IOException, MalformedException, StorageException {
-    long clusterId = OwnState.clusterIdOf(database);
+    long clusterId = OwnState.originOf(database).clusterId();
     for (String bucket : EtcdSchema.BUCKETS_READ) {
       if (!database.hasBucket(bucket)) {
         throw new MalformedException(Text.format("bucket %s is missing", bucket));

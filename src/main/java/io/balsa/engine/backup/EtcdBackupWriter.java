@@ -2,6 +2,7 @@ package io.balsa.engine.backup;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
 import io.balsa.mvcc.RevisionReader;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreSnapshot;
@@ -38,7 +39,7 @@ public final class EtcdBackupWriter implements AutoCloseable {
    *
    * @param applied the last entry of the log that is in it
    */
-  public record Origin(long clusterId, EntryId applied, ConfState members) {}
+  public record Origin(long clusterId, EntryId applied, ConfState members, BackupLabel label) {}
 
   private enum Section {
     SETTINGS,
@@ -182,6 +183,7 @@ public final class EtcdBackupWriter implements AutoCloseable {
       writer.add(OwnState.leasesKey(slices++), slice);
       return;
     }
+    writer.add(OwnState.labelKey(), origin.label().encode());
     writer.add(OwnState.originKey(), OwnState.origin(origin.clusterId(), origin.applied()));
     writer.add(OwnState.usersKey(), OwnState.users(users));
     writer.bucket(EtcdSchema.LEASES);

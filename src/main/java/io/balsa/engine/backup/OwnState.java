@@ -6,6 +6,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
 import io.balsa.mvcc.ItemLoader;
 import io.balsa.mvcc.NoValues;
 import io.balsa.mvcc.StoreLoader;
@@ -17,8 +18,8 @@ import io.balsa.storage.bolt.BoltReader;
 import java.io.IOException;
 
 /**
- * What a backup of Balsa has beside etcd's buckets, in a bucket of its own: the cluster, users with
- * what is known of their tokens, and leases with the answers of their sessions.
+ * What a backup of Balsa has beside etcd's buckets, in a bucket of its own: the cluster and its
+ * lineage, users with what is known of their tokens, and leases with the answers of their sessions.
  *
  * <p>An etcd that goes on with the backup leaves the bucket as it is. So it counts only while the
  * database is in the transaction that Balsa wrote: etcd counts on with each change.
@@ -31,12 +32,14 @@ final class OwnState {
 
   private static final int FORMAT_VERSION = 1;
   private static final Bytes ORIGIN = Bytes.utf8("origin");
+  private static final Bytes LABEL = Bytes.utf8("lineage"); // Earlier releases pass it over.
   private static final Bytes USERS = Bytes.utf8("users");
   private static final Bytes LEASES = Bytes.utf8("leases");
 
   private final StoreLoader leases;
   private long clusterId;
   private EntryId applied;
+  private BackupLabel label = BackupLabel.NONE;
   private Auth users;
 
   private OwnState(Values values) {
@@ -56,20 +59,20 @@ final class OwnState {
     return state;
   }
 
-  /** Reads the cluster's ID, and keeps neither leases nor users. */
-  static long clusterIdOf(BoltReader database) throws IOException, MalformedException {
+  /** Reads the cluster's ID and label, and keeps neither leases nor users. */
+  static OwnState originOf(BoltReader database) throws IOException, MalformedException {
     OwnState state = new OwnState(new NoValues());
     database.read(
         BUCKET,
         (key, value) -> {
-          if (key.equals(ORIGIN)) {
+          if (key.equals(ORIGIN) || key.equals(LABEL)) {
             state.accept(key, value);
           }
         });
     if (database.transaction() != TRANSACTION || state.applied == null) {
       throw new MalformedException("Balsa did not write this database last");
     }
-    return state.clusterId;
+    return state;
   }
 
   private void accept(Bytes key, Bytes value) throws MalformedException {
@@ -84,6 +87,8 @@ final class OwnState {
       clusterId = reader.fixed64();
       applied = new EntryId(reader.varint(), reader.varint());
       reader.expectEnd();
+    } else if (key.equals(LABEL)) {
+      label = BackupLabel.decode(value);
     } else if (key.equals(USERS)) {
       users = new Auth(AuthState.decode(reader));
       reader.expectEnd();
@@ -96,6 +101,10 @@ final class OwnState {
 
   EntryId applied() {
     return applied;
+  }
+
+  BackupLabel label() {
+    return label;
   }
 
   Auth users() {
@@ -112,6 +121,10 @@ final class OwnState {
   /** The key of a slice of the snapshot with the leases. */
   static Bytes leasesKey(int number) {
     return LEASES.append(EtcdSchema.number(number));
+  }
+
+  static Bytes labelKey() {
+    return LABEL;
   }
 
   static Bytes originKey() {

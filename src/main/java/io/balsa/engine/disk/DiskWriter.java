@@ -5,9 +5,12 @@ import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.HardState;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Message.StorageAppend;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.DiskRoom;
@@ -39,6 +42,9 @@ public final class DiskWriter implements AutoCloseable {
   private final MembershipNotes notes;
   private final ScratchFile leaseTimes;
   private final ScratchFile leaderLoss;
+  private final ScratchFile service;
+  private final HardState atStart;
+  private boolean hasVoted; // In this run.
   // Did not fit on the disk; repeated with each report.
   private DiskInput.Append withoutRoom;
   // Found too many open files; repeated with each report.
@@ -61,6 +67,8 @@ public final class DiskWriter implements AutoCloseable {
     this.notes = new MembershipNotes(store.directory());
     this.leaseTimes = store.scratch(DiskInput.KeepLeaseTimes.FILE);
     this.leaderLoss = store.scratch(DiskInput.KeepLeaderLoss.FILE);
+    this.service = store.scratch(ServiceRecord.FILE);
+    this.atStart = store.recovered().hardState();
   }
 
   /**
@@ -88,10 +96,14 @@ public final class DiskWriter implements AutoCloseable {
       keep(leaseTimes, times.content());
     } else if (input instanceof DiskInput.KeepLeaderLoss loss) {
       keep(leaderLoss, loss.content());
+    } else if (input instanceof DiskInput.KeepService kept) {
+      keep(service, kept.service().encode());
     } else if (input instanceof DiskInput.KeepAcquaintances known) {
       keep(known);
     } else if (input instanceof DiskInput.Disqualify disqualify) {
-      throw notes.disqualify(disqualify.reason());
+      throw hasVoted
+          ? notes.disqualifyVoter(disqualify.reason())
+          : notes.disqualify(disqualify.reason());
     } else if (input instanceof DiskInput.ExpectSnapshot expected) {
       store.expectSnapshot(expected.bytes());
       measure();
@@ -106,6 +118,9 @@ public final class DiskWriter implements AutoCloseable {
     try {
       store.append(batches);
       withoutRoom = null;
+      for (StorageAppend batch : batches) {
+        hasVoted |= isNewVote(batch.hardState());
+      }
       long syncNanos = store.takeSyncNanos();
       if (syncNanos >= LONG_SYNC_NANOS) {
         out.toReplica(new ReplicaInput.DiskWaited(syncNanos)); // Before what waited is applied.
@@ -120,6 +135,11 @@ public final class DiskWriter implements AutoCloseable {
       withoutRoom = append;
       measure();
     }
+  }
+
+  private boolean isNewVote(HardState state) {
+    return state.vote() != Message.NOBODY
+        && (state.term() != atStart.term() || state.vote() != atStart.vote());
   }
 
   /** A second between two reports is enough to write more than the reserve holds. */

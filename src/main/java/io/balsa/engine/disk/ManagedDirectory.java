@@ -1,6 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.engine.life.Run;
+import io.balsa.engine.membership.Newcomer;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;
@@ -31,15 +32,15 @@ public record ManagedDirectory(DataDir directory, Healings healings) {
   }
 
   /** As {@link Run#permitHealing}. */
-  public Optional<Identity> permitHealing(String damage) throws StorageException {
+  public Newcomer.Damaged permitHealing(String damage) throws StorageException {
     healings.check(directory, damage);
     LOG.warn(
         "rejoining as a new member, the old files stay until it is admitted reason={}", damage);
     try {
-      return directory.identity();
+      return new Newcomer.Damaged(directory.identity(), notes().hasVotedAsCopy());
     } catch (StorageException e) {
       LOG.debug("the former member is not known reason={}", e.getMessage());
-      return Optional.empty();
+      return new Newcomer.Damaged(Optional.empty(), false);
     }
   }
 

@@ -33,6 +33,7 @@ public record MembershipNotes(DataDir directory) {
   public static final String DISQUALIFIED = "disqualified";
 
   private static final Logger LOG = LoggerFactory.getLogger(MembershipNotes.class);
+  private static final String VOTED = "voted";
   private static final String PEERS = "peers";
   private static final String CANDIDATE = "candidate";
   private static final String DECLINED = "id";
@@ -106,6 +107,22 @@ public record MembershipNotes(DataDir directory) {
       LOG.warn("cannot mark the data directory: do not start it again reason={}", e.getMessage());
     }
     return disqualified(directory.root(), line);
+  }
+
+  /** The same for a member that has voted since its start, without the entries that it lacks. */
+  DamagedException disqualifyVoter(String reason) {
+    try {
+      directory.memberNote(VOTED).write(List.of(VOTED));
+    } catch (StorageException e) {
+      LOG.warn("the cluster will not learn of this copy's vote reason={}", e.getMessage());
+    }
+    return disqualify(
+        reason + ", and it has voted in an election, so acknowledged writes may be lost");
+  }
+
+  /** Whether {@link #disqualifyVoter} has marked it. */
+  boolean hasVotedAsCopy() throws StorageException {
+    return directory.memberNote(VOTED).read().isPresent();
   }
 
   /**

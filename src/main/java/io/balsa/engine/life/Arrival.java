@@ -17,7 +17,7 @@ record Arrival(LifeCycle life, Run run) {
     if (found.member().isPresent()) {
       run.resume(found.member().get(), step -> follow(step, life::placed));
     } else if (found.hasFormerData()) { // A crash has interrupted its rejoining.
-      enroll(new Newcomer.Damaged(Optional.empty()), Runnable::run);
+      enroll(new Newcomer.Damaged(Optional.empty(), false), Runnable::run);
     } else {
       enroll(new Newcomer.Empty(found.candidate()), Runnable::run);
     }
@@ -31,11 +31,11 @@ record Arrival(LifeCycle life, Run run) {
                 damage.reason(),
                 stored ->
                     enroll(
-                        new Newcomer.Damaged(damage.former().or(() -> stored)),
+                        new Newcomer.Damaged(damage.former().or(stored::former), stored.hasVoted()),
                         run::setAsideDamaged)));
   }
 
-  /** As a new member of the cluster that was recovered without this one. */
+  /** As a new member of the cluster that has taken over from this one's. */
   void join(long successor) {
     run.open(() -> enroll(new Newcomer.Replaced(successor), run::setAsideReplaced));
   }

@@ -136,7 +136,7 @@ public final class LifeCycle {
       arrival.join(replacement.successor());
     } else if (why.orElse(null) instanceof RestartCause.Recovery recovery) {
       become(State.RECOVERING);
-      run.recover(recovery.order(), () -> take(arrival));
+      run.recover(recovery.step(), () -> take(arrival));
     } else {
       take(arrival);
     }
@@ -307,7 +307,7 @@ public final class LifeCycle {
   private void restartFor(JoinStep step) {
     Optional<RestartCause> next =
         step instanceof JoinStep.Recover recover
-            ? Optional.of(new RestartCause.Recovery(recover.order()))
+            ? Optional.of(new RestartCause.Recovery(recover))
             : step instanceof JoinStep.Replaced replaced
                 ? Optional.of(new RestartCause.Replacement(replaced.successor()))
                 : Optional.empty();
@@ -319,7 +319,7 @@ public final class LifeCycle {
     release(Optional.empty(), () -> begin(next));
   }
 
-  /** The cluster of the member in the directory was recovered without it. */
+  /** The cluster of the member in the directory was recovered or restored without it. */
   void replaced(long successor) {
     release(Optional.empty(), () -> rejoin(new RestartCause.Replacement(successor)));
   }

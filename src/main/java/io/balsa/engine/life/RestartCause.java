@@ -1,7 +1,7 @@
 package io.balsa.engine.life;
 
 import io.balsa.data.Text;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 
@@ -23,19 +23,19 @@ sealed interface RestartCause {
   }
 
   /** It turns its data into a cluster of its own. */
-  record Recovery(RecoveryOrder order) implements RestartCause {
+  record Recovery(JoinStep.Recover step) implements RestartCause {
     @Override
     public String explain() {
       return "the member is recovering its cluster from a lost majority";
     }
   }
 
-  /** It joins the cluster that was recovered without it. */
+  /** It joins the cluster that was recovered or restored without it. */
   record Replacement(long successor) implements RestartCause {
     @Override
     public String explain() {
       return Text.format(
-          "the member is rejoining, because its cluster was recovered as cluster %x", successor);
+          "the member is rejoining, because cluster %x has taken over from its own", successor);
     }
   }
 }

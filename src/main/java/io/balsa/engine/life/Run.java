@@ -1,6 +1,5 @@
 package io.balsa.engine.life;
 
-import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinStep;
@@ -36,19 +35,19 @@ public interface Run {
   // ---- The directory
 
   /** Turns the closed directory into a cluster of its own, or leaves it as it is if that fails. */
-  void recover(RecoveryOrder order, Runnable then);
+  void recover(JoinStep.Recover step, Runnable then);
 
   void open(Runnable then);
 
   void inspect(Consumer<Contents> then);
 
-  /** Fails if it has healed too recently. Gives the directory's member, if that can be read. */
-  void permitHealing(String damage, Consumer<Optional<Identity>> then);
+  /** Fails if it has healed too recently. Gives what the directory says of its member. */
+  void permitHealing(String damage, Consumer<Newcomer.Damaged> then);
 
   /** Sets corrupt or copied data aside. */
   void setAsideDamaged(Runnable then);
 
-  /** Sets the data of a cluster aside that was recovered without this member. */
+  /** Sets the data of a cluster aside that was recovered or restored without this member. */
   void setAsideReplaced(Runnable then);
 
   /** Fills the empty directory from a backup, and reads it. */

@@ -3,10 +3,10 @@ package io.balsa.engine.membership;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
-import java.util.Comparator;
+import io.balsa.engine.RestoreOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -14,13 +14,11 @@ import java.util.stream.Stream;
  *
  * @param detail for people: the file if it is ready, else what is wrong
  * @param clusterId of the cluster that was saved; 0 unless it is ready, as is {@code revision}
+ * @param terms empty from release 0.5.0
  */
-public record BackupOffer(State state, String detail, long clusterId, long revision) {
-  /** Until the process has read the backup. */
-  public static final BackupOffer UNCHECKED =
-      notReady(State.CHECKING, "the backup is being verified");
-
-  /** Whether a cluster can begin with it. */
+public record BackupOffer(
+    State state, String detail, long clusterId, long revision, Optional<Terms> terms) {
+  /** Whether a cluster can begin with it. Release 0.5.0 reads these names, and no others. */
   public enum State {
     /** It was read completely. */
     READY,
@@ -28,39 +26,81 @@ public record BackupOffer(State state, String detail, long clusterId, long revis
     CHECKING,
     /** There is none. It may lie on another instance's disk. */
     MISSING,
-    /** It cannot be read, and may be newer than those of other instances. */
+    /** It cannot or must not be used, and may be newer than those of other instances. */
     UNUSABLE
   }
 
+  /**
+   * What a {@link RestoreChoice} needs to rank an offer.
+   *
+   * @param isFile whether the order names a file, and not a directory
+   * @param isWithheld whether the order has expired or has acted, and waits for a person
+   * @param takenMillis 0 unless it is ready
+   * @param ancestors of its cluster, if the order names a directory
+   * @param caution to be logged if it is restored; empty for none
+   */
+  public record Terms(
+      RestoreOrder order,
+      boolean isFile,
+      boolean isWithheld,
+      long takenMillis,
+      List<Long> ancestors,
+      String caution) {
+    public Terms {
+      ancestors = List.copyOf(ancestors);
+    }
+
+    /** Of an offer that is not ready. */
+    public static Terms of(RestoreOrder order, boolean isFile) {
+      return new Terms(order, isFile, false, 0, List.of(), "");
+    }
+
+    void encode(ByteWriter writer) {
+      order.encode(writer);
+      writer.bool(isFile).bool(isWithheld).fixed64(takenMillis).varint(ancestors.size());
+      ancestors.forEach(writer::fixed64);
+      writer.text(caution);
+    }
+
+    static Terms decode(ByteReader reader) throws MalformedException {
+      RestoreOrder order = RestoreOrder.decode(reader);
+      boolean isFile = reader.bool();
+      boolean isWithheld = reader.bool();
+      long takenMillis = reader.fixed64();
+      List<Long> ancestors = new ArrayList<>();
+      for (int left = reader.count(Long.BYTES); left > 0; left--) {
+        ancestors.add(reader.fixed64());
+      }
+      return new Terms(order, isFile, isWithheld, takenMillis, ancestors, reader.text());
+    }
+  }
+
+  public static BackupOffer ready(String file, long clusterId, long revision) {
+    return new BackupOffer(State.READY, file, clusterId, revision, Optional.empty());
+  }
+
   public static BackupOffer notReady(State state, String why) {
-    return new BackupOffer(state, why, 0, 0);
+    return new BackupOffer(state, why, 0, 0, Optional.empty());
+  }
+
+  /** It may turn out to be a file, so it ranks as one. */
+  static BackupOffer unchecked(RestoreOrder order) {
+    return notReady(State.CHECKING, "the backup is being verified").under(Terms.of(order, true));
+  }
+
+  static BackupOffer withheld(RestoreOrder order, boolean isFile, String why) {
+    return notReady(State.UNUSABLE, why).under(new Terms(order, isFile, true, 0, List.of(), ""));
+  }
+
+  public BackupOffer under(Terms given) {
+    return new BackupOffer(state, detail, clusterId, revision, Optional.of(given));
   }
 
   public boolean isReady() {
     return state == State.READY;
   }
 
-  /** Why no cluster can begin with any of these offers; empty if there are none, too. */
-  static Optional<String> obstacle(List<BackupOffer> offers) {
-    List<BackupOffer> ready = offers.stream().filter(BackupOffer::isReady).toList();
-    if (ready.stream().map(BackupOffer::clusterId).distinct().count() > 1) {
-      return Optional.of(
-          ready.stream()
-              .map(BackupOffer::detail)
-              .distinct()
-              .sorted()
-              .collect(
-                  Collectors.joining(
-                      ", ",
-                      "the instances have backups of different clusters; name one file in restore-from: ",
-                      "")));
-    }
-    return offers.stream()
-        .filter(offer -> !offer.isReady() && (ready.isEmpty() || offer.state != State.MISSING))
-        .map(offer -> "restore-from is set, but " + offer.detail)
-        .min(Comparator.naturalOrder());
-  }
-
+  /** Without the terms, which follow all that release 0.5.0 reads. */
   void encode(ByteWriter writer) {
     writer.text(state.name()).text(detail).fixed64(clusterId).fixed64(revision);
   }
@@ -72,6 +112,7 @@ public record BackupOffer(State state, String detail, long clusterId, long revis
             .filter(each -> each.name().equals(name))
             .findFirst()
             .orElseThrow(() -> new MalformedException("backup offer: unknown state"));
-    return new BackupOffer(state, reader.text(), reader.fixed64(), reader.fixed64());
+    return new BackupOffer(
+        state, reader.text(), reader.fixed64(), reader.fixed64(), Optional.empty());
   }
 }

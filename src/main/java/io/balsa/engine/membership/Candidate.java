@@ -71,6 +71,15 @@ public record Candidate(
     return self.member().id();
   }
 
+  String name() {
+    return self.member().name();
+  }
+
+  /** The highest cluster version that it knows. */
+  int release() {
+    return self.profile().release();
+  }
+
   /** Whether it must leave its id to this other process, which has the same. */
   boolean givesWayTo(Candidate other) {
     return other.id() == id() && other.run < run;
@@ -86,7 +95,12 @@ public record Candidate(
     writer.bool(backup.isPresent());
     backup.ifPresent(offer -> offer.encode(writer));
     writer.text(order.map(RecoveryOrder::toString).orElse(""));
-    return (node.isEmpty() ? writer : writer.text(node)).toBytes();
+    Optional<BackupOffer.Terms> terms = backup.flatMap(BackupOffer::terms);
+    if (!node.isEmpty() || terms.isPresent()) {
+      writer.text(node).bool(terms.isPresent());
+      terms.ifPresent(it -> it.encode(writer));
+    }
+    return writer.toBytes();
   }
 
   /** Reads what {@link #encode} wrote. */
@@ -112,6 +126,10 @@ public record Candidate(
         || candidate.self.profile().release() < ClusterVersion.MANAGED) {
       throw new MalformedException("candidate: id, name, release or a count is out of range");
     }
-    return candidate;
+    if (reader.remaining() == 0 || !reader.bool()) {
+      return candidate;
+    }
+    BackupOffer.Terms terms = BackupOffer.Terms.decode(reader);
+    return candidate.offering(candidate.backup.map(offer -> offer.under(terms)));
   }
 }

@@ -38,7 +38,7 @@ public record Changes(
   /** Adds a member under an id that was never used. */
   public Decision add(Request.MemberAdd add) {
     if (add.id() != 0) {
-      return enroll(new MemberInfo(add.id(), add.name(), add.peerUrls(), List.of()), add.heals());
+      return enroll(new MemberInfo(add.id(), add.name(), add.peerUrls(), List.of()), add);
     }
     if (membership.isManaged()) {
       return managed("start the new instance with membership=managed, and it joins by itself");
@@ -61,7 +61,7 @@ public record Changes(
   }
 
   /** Adds a managed process as a learner, under the id that it has drawn. */
-  private Decision enroll(MemberInfo process, boolean heals) {
+  private Decision enroll(MemberInfo process, Request.MemberAdd add) {
     if (!membership.isManaged()) {
       return new Decision.Refuse(Refusal.CONFLICT, ManagedJoining.NOT_MANAGED);
     }
@@ -74,14 +74,17 @@ public record Changes(
             process.name(),
             process.id(),
             process.peerUrls().get(0),
-            heals ? ", because its data was corrupt, deleted or a copy" : "");
+            add.hasVoted()
+                ? ", because its data was a copy, which has voted in an election"
+                : add.heals() ? ", because its data was corrupt, deleted or a copy" : "");
+    RosterEntry.Kind kind =
+        add.hasVoted() && clusterVersion >= ClusterVersion.LINEAGE
+            ? RosterEntry.Kind.COPY_VOTED
+            : add.heals() ? RosterEntry.Kind.HEAL : RosterEntry.Kind.ENROLL;
     ConfChange change = ConfChange.of(OperationType.ADD_LEARNER, process.id());
     Envelope.Change context =
         new Envelope.Change(
-            process,
-            Envelope.Change.ANY_BASIS,
-            new RosterEntry.Step(
-                heals ? RosterEntry.Kind.HEAL : RosterEntry.Kind.ENROLL, clockMillis, reason));
+            process, Envelope.Change.ANY_BASIS, new RosterEntry.Step(kind, clockMillis, reason));
     // A repeated request must not reach the leader, which would take it for a demotion.
     Reply.Refused refusal = membership.judge(change, context);
     return refusal == null ? new Decision.Propose(change, context) : new Decision.Refuse(refusal);

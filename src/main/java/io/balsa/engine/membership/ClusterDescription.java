@@ -1,5 +1,7 @@
 package io.balsa.engine.membership;
 
+import io.balsa.engine.Lineage;
+import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import java.util.Collection;
@@ -60,6 +62,39 @@ public record ClusterDescription(
     return pulse.token().equals(token)
         && clusterId != otherId
         && members.stream().anyMatch(removed::contains);
+  }
+
+  /** The links from an ancestor with this token to this cluster; none if it is no descendant. */
+  List<Lineage.Link> linksFrom(String token, long ancestor) {
+    return pulse
+        .log()
+        .filter(any -> pulse.token().equals(token))
+        .map(log -> log.lineage().since(ancestor))
+        .orElse(List.of());
+  }
+
+  /** The ID that people know from the status and the backups, as far as the member tells it. */
+  public long shownId() {
+    return pulse.log().map(LogSummary::clusterId).orElse(clusterId);
+  }
+
+  /** False if the member is known to wait for its first snapshot. */
+  boolean hasState() {
+    return !voters().isEmpty();
+  }
+
+  /** During a change, release 0.5.0 tells the new and the former voters as one list. */
+  List<Long> voters() {
+    return pulse
+        .log()
+        .map(LogSummary::voters)
+        .orElseGet(
+            () ->
+                members.stream().map(MemberInfo::id).filter(id -> !learners.contains(id)).toList());
+  }
+
+  List<Long> outgoing() {
+    return pulse.log().map(LogSummary::outgoing).orElse(List.of());
   }
 
   /** Whether a process has run as this member, so that no empty directory may take its id. */

@@ -198,7 +198,7 @@ final class DiscoveredJoining implements Joining {
     sponsors.addAll(survey.urlsOf(ours));
     return enroll(
         new PeerQuestion.Enroll(
-            ours.get(0).clusterId(), settings.name(), settings.peerUrls(), 0, false),
+            ours.get(0).clusterId(), settings.name(), settings.peerUrls(), 0, false, false),
         "");
   }
 

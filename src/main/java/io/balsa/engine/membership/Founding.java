@@ -37,22 +37,16 @@ public record Founding(List<Founding.Founder> voters, boolean restores) {
     voters = List.copyOf(voters);
   }
 
-  /**
-   * The same for the same candidates, in any order. The one with the newest backup founds alone, so
-   * that no other needs the file.
-   */
-  static Founding of(Collection<Candidate> candidates) {
-    return candidates.stream()
-        .filter(each -> each.backup().filter(BackupOffer::isReady).isPresent())
-        .max(
-            Comparator.<Candidate>comparingLong(each -> each.backup().orElseThrow().revision())
-                .thenComparingLong(Candidate::id))
-        .map(holder -> new Founding(List.of(holder.self()), true))
-        .orElseGet(() -> empty(candidates));
+  /** The one with the backup founds alone, so that no other needs the file. */
+  static Founding restoredBy(Candidate holder) {
+    return new Founding(List.of(holder.self()), true);
   }
 
-  /** The zones take turns, and within them the nodes. */
-  private static Founding empty(Collection<Candidate> candidates) {
+  /**
+   * That of an empty cluster; the same for the same candidates, in any order. The zones take turns,
+   * and within them the nodes.
+   */
+  static Founding of(Collection<Candidate> candidates) {
     int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
     int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
     int odd = candidates.size() - 1 + candidates.size() % 2;

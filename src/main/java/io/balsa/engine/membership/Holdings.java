@@ -1,6 +1,9 @@
 package io.balsa.engine.membership;
 
+import io.balsa.engine.LogSummary;
+import io.balsa.engine.ServiceRecord;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a member's log says at its start.
@@ -8,9 +11,15 @@ import java.util.List;
  * @param knowsMembers false until a new member has caught up
  * @param isSoleVoter at the end of its log. Then no later entry can be committed without its disk
  * @param listedUrls its own peer URLs in the log
+ * @param service empty if it has never had a leader, or does not know
  */
 public record Holdings(
-    boolean knowsMembers, boolean isSoleVoter, long lastIndex, List<String> listedUrls) {
+    boolean knowsMembers,
+    boolean isSoleVoter,
+    long lastIndex,
+    List<String> listedUrls,
+    LogSummary log,
+    Optional<ServiceRecord> service) {
   public Holdings {
     listedUrls = List.copyOf(listedUrls);
   }

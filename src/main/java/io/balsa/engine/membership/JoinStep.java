@@ -39,16 +39,25 @@ public sealed interface JoinStep {
    */
   record Forgotten() implements JoinStep {}
 
-  /** The member stops, and turns its data into a cluster of its own. */
-  record Recover(RecoveryOrder order) implements JoinStep {}
+  /**
+   * The member stops, and turns its data into a cluster of its own.
+   *
+   * @param clusterVersion of that cluster, which the instances in sight know
+   */
+  record Recover(RecoveryOrder order, int clusterVersion) implements JoinStep {}
 
   /**
-   * The member's cluster was recovered without it. It stops, and joins that one as a new member.
+   * The member's cluster was recovered or restored without it. It stops, and joins that one as a
+   * new member.
    */
   record Replaced(long successor) implements JoinStep {}
 
-  /** The process founds a cluster of one voter, from the backup that it has offered. */
-  record Restore(Identity identity, BackupOffer backup) implements JoinStep {}
+  /**
+   * The process founds a cluster of one voter, from the backup that it has offered.
+   *
+   * @param clusterVersion of that cluster, which the instances in sight know
+   */
+  record Restore(Identity identity, BackupOffer backup, int clusterVersion) implements JoinStep {}
 
   /**
    * The process is this member.

@@ -4,7 +4,6 @@ import io.balsa.storage.Identity;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,8 +40,7 @@ public interface Joining {
    * JoinStep.Refused}.
    *
    * @param clockMillis gives the time of day
-   * @param backup gives what is known of the backup to restore, without waiting. It is asked only
-   *     while no cluster is in sight
+   * @param backups is asked only while no cluster is in sight
    */
   static Joining ofManaged(
       JoinSettings place,
@@ -50,8 +48,8 @@ public interface Joining {
       Newcomer newcomer,
       RandomGenerator random,
       LongSupplier clockMillis,
-      Supplier<BackupOffer> backup) {
-    return new ManagedJoining(place, settings, newcomer, random, clockMillis, backup);
+      BackupView backups) {
+    return new ManagedJoining(place, settings, newcomer, random, clockMillis, backups);
   }
 
   /**

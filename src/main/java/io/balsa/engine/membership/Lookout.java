@@ -98,7 +98,8 @@ public final class Lookout implements Joining {
     if (own.isLed() || !sponsors.isEmpty()) {
       lost.sawLeader();
     } else {
-      Optional<JoinStep> step = outline.flatMap(self -> lost.next(self, survey, sight, nowNanos));
+      Optional<JoinStep> step =
+          outline.flatMap(self -> lost.next(self, survey, answers.values(), sight, nowNanos));
       if (step.isPresent()) {
         return step.get();
       }
@@ -136,7 +137,8 @@ public final class Lookout implements Joining {
       return new JoinStep.Forgotten();
     }
     return ask(
-        new PeerQuestion.Enroll(identity.clusterId(), place.name(), place.peerUrls(), self, false),
+        new PeerQuestion.Enroll(
+            identity.clusterId(), place.name(), place.peerUrls(), self, false, false),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "the cluster has forgotten this member, enrolling again");
   }

@@ -3,6 +3,7 @@ package io.balsa.engine.membership;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.ReplicaInput;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -10,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * What a running managed member does while no member in sight has a leader. It tells a person how
- * to recover, carries out a {@link RecoveryOrder} that names it, and follows a cluster that was
- * recovered without it. A cluster with a leader follows none: that one was recovered by mistake.
+ * to recover, carries out a {@link RecoveryOrder} that names it, and follows a {@link Successor}. A
+ * cluster with a leader follows none.
  */
 final class LostQuorum {
   private final ManagedSettings settings;
@@ -20,17 +21,7 @@ final class LostQuorum {
   private final Lasting ordered = new Lasting();
   private final Lasting doubted = new Lasting();
   private String advice = "";
-
-  /** How long something has been true in every round. */
-  private static final class Lasting {
-    private long sinceNanos;
-    private long millis = -1; // While it is false.
-
-    void note(boolean isTrue, long nowNanos) {
-      sinceNanos = millis < 0 ? nowNanos : sinceNanos;
-      millis = isTrue ? (nowNanos - sinceNanos) / 1_000_000 : -1;
-    }
-  }
+  private boolean hadLeader;
 
   /**
    * @param replica gets the advice for the status
@@ -46,44 +37,68 @@ final class LostQuorum {
     advise("");
   }
 
-  /** Ends any other round. Returns a step if the member must stop. */
-  Optional<JoinStep> next(ClusterDescription self, Survey survey, Sight sight, long nowNanos) {
+  /**
+   * Ends any other round. Returns a step if the member must stop.
+   *
+   * @param survey has the answers of the seeds
+   * @param answers of all that were asked
+   */
+  Optional<JoinStep> next(
+      ClusterDescription self,
+      Survey survey,
+      Collection<PeerAnswer> answers,
+      Sight sight,
+      long nowNanos) {
     leaderless.note(true, nowNanos);
-    List<ClusterDescription> answers = survey.answers(ClusterDescription.class);
-    List<Long> members = self.members().stream().map(MemberInfo::id).toList();
-    Optional<ClusterDescription> successor =
-        answers.stream()
-            .filter(cluster -> cluster.succeeds(settings.token(), self.clusterId(), members))
-            .findFirst();
+    hadLeader = self.pulse().hadLeader();
+    List<ClusterDescription> ofSeeds = survey.answers(ClusterDescription.class);
+    Optional<Successor> successor = successor(self, ofSeeds);
     if (successor.isPresent()) {
+      ordered.note(false, nowNanos);
+      advise(successor.get().advice());
       // Lost voters that return must not get the time to elect a leader of their own.
-      return isLost() || !self.pulse().hadLeader()
-          ? Optional.of(new JoinStep.Replaced(successor.get().clusterId()))
-          : Optional.empty();
+      return successor
+          .filter(it -> it.verdict() == Successor.Verdict.FOLLOW && (isLost() || !hadLeader))
+          .map(it -> new JoinStep.Replaced(it.cluster().clusterId()));
     }
     Survivors survivors =
         Survivors.among(
-            self.clusterId(), Stream.concat(Stream.of(self), answers.stream()).toList());
+            self.clusterId(),
+            Stream.concat(Stream.of(self), ofSeeds.stream()).toList(),
+            Stream.concat(Stream.of(self), answers.stream()).toList());
     List<RecoveryOrder> orders = orders(survey);
-    advise(survivors.advice(orders));
+    advise(isLost() ? survivors.advice(orders) : "");
     Optional<RecoveryOrder> own = survivors.choose(orders).filter(Survivors.orderFor(self)::equals);
     ordered.note(own.isPresent(), nowNanos);
     doubted.note(own.isPresent() && (survey.mayHideData() || !sight.failure().isEmpty()), nowNanos);
     // An instance that hangs may have a longer log, but must not prevent the recovery for ever.
-    boolean isInDoubt = doubted.millis >= 0 && doubted.millis < settings.voterTimeoutMillis();
-    return ordered.millis >= settings.steadyMillis() && !isInDoubt
-        ? own.map(JoinStep.Recover::new)
+    boolean isInDoubt = doubted.isTrue() && !doubted.hasLasted(settings.voterTimeoutMillis());
+    return ordered.hasLasted(settings.steadyMillis()) && !isInDoubt
+        ? own.map(order -> new JoinStep.Recover(order, survivors.commonVersion()))
         : Optional.empty();
+  }
+
+  private Optional<Successor> successor(ClusterDescription self, List<ClusterDescription> answers) {
+    List<Long> members = self.members().stream().map(MemberInfo::id).toList();
+    return self.pulse()
+        .log()
+        .map(
+            log ->
+                new Successor.Predecessor(
+                    settings, self.clusterId(), members, log, self.pulse().service()))
+        .flatMap(own -> Successor.find(own, answers));
   }
 
   /** For the log: with users and without a quorum, nobody can log in to read the status. */
   String line() {
-    return isLost() && !advice.isEmpty() ? "no leader is known: " + advice : "";
+    // When all instances restart, one is the first.
+    boolean isDue = hadLeader ? isLost() : leaderless.hasLasted(settings.voterTimeoutMillis());
+    return isDue && !advice.isEmpty() ? "no leader is known: " + advice : "";
   }
 
   /** Whether it is more than an election. */
   private boolean isLost() {
-    return leaderless.millis >= settings.steadyMillis();
+    return leaderless.hasLasted(settings.steadyMillis());
   }
 
   /** Of all instances in sight. New ones may have an order that the survivors' settings lack. */

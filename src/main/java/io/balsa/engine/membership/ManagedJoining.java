@@ -2,8 +2,7 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.Text;
 import io.balsa.storage.Identity;
-import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -31,7 +29,8 @@ final class ManagedJoining implements Joining {
   static final long PAUSE_MILLIS = 300;
   // For instances that start together, and for name servers that list them one after another.
   private static final long SETTLE_NANOS = 3_000_000_000L;
-  private static final long DAY_MILLIS = 24 * 60 * 60 * 1_000L;
+  // Longer than instances take to start, and DNS to list them.
+  private static final int OVERDUE_VOTER_TIMEOUTS = 2;
 
   private final JoinSettings place;
   private final ManagedSettings settings;
@@ -39,9 +38,12 @@ final class ManagedJoining implements Joining {
   private final Optional<Identity> former;
   private final RandomGenerator random;
   private final LongSupplier clockMillis;
-  private final Supplier<BackupOffer> backup;
+  private final BackupView backups;
   private final Survey survey;
   private final Referrals referrals;
+  private final SeedAnomalies anomalies = new SeedAnomalies();
+  private final Lasting clusterless = new Lasting();
+  private final Lasting leaderless = new Lasting();
   private List<String> referred = List.of(); // Asked beside the seeds, while none has a leader.
   private long referringCluster;
   private List<String> seeds = List.of(); // Those of the last round of descriptions.
@@ -50,7 +52,7 @@ final class ManagedJoining implements Joining {
   private String trouble = ""; // Of discovery, when the round began.
   private Map<String, Long> seen = Map.of(); // The run at each URL.
   private long seenSinceNanos;
-  private BackupOffer offer = BackupOffer.UNCHECKED;
+  private Optional<BackupOffer> offer = Optional.empty();
   private int enrolments;
 
   ManagedJoining(
@@ -59,12 +61,12 @@ final class ManagedJoining implements Joining {
       Newcomer newcomer,
       RandomGenerator random,
       LongSupplier clockMillis,
-      Supplier<BackupOffer> backup) {
+      BackupView backups) {
     this.place = place;
     this.settings = settings;
     this.newcomer = newcomer;
     this.random = random;
-    this.backup = backup;
+    this.backups = backups;
     this.clockMillis = clockMillis;
     this.survey = new Survey(place);
     this.referrals = new Referrals(place);
@@ -114,11 +116,14 @@ final class ManagedJoining implements Joining {
       takeNewId();
       return describe(0, sight, "");
     }
+    clusterless.note(clusters.isEmpty(), nowNanos);
+    leaderless.note(
+        !clusters.isEmpty() && clusters.stream().noneMatch(each -> each.pulse().isLed()), nowNanos);
     if (clusters.isEmpty()) {
       return found(usable, sight, nowNanos);
     }
     seen = Map.of();
-    return join(clusters, sight);
+    return join(clusters, answers.values(), sight);
   }
 
   private JoinStep alone() {
@@ -129,22 +134,57 @@ final class ManagedJoining implements Joining {
               place.dataDir()));
     }
     lookAtBackup();
-    Optional<BackupOffer> lacking = self.backup().filter(each -> !each.isReady());
-    if (lacking.isPresent()) {
-      String why = BackupOffer.obstacle(List.of(lacking.get())).orElseThrow();
-      return lacking.get().state() == BackupOffer.State.CHECKING
-          ? ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), why)
-          : new JoinStep.Refused(why);
+    RestoreChoice choice = RestoreChoice.among(List.of(self), clockMillis.getAsLong());
+    if (choice.obstacle().isPresent()) {
+      BackupOffer lacking = self.backup().orElseThrow();
+      return lacking.state() == BackupOffer.State.CHECKING
+              || lacking.terms().orElseThrow().isWithheld()
+          ? ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), choice.obstacle().get())
+          : new JoinStep.Refused(choice.obstacle().get());
+    }
+    Optional<String> doubt = choice.holder().isPresent() ? Optional.empty() : doubtAlone();
+    if (doubt.isPresent()) {
+      return ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), doubt.get());
     }
     if (!settings.mistakes().isEmpty()) {
       return refuseMistakes();
     }
-    Founding plan = Founding.of(List.of(self));
+    Founding plan = planOf(List.of(self));
     if (self.plan().equals(Optional.of(plan))) {
-      return founded(plan);
+      return founded(plan, List.of(self));
     }
     self = self.with(true, Optional.of(plan));
     return ask(0, Survey.DESCRIBE, List.of(), ""); // So that the plan is stored.
+  }
+
+  /** An instance whose seeds did not arrive must not become a cluster of its own. */
+  private Optional<String> doubtAlone() {
+    long nowMillis = clockMillis.getAsLong();
+    if (settings.foundsUntilMillis() == ManagedSettings.FOUNDS_NEVER
+        || settings.mayFound(nowMillis)) {
+      return Optional.empty();
+    }
+    Optional<Archive> archive = backups.archive();
+    String evidence =
+        settings.hasSecret()
+            ? "it has a cluster secret"
+            : archive.isEmpty()
+                ? "backup-dir, which may have backups, has not answered yet"
+                : archive.get().backups().isEmpty()
+                    ? archive.get().failure()
+                    : "backup-dir has backups";
+    return evidence.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Text.format(
+                "waiting, because this instance is empty and has no seeds, the date of found has passed, and %s%s",
+                evidence,
+                archive
+                    .map(
+                        it ->
+                            "; to join a cluster, set seeds; "
+                                + FoundingObstacles.waysToBegin(it, nowMillis))
+                    .orElse("")));
   }
 
   // ---- Joining
@@ -170,7 +210,7 @@ final class ManagedJoining implements Joining {
             : sponsors.stream().filter(url -> !seeds.contains(url)).toList();
   }
 
-  private JoinStep join(List<ClusterDescription> all, Sight sight) {
+  private JoinStep join(List<ClusterDescription> all, Collection<PeerAnswer> answers, Sight sight) {
     List<ClusterDescription> clusters = all.stream().filter(this::mayJoin).toList();
     if (clusters.isEmpty()) {
       return describe(
@@ -178,10 +218,10 @@ final class ManagedJoining implements Joining {
           sight,
           newcomer instanceof Newcomer.Replaced replaced
               ? Text.format(
-                  "waiting for a member of the recovered cluster %x", replaced.successor())
+                  "waiting for a member of cluster %x, which has taken over", replaced.successor())
               : Text.format(
                   "waiting for a member of cluster %x, whose damaged data this directory has; only cluster %x answers",
-                  former.orElseThrow().clusterId(), all.get(0).clusterId()));
+                  former.orElseThrow().clusterId(), all.get(0).shownId()));
     }
     if (former.isPresent()
         && clusters.stream()
@@ -206,15 +246,15 @@ final class ManagedJoining implements Joining {
     List<ClusterDescription> living =
         clusters.stream().filter(cluster -> cluster.pulse().isLed()).toList();
     List<String> ids =
-        living.stream().map(cluster -> Long.toHexString(cluster.clusterId())).distinct().toList();
+        living.stream().map(cluster -> Long.toHexString(cluster.shownId())).distinct().toList();
     if (ids.size() != 1) {
       return describe(
           PAUSE_MILLIS,
           sight,
           ids.isEmpty()
-              ? whyNotLiving(clusters)
+              ? whyNotLiving(clusters, answers)
               : Text.format(
-                  "waiting, because the clusters %s both answer: stop all instances of one, and empty their data directories",
+                  "waiting, because the clusters %s both answer: choose one, stop all instances of the other, and keep their data directories",
                   String.join(" and ", ids)));
     }
     List<String> sponsors = survey.urlsOf(living);
@@ -225,33 +265,46 @@ final class ManagedJoining implements Joining {
             place.name(),
             place.peerUrls(),
             id,
-            newcomer instanceof Newcomer.Damaged),
+            newcomer instanceof Newcomer.Damaged,
+            newcomer instanceof Newcomer.Damaged damaged && damaged.hasVoted()),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "");
   }
 
-  /** A directory with data belongs to its cluster, or to the one that was recovered from that. */
+  /** A directory with data belongs to its cluster, or to one that has taken over from that. */
   private boolean mayJoin(ClusterDescription cluster) {
     if (newcomer instanceof Newcomer.Replaced replaced) {
-      return cluster.clusterId() == replaced.successor();
+      return cluster.clusterId() == replaced.successor()
+          || descendsFrom(cluster, replaced.successor());
     }
     return former
         .map(
             own ->
                 cluster.clusterId() == own.clusterId()
+                    || descendsFrom(cluster, own.clusterId())
                     || cluster.succeeds(settings.token(), own.clusterId(), List.of(own.memberId())))
         .orElse(true);
   }
 
-  private String whyNotLiving(List<ClusterDescription> clusters) {
-    long id = clusters.get(0).clusterId();
-    return clusters.stream().allMatch(cluster -> cluster.pulse().token().isEmpty())
-        ? Text.format("waiting for cluster %x: %s", id, NOT_MANAGED)
+  private boolean descendsFrom(ClusterDescription cluster, long ancestor) {
+    return !cluster.linksFrom(settings.token(), ancestor).isEmpty();
+  }
+
+  private String whyNotLiving(List<ClusterDescription> clusters, Collection<PeerAnswer> answers) {
+    ClusterDescription first = clusters.get(0);
+    if (clusters.stream().allMatch(cluster -> cluster.pulse().token().isEmpty())) {
+      return Text.format("waiting for cluster %x: %s", first.shownId(), NOT_MANAGED);
+    }
+    String fact = Text.format("waiting for cluster %x to have a leader", first.shownId());
+    // A restart of all instances takes less.
+    return !leaderless.hasLasted(settings.voterTimeoutMillis())
+        ? fact
         : Text.format(
-            "waiting for cluster %x to have a leader: %s%s",
-            id,
-            Survivors.among(id, clusters).advice(settings.recovery().stream().toList()),
-            self.backup().isPresent()
+            "%s: %s%s",
+            fact,
+            Survivors.among(first.clusterId(), clusters, answers)
+                .advice(settings.recovery().stream().toList()),
+            settings.restores(clockMillis.getAsLong())
                 ? "; restore-from applies only when all instances are empty"
                 : "");
   }
@@ -269,20 +322,37 @@ final class ManagedJoining implements Joining {
             candidates.put(candidate.run(), candidate);
           }
         });
-    Optional<String> obstacle = obstacle(answers, List.copyOf(candidates.values()));
+    anomalies.take(answers, runs, nowNanos);
+    FoundingObstacles obstacles =
+        new FoundingObstacles(
+            self,
+            answers,
+            List.copyOf(candidates.values()),
+            trouble,
+            anomalies,
+            backups.archive().orElse(Archive.NONE),
+            clockMillis.getAsLong(),
+            clusterless.hasLasted(OVERDUE_VOTER_TIMEOUTS * settings.voterTimeoutMillis()));
+    Optional<String> obstacle = obstacles.find();
     if (obstacle.isPresent() || !runs.equals(seen)) {
       seen = obstacle.isPresent() ? Map.of() : runs;
       seenSinceNanos = nowNanos;
       return describe(
           PAUSE_MILLIS,
           sight,
-          obstacle.map(why -> "waiting to join or found a cluster: " + why).orElse(""));
+          obstacle
+              .or(
+                  () ->
+                      Optional.of(obstacles.differentViews())
+                          .filter(any -> anomalies.areAnswersPartial()))
+              .map(why -> "waiting to join or found a cluster: " + why)
+              .orElse(""));
     }
     boolean isSettled = nowNanos - seenSinceNanos >= SETTLE_NANOS;
     if (isSettled && !settings.mistakes().isEmpty()) {
       return refuseMistakes();
     }
-    Optional<Founding> plan = Optional.of(Founding.of(candidates.values()));
+    Optional<Founding> plan = Optional.of(planOf(candidates.values()));
     boolean isAgreed =
         isSettled
             && self.plan().equals(plan)
@@ -292,7 +362,7 @@ final class ManagedJoining implements Joining {
     // Its own answer shows the backup as it was a round ago.
     boolean isCurrent = candidates.get(self.run()).backup().equals(self.backup());
     if (isAgreed && isCurrent && plan.get().includes(identity(clusterId))) {
-      return founded(plan.get());
+      return founded(plan.get(), candidates.values());
     }
     if (isSettled) {
       self = self.with(self.mayFound(), plan);
@@ -301,8 +371,12 @@ final class ManagedJoining implements Joining {
         PAUSE_MILLIS,
         sight,
         Text.format(
-            "waiting for %d instances to agree on %s a cluster",
-            candidates.size(), plan.get().restores() ? "restoring" : "founding"));
+            "waiting for %d instances to agree on %s a cluster%s",
+            candidates.size(),
+            plan.get().restores() ? "restoring" : "founding",
+            nowNanos - seenSinceNanos >= 3 * SETTLE_NANOS || anomalies.areAnswersPartial()
+                ? ": " + obstacles.differentViews()
+                : ""));
   }
 
   private JoinStep refuseMistakes() {
@@ -310,69 +384,26 @@ final class ManagedJoining implements Joining {
   }
 
   private void lookAtBackup() {
-    if (!self.hasData() && settings.restores(clockMillis.getAsLong())) {
-      offer = backup.get();
+    if (!self.hasData() && settings.restore().isPresent()) {
+      offer = backups.offer();
     }
     refresh();
   }
 
-  private JoinStep founded(Founding plan) {
+  private Founding planOf(Collection<Candidate> candidates) {
+    return RestoreChoice.among(candidates, clockMillis.getAsLong())
+        .holder()
+        .map(Founding::restoredBy)
+        .orElseGet(() -> Founding.of(candidates));
+  }
+
+  private JoinStep founded(Founding plan, Collection<Candidate> candidates) {
     return plan.restores()
-        ? new JoinStep.Restore(identity(plan.clusterId()), offer)
+        ? new JoinStep.Restore(
+            identity(plan.clusterId()),
+            offer.orElseThrow(),
+            candidates.stream().mapToInt(Candidate::release).min().orElseThrow())
         : admitted(plan.clusterId(), Optional.empty());
-  }
-
-  /** Why these answers permit no founding, and what to do. */
-  private Optional<String> obstacle(Map<String, PeerAnswer> answers, List<Candidate> candidates) {
-    if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
-      return Optional.of(
-          "an instance has data of a cluster, but no member of it answers; start its voters, or if all are lost, empty every data directory and set restore-from");
-    }
-    if (!trouble.isEmpty()) {
-      return Optional.of(trouble);
-    }
-    for (PeerAnswer answer : answers.values()) {
-      if (answer instanceof PeerAnswer.None none) {
-        return Optional.of(
-            none.cause() == PeerAnswer.Cause.EMPTY
-                ? Text.format("an instance runs without membership=managed (%s)", none.detail())
-                : Text.format(
-                    "an instance that may have data does not answer; start it, or take it out of the seeds (%s)",
-                    none.detail()));
-      }
-    }
-    if (candidates.stream().noneMatch(each -> each.run() == self.run())) {
-      return Optional.of(
-          "the seeds do not lead to this instance; on Kubernetes, the Service needs publishNotReadyAddresses");
-    }
-    int needed = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
-    List<String> reasons = new ArrayList<>();
-    if (candidates.size() < needed) {
-      reasons.add(
-          Text.format(
-              "%d of %d instances run; start more (a StatefulSet needs podManagementPolicy Parallel), or lower min-instances",
-              candidates.size(), needed));
-    }
-    List<BackupOffer> offers = candidates.stream().flatMap(each -> each.backup().stream()).toList();
-    if (candidates.stream().noneMatch(Candidate::mayFound)) {
-      reasons.add(
-          "no cluster answers, and founding is not permitted; if one runs behind other seeds, add those; "
-              + (offers.isEmpty()
-                  ? Text.format(
-                      "to restore a backup, set restore-from=PATH@%s; to begin a new, empty one, set found=%<s",
-                      tomorrow())
-                  : Text.format("to restore the backup, append @%s to restore-from", tomorrow())));
-    }
-    BackupOffer.obstacle(offers).ifPresent(reasons::add);
-    if (candidates.stream().map(Candidate::id).distinct().count() < candidates.size()) {
-      reasons.add("two instances have copies of one data directory");
-    }
-    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; and ", reasons));
-  }
-
-  private String tomorrow() {
-    String time = Instant.ofEpochSecond((clockMillis.getAsLong() + DAY_MILLIS) / 1_000).toString();
-    return time.substring(0, time.indexOf('T'));
   }
 
   // ---- Steps
@@ -391,10 +422,12 @@ final class ManagedJoining implements Joining {
   }
 
   private void refresh() {
-    long nowMillis = clockMillis.getAsLong();
     self =
-        self.with(settings.mayFound(nowMillis), self.plan())
-            .offering(Optional.of(offer).filter(any -> settings.restores(nowMillis)));
+        self.with(settings.mayFound(clockMillis.getAsLong()), self.plan())
+            .offering(
+                settings
+                    .restore()
+                    .map(order -> offer.orElseGet(() -> BackupOffer.unchecked(order))));
   }
 
   private static List<String> urlsOf(Sight sight) {

@@ -16,9 +16,10 @@ public sealed interface Newcomer {
    * Its member must not take part again.
    *
    * @param former empty if the identity cannot be read
+   * @param hasVoted whether it has taken part in an election as a copy
    */
-  record Damaged(Optional<Identity> former) implements Newcomer {}
+  record Damaged(Optional<Identity> former, boolean hasVoted) implements Newcomer {}
 
-  /** Its member's cluster has lost its majority, and was recovered as another one. */
+  /** Its member's cluster was recovered or restored as another one. */
   record Replaced(long successor) implements Newcomer {}
 }

@@ -13,8 +13,15 @@ public sealed interface PeerQuestion
    *
    * @param memberId that a managed process has drawn; 0 in manual mode
    * @param heals whether it gives up damaged data
+   * @param hasVoted whether that data was a copy, and has taken part in an election
    */
-  record Enroll(long clusterId, String name, List<String> peerUrls, long memberId, boolean heals)
+  record Enroll(
+      long clusterId,
+      String name,
+      List<String> peerUrls,
+      long memberId,
+      boolean heals,
+      boolean hasVoted)
       implements PeerQuestion {
     public Enroll {
       peerUrls = List.copyOf(peerUrls);

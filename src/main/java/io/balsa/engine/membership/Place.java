@@ -30,7 +30,9 @@ record Place(String zone, String node) {
     return !zone.isEmpty() && !old.zone.isEmpty() && inZone(others) < old.inZone(others);
   }
 
-  /** The same for its node, at no cost to the spread over zones. An unknown node may be this one. */
+  /**
+   * The same for its node, at no cost to the spread over zones. An unknown node may be this one.
+   */
   boolean improvesNodes(Place old, List<Place> others) {
     return zone.isEmpty() == old.zone.isEmpty()
         && inZone(others) == old.inZone(others)

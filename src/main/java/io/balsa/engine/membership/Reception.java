@@ -140,7 +140,12 @@ public final class Reception {
     isEnrolling = true;
     add.accept(
         new Request.MemberAdd(
-            asked.name(), asked.peerUrls(), true, asked.memberId(), asked.heals()));
+            asked.name(),
+            asked.peerUrls(),
+            true,
+            asked.memberId(),
+            asked.heals(),
+            asked.hasVoted()));
     return Optional.empty();
   }
 

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 /**
  * What a managed member with data finds out before it starts. One without a log needs its cluster's
  * members. A sole voter needs nobody to commit, so no peer could stop it once it runs: it first
- * asks whether its directory is a copy. With an order to recover its cluster, any member first asks
- * whether that has happened: lost voters that return together could elect a leader.
+ * asks whether its directory is a copy. With an order to recover its cluster or to restore one, any
+ * member first asks for a {@link Successor}: voters that return together could elect a leader
+ * beside it.
  */
 final class Returning implements Joining {
   private final ManagedSettings settings;
@@ -50,29 +51,34 @@ final class Returning implements Joining {
     Optional<RecoveryOrder> order =
         settings.recovery().filter(it -> it.clusterId() == identity.clusterId());
     boolean isLed = ours.stream().anyMatch(cluster -> cluster.pulse().isLed());
-    Optional<ClusterDescription> successor = successor(order).filter(any -> !isLed);
+    Optional<Successor> successor = successor(order);
     if (successor.isPresent()) {
-      return new JoinStep.Replaced(successor.get().clusterId());
+      Successor.Verdict verdict = successor.get().verdict();
+      if (verdict == Successor.Verdict.FOLLOW && !isLed) {
+        return new JoinStep.Replaced(successor.get().cluster().clusterId());
+      }
+      if (!successor.get().isRecovered()) {
+        return ask(answers, sight, "waiting for a person: " + successor.get().whyNotFollowed());
+      }
     }
+    boolean hasOrder = order.isPresent() || settings.restore().isPresent();
     if (!holdings.knowsMembers()) {
       return ours.isEmpty()
           ? ask(
               answers,
               sight,
               Text.format(
-                  "waiting for a member of cluster %x, which has admitted this one; if it is gone for good, empty the data directory",
-                  identity.clusterId()))
+                  "waiting for a member of cluster %x, which has admitted this one%s",
+                  identity.clusterId(),
+                  isOverdue() ? "; if it is gone for good, " + Survivors.WAY_BACK : ""))
           : new JoinStep.Admitted(identity, Optional.of(ours.get(0)));
     }
-    if (settings.isAlone() || (!holdings.isSoleVoter() && (order.isEmpty() || isLed))) {
+    if (settings.isAlone() || (!holdings.isSoleVoter() && (!hasOrder || isLed))) {
       return new JoinStep.Admitted(identity, Optional.empty());
     }
     if (!holdings.isSoleVoter()) {
       return unlessInDoubt(
-          unanswered(sight),
-          answers,
-          sight,
-          "waiting for an instance that may have recovered the cluster: ");
+          unanswered(sight), answers, sight, "waiting for an instance that may have taken over: ");
     }
     for (ClusterDescription cluster : ours) {
       if (cluster.memberId() == identity.memberId()
@@ -103,24 +109,27 @@ final class Returning implements Joining {
   }
 
   /** The only voter's cluster has lost no majority, so it gives way only if a person says so. */
-  private Optional<ClusterDescription> successor(Optional<RecoveryOrder> order) {
+  private Optional<Successor> successor(Optional<RecoveryOrder> order) {
     List<Long> members =
-        Stream.concat(
-                Stream.of(identity.memberId()).filter(any -> !holdings.isSoleVoter()),
-                order.stream().map(RecoveryOrder::survivor))
+        Stream.concat(Stream.of(identity.memberId()), order.stream().map(RecoveryOrder::survivor))
             .toList();
-    return survey.answers(ClusterDescription.class).stream()
-        .filter(cluster -> cluster.succeeds(settings.token(), identity.clusterId(), members))
-        .findFirst();
+    return Successor.find(
+            new Successor.Predecessor(
+                settings, identity.clusterId(), members, holdings.log(), holdings.service()),
+            survey.answers(ClusterDescription.class))
+        .filter(it -> !it.isRecovered() || !holdings.isSoleVoter() || order.isPresent());
   }
 
   private JoinStep unlessInDoubt(
       Optional<String> doubt, Map<String, PeerAnswer> answers, Sight sight, String line) {
     // Not for ever: a learner that hangs must not keep a voter down.
-    boolean isOverdue = survey.elapsedNanos() / 1_000_000 >= settings.voterTimeoutMillis();
-    return doubt.isEmpty() || isOverdue
+    return doubt.isEmpty() || isOverdue()
         ? new JoinStep.Admitted(identity, Optional.empty())
         : ask(answers, sight, doubt.get().isEmpty() ? "" : line + doubt.get());
+  }
+
+  private boolean isOverdue() {
+    return survey.elapsedNanos() / 1_000_000 >= settings.voterTimeoutMillis();
   }
 
   /** Why an instance may still turn out to have data. */

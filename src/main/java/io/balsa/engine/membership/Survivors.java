@@ -2,19 +2,31 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.Names;
 import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.raft.message.EntryId;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The members of a cluster without a leader that answer, and which of them a recovery may go on
- * with: one whose log is the most complete, by the rule of an election (Raft paper §5.4.1).
+ * with: one whose log is the most complete, by the rule of an election (Raft paper §5.4.1). None
+ * may while a majority of the voters can be among those that answer.
+ *
+ * @param members those that are asked in every round
+ * @param answers all of one round
  */
-record Survivors(long clusterId, List<ClusterDescription> members) {
+record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnswer> answers) {
+  /** For a member that was admitted, but has got no data. */
+  static final String WAY_BACK =
+      "stop this instance, and move the folder member out of its data directory; if that has a folder member.replaced, it may be the last copy: rename it to member";
+
+  private static final String START_VOTERS = "start a majority of the voters on their disks";
   private static final Comparator<ClusterDescription> BY_LOG =
       Comparator.comparing(
           member -> member.pulse().last(),
@@ -22,10 +34,13 @@ record Survivors(long clusterId, List<ClusterDescription> members) {
   private static final Comparator<ClusterDescription> BEST_LAST =
       BY_LOG.thenComparingLong(ClusterDescription::memberId);
 
-  /** Those of this cluster. There must be one. */
-  static Survivors among(long clusterId, List<ClusterDescription> answers) {
+  /** One of {@code steady} must be of this cluster, and all of them among {@code answers}. */
+  static Survivors among(
+      long clusterId, List<ClusterDescription> steady, Collection<PeerAnswer> answers) {
     return new Survivors(
-        clusterId, answers.stream().filter(each -> each.clusterId() == clusterId).toList());
+        clusterId,
+        steady.stream().filter(each -> each.clusterId() == clusterId).toList(),
+        List.copyOf(answers));
   }
 
   /** The one of these orders that may be carried out now. */
@@ -52,10 +67,13 @@ record Survivors(long clusterId, List<ClusterDescription> members) {
     }
     ClusterDescription best = Collections.max(members, BEST_LAST);
     if (best.pulse().last().equals(EntryId.ZERO)) {
-      return "start a majority of the voters on their disks; no instance in sight has any of their data";
+      return Text.format(
+          "%s; no instance in sight has any of their data. If they are lost for good, on %s: %s",
+          START_VOTERS, name(best), WAY_BACK);
     }
     return Text.format(
-        "start a majority of the voters on their disks; if they are lost for good, give all instances recover=%s, which continues with the data of %s, and can lose the last acknowledged writes%s",
+        "%s; if they are lost for good, give all instances recover=%s, which continues with the data of %s, and can lose the last acknowledged writes%s",
+        START_VOTERS,
         orderFor(best),
         name(best),
         orders.stream().anyMatch(order -> order.clusterId() == clusterId)
@@ -64,14 +82,75 @@ record Survivors(long clusterId, List<ClusterDescription> members) {
   }
 
   private Optional<String> obstacle() {
+    if (mayElect(0)) {
+      return Optional.of(
+          "a majority of the voters answers, so an election is under way; if it does not end, check their disks and the network between them, and stop one that cannot be repaired");
+    }
+    List<String> refusals =
+        of(PeerAnswer.None.class).stream()
+            .filter(none -> none.cause() == PeerAnswer.Cause.UNTRUSTED)
+            .map(PeerAnswer.None::detail)
+            .toList();
+    if (!refusals.isEmpty() && mayElect(refusals.size())) {
+      return Optional.of(
+          Text.format(
+              "a majority of the voters may be running, but some do not agree with this instance on the cluster secret or on TLS; give this instance their settings (%s)",
+              refusals.stream().limit(2).collect(Collectors.joining("; "))));
+    }
     return members.stream()
         .filter(member -> member.pulse().token().isEmpty())
         .findFirst()
         .map(
             unmanaged ->
                 Text.format(
-                    "start a majority of the voters on their disks; if they are lost for good, first give %s membership=managed, so that the logs can be compared",
-                    name(unmanaged)));
+                    "%s; if they are lost for good, first give %s membership=managed, so that the logs can be compared",
+                    START_VOTERS, name(unmanaged)));
+  }
+
+  /**
+   * Whether one of those that answer could win an election, by the voters as it knows them.
+   *
+   * @param unknown how many more answer that may be any voter
+   */
+  private boolean mayElect(int unknown) {
+    return described().stream()
+        .filter(member -> !member.pulse().last().equals(EntryId.ZERO) || unknown > 0)
+        .anyMatch(
+            member ->
+                (unknown > 0
+                        || member.voters().contains(member.memberId())
+                        || member.outgoing().contains(member.memberId()))
+                    && mayWin(member, member.voters(), unknown)
+                    && (member.outgoing().isEmpty() || mayWin(member, member.outgoing(), unknown)));
+  }
+
+  private boolean mayWin(ClusterDescription member, List<Long> voters, int unknown) {
+    long votes = voters.stream().filter(voter -> mayVoteFor(member, voter)).count();
+    return !voters.isEmpty() && votes + unknown >= Health.quorum(voters.size());
+  }
+
+  private boolean mayVoteFor(ClusterDescription member, long voter) {
+    return described().stream()
+            .anyMatch(each -> each.memberId() == voter && BY_LOG.compare(each, member) <= 0)
+        || of(Candidate.class).stream().anyMatch(each -> each.hasData() && each.id() == voter);
+  }
+
+  private List<ClusterDescription> described() {
+    return of(ClusterDescription.class).stream()
+        .filter(each -> each.clusterId() == clusterId)
+        .toList();
+  }
+
+  private <T extends PeerAnswer> List<T> of(Class<T> type) {
+    return answers.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  /** The highest cluster version that all instances in sight are known to have. */
+  int commonVersion() {
+    boolean isAnyOld =
+        described().stream().anyMatch(each -> each.pulse().log().isEmpty())
+            || of(Candidate.class).stream().anyMatch(it -> it.release() < ClusterVersion.LINEAGE);
+    return isAnyOld ? ClusterVersion.MANAGED : ClusterVersion.LATEST;
   }
 
   static RecoveryOrder orderFor(ClusterDescription member) {

@@ -8,6 +8,8 @@
  * <tr><th>decision</th><th>where it is made</th><th>class</th></tr>
  * <tr><td>found, join, wait or refuse</td><td>a process with an empty directory</td>
  * <td>{@link io.balsa.engine.membership.Joining}</td></tr>
+ * <tr><td>in managed mode: which backup to restore</td><td>each empty process; then all of them</td>
+ * <td>{@link io.balsa.engine.membership.BackupSelection}, {@link io.balsa.engine.membership.RestoreChoice}</td></tr>
  * <tr><td>add a process that asks; which process gets an id</td><td>any member</td>
  * <td>{@link io.balsa.engine.membership.Reception}, {@link io.balsa.engine.membership.JoinGrants}
  * </td></tr>
@@ -22,6 +24,9 @@
  * <tr><td>in managed mode: find the cluster again, or recover it</td>
  * <td>a member without a leader</td>
  * <td>{@link io.balsa.engine.membership.Lookout}</td></tr>
+ * <tr><td>in managed mode: follow a restored or recovered cluster, or wait</td>
+ * <td>a member that returns, or has no leader</td>
+ * <td>{@link io.balsa.engine.membership.Successor}</td></tr>
  * <tr><td>let it into the log, by the members' {@link io.balsa.engine.membership.Health}</td>
  * <td>the leader</td><td>{@link io.balsa.engine.membership.ChangeGuard}</td></tr>
  * <tr><td>let it take effect</td><td>every member, when it applies the entry</td>

@@ -180,10 +180,22 @@ final class Applier implements StateMachine.Listener {
   @Override
   public void commandApplied(Envelope proposal, Command command, Result result) {
     state.counts().proposalsApplied++;
+    if (!(command instanceof Command.LeaseExpire
+        || command instanceof Command.LeaseCheckpoint
+        || command instanceof Command.Compact
+        || result instanceof Result.Refused)) {
+      countClientWrite();
+    }
     follow(command, result);
     Proposals.Pending pending = waitingFor(proposal);
     if (pending != null) {
       written(pending, command instanceof Command.WriteOnce ? readable(proposal, result) : result);
+    }
+  }
+
+  private void countClientWrite() {
+    if (current.index() > state.view().commitAtStart() && !state.isCatchingUp()) {
+      state.counts().clientWrites++;
     }
   }
 
@@ -202,6 +214,7 @@ final class Applier implements StateMachine.Listener {
   public void machineApplied(Envelope proposal, MachineEntry entry, Result result) {
     if (result != null) {
       state.counts().proposalsApplied++;
+      countClientWrite();
     }
     Proposals.Pending pending = waitingFor(proposal);
     if (entry instanceof MachineEntry.Outcome outcome) {
@@ -223,6 +236,7 @@ final class Applier implements StateMachine.Listener {
   @Override
   public void authChanged(Envelope proposal, AuthAnswer answer) {
     state.counts().proposalsApplied++;
+    countClientWrite();
     if (answer instanceof AuthAnswer.Token token) {
       tokens.add(token);
     }

@@ -183,6 +183,7 @@ public final class Replica {
   public void flush() {
     if (canApply()) {
       applier.step();
+      managed.recordService();
     }
     parts.unanswered.step();
     requests.serveReads();

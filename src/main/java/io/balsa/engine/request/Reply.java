@@ -769,6 +769,7 @@ public sealed interface Reply {
   record Warning(String name, String detail) {
     public static final String DIVERGED = "diverged";
     public static final String FOREIGN_CLUSTER = "foreign-cluster";
+    public static final String COPY_VOTED = "copy-voted";
     public static final String VOTER_SILENT = "voter-silent";
     public static final String MEMBER_IMPAIRED = "member-impaired";
     public static final String VOTERS_SHARE_NODE = "voters-share-node";

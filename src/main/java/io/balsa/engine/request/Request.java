@@ -285,8 +285,10 @@ public sealed interface Request {
    * @param learner a learner first; a voter at once otherwise
    * @param id that a managed process has drawn for itself; 0 lets the member draw one
    * @param heals whether that process gives up damaged data
+   * @param hasVoted whether that data was a copy, and has taken part in an election
    */
-  record MemberAdd(String name, List<String> peerUrls, boolean learner, long id, boolean heals)
+  record MemberAdd(
+      String name, List<String> peerUrls, boolean learner, long id, boolean heals, boolean hasVoted)
       implements Request {
     public MemberAdd {
       peerUrls = List.copyOf(peerUrls);
@@ -294,7 +296,7 @@ public sealed interface Request {
 
     /** Under a new id. */
     public MemberAdd(String name, List<String> peerUrls, boolean learner) {
-      this(name, peerUrls, learner, 0, false);
+      this(name, peerUrls, learner, 0, false, false);
     }
 
     @Override

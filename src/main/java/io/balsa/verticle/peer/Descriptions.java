@@ -3,6 +3,7 @@ package io.balsa.verticle.peer;
 import com.google.protobuf.ByteString;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RecoveryOrder;
@@ -14,6 +15,7 @@ import io.balsa.wire.proto.DescribeResponse;
 import io.balsa.wire.proto.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The wire form of a {@link ClusterDescription} and a {@link Candidate}. */
@@ -34,6 +36,10 @@ final class Descriptions {
             .setLastTerm(cluster.pulse().last().term())
             .setLastIndex(cluster.pulse().last().index())
             .setRecover(cluster.pulse().order().map(RecoveryOrder::toString).orElse(""));
+    cluster
+        .pulse()
+        .log()
+        .ifPresent(log -> response.setLog(ByteString.copyFrom(log.encode().toArray())));
     for (MemberInfo member : cluster.members()) {
       response.addMembers(
           Member.newBuilder()
@@ -83,6 +89,10 @@ final class Descriptions {
             response.getIsLed(),
             response.getIsLed(),
             new EntryId(response.getLastTerm(), response.getLastIndex()),
-            RecoveryOrder.parse(response.getRecover())));
+            RecoveryOrder.parse(response.getRecover()),
+            response.getLog().isEmpty()
+                ? Optional.empty()
+                : Optional.of(LogSummary.decode(Bytes.wrap(response.getLog().toByteArray()))),
+            Optional.empty()));
   }
 }

@@ -95,6 +95,7 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
             .addAllPeerUrls(asked.peerUrls())
             .setMemberId(asked.memberId())
             .setHeals(asked.heals())
+            .setHasVoted(asked.hasVoted())
             .build(),
         response -> new PeerAnswer.Enrolled(response.getRefusal()));
   }

@@ -170,7 +170,8 @@ final class PeerServer {
                 asked.getName(),
                 asked.getPeerUrlsList(),
                 asked.getMemberId(),
-                asked.getHeals()),
+                asked.getHeals(),
+                asked.getHasVoted()),
             add ->
                 replica()
                     .call(add, Reception.ENROLL_MILLIS)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.BackupLabel;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.HeapValues;
@@ -80,7 +81,7 @@ class EtcdBackupWriterTest {
 
   private Bytes write(Auth users, boolean isChanging) {
     EtcdBackupWriter.Origin origin =
-        new EtcdBackupWriter.Origin(7, APPLIED, ConfState.ofVoters(List.of(5L)));
+        new EtcdBackupWriter.Origin(7, APPLIED, ConfState.ofVoters(List.of(5L)), BackupLabel.NONE);
     Bytes file = Bytes.EMPTY;
     try (EtcdBackupWriter writer = new EtcdBackupWriter(origin, store, users.state())) {
       while (!writer.isAtEnd()) {
@@ -238,7 +239,7 @@ class EtcdBackupWriterTest {
     store.apply(new Command.Write(Op.Put.of(Bytes.utf8("k"), Bytes.utf8("v"), 0)));
     Store restored = StoreLoader.goOnAt(1_000, store);
     EtcdBackupWriter.Origin origin =
-        new EtcdBackupWriter.Origin(7, APPLIED, ConfState.ofVoters(List.of(5L)));
+        new EtcdBackupWriter.Origin(7, APPLIED, ConfState.ofVoters(List.of(5L)), BackupLabel.NONE);
     EtcdBackupWriter writer = new EtcdBackupWriter(origin, restored, new Auth().state());
     Bytes file = Bytes.EMPTY;
     while (!writer.isAtEnd()) {

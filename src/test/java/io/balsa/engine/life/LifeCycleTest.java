@@ -45,8 +45,9 @@ class LifeCycleTest {
 
   private void heal() {
     process.complete("open");
-    process.complete("permitHealing", Optional.empty());
-    assertThat(process.argumentOf("enroll")).isEqualTo(new Newcomer.Damaged(Optional.of(MEMBER)));
+    process.complete("permitHealing", new Newcomer.Damaged(Optional.empty(), false));
+    assertThat(process.argumentOf("enroll"))
+        .isEqualTo(new Newcomer.Damaged(Optional.of(MEMBER), false));
     assertThat(process.takeCalls()).as("before the admission").doesNotContain("setAsideDamaged");
     process.complete("enroll", ADMITTED);
     process.complete("setAsideDamaged");

@@ -100,6 +100,14 @@ class AddressCheckTest {
         Set.of(),
         Set.of(),
         Set.of(),
-        new PeerInput.Pulse("token", 10, isLed, isLed, EntryId.ZERO, Optional.empty()));
+        new PeerInput.Pulse(
+            "token",
+            10,
+            isLed,
+            isLed,
+            EntryId.ZERO,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
   }
 }

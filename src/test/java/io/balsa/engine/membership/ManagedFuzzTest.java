@@ -4,8 +4,11 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.Lineage;
+import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.RosterEntry;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.raft.message.EntryId;
@@ -16,6 +19,42 @@ import org.junit.jupiter.api.Test;
 
 /** What managed members read from each other. */
 class ManagedFuzzTest {
+  private static final RestoreOrder ORDER = new RestoreOrder("b.db", 86_400_000, true);
+
+  @Test
+  void logSummaries() {
+    new Fuzzer<>(
+            getClass(),
+            "log summary",
+            MalformedException.class,
+            input -> LogSummary.decode(Bytes.wrap(input)))
+        .samples(
+            random ->
+                new LogSummary(
+                        random.nextLong(), lineage(random), List.of(1L, 2L), List.of(3L), 4, 5, 6)
+                    .encode()
+                    .toArray())
+        .encodedBy(summary -> summary.encode().toArray())
+        .run();
+  }
+
+  private static Lineage lineage(Random random) {
+    Lineage lineage = Lineage.NONE;
+    for (int left = random.nextInt(4); left > 0; left--) {
+      lineage =
+          lineage.followedBy(
+              new Lineage.Link(
+                  random.nextLong(),
+                  left,
+                  6,
+                  7,
+                  Optional.of(ORDER).filter(any -> random.nextBoolean()),
+                  Optional.of(new RecoveryOrder(1, 2, new EntryId(3, 4)))
+                      .filter(any -> random.nextBoolean())));
+    }
+    return lineage;
+  }
+
   @Test
   void candidates() {
     new Fuzzer<>(
@@ -60,7 +99,13 @@ class ManagedFuzzTest {
         random.nextBoolean(),
         false,
         plan,
-        Optional.of(new BackupOffer(BackupOffer.State.READY, "b.db", random.nextLong(), 7))
+        Optional.of(BackupOffer.ready("b.db", random.nextLong(), 7))
+            .map(
+                offer ->
+                    random.nextBoolean()
+                        ? offer
+                        : offer.under(
+                            new BackupOffer.Terms(ORDER, true, false, 5, List.of(1L), "careful")))
             .filter(any -> random.nextBoolean()),
         Optional.of(new RecoveryOrder(random.nextLong(), 1, new EntryId(2, 3)))
             .filter(any -> random.nextBoolean()),

@@ -46,6 +46,14 @@ class ReferralsTest {
         LongStream.rangeClosed(4, 60).boxed().collect(Collectors.toSet()),
         Set.of(),
         Set.of(),
-        new PeerInput.Pulse("token", appliedIndex, isLed, isLed, EntryId.ZERO, Optional.empty()));
+        new PeerInput.Pulse(
+            "token",
+            appliedIndex,
+            isLed,
+            isLed,
+            EntryId.ZERO,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
   }
 }

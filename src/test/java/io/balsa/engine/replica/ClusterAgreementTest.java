@@ -10,9 +10,11 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.Lineage;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
+import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -428,7 +430,9 @@ class ClusterAgreementTest {
 
   @Test
   void aRestoredClusterGivesOutNoRevisionBeforeItHasItsOwnHistory() {
-    state.cluster().markRestored();
+    state
+        .cluster()
+        .awaitHistory(new ClusterState.Beginning(ClusterVersion.LATEST, 0, Lineage.NONE));
     start(2);
     long early = solo.ask(write("k", "v"));
     pass(3);
@@ -445,7 +449,9 @@ class ClusterAgreementTest {
   /** The first write of a cluster that is restored at this time. */
   private static long firstRevision(long clockMillis) {
     StateMachine restored = StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders());
-    restored.cluster().markRestored();
+    restored
+        .cluster()
+        .awaitHistory(new ClusterState.Beginning(ClusterVersion.LATEST, 0, Lineage.NONE));
     SoloReplica leader = new SoloReplica(SoloReplica.options(), restored, SoloReplica.FIRST_NUMBER);
     leader.leader(1, 1);
     leader.ticks(1); // A single member may lead before it has been told the time.
@@ -469,7 +475,9 @@ class ClusterAgreementTest {
 
   @Test
   void watchesOfEarlierAndLaterRestoresEnd() {
-    state.cluster().markRestored();
+    state
+        .cluster()
+        .awaitHistory(new ClusterState.Beginning(ClusterVersion.LATEST, 0, Lineage.NONE));
     start(1);
     solo.commitNotice(2, new Envelope.NewHistory(4_711, 50_000_000));
 

@@ -1,7 +1,5 @@
 package io.balsa.engine.replica;
 
-import io.balsa.engine.RosterEntry;
-import io.balsa.engine.Envelope;
 import static io.balsa.engine.replica.SoloReplica.CLIENT;
 import static io.balsa.engine.replica.SoloReplica.FIRST_NUMBER;
 import static io.balsa.engine.replica.SoloReplica.put;
@@ -11,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.RosterEntry;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -145,7 +145,8 @@ class ReplicaWritesTest {
   @Test
   void aRosterEntryOfAnEarlierRunDoesNotSilenceThisOne() {
     solo.leader(2, 1);
-    Bytes last = Envelope.seal(1, FIRST_NUMBER + 1_000_000, Envelope.encode(new RosterEntry.Withdrawal()));
+    Bytes last =
+        Envelope.seal(1, FIRST_NUMBER + 1_000_000, Envelope.encode(new RosterEntry.Withdrawal()));
     solo.commit(new Entry(1, ++solo.index, EntryType.NORMAL, last));
     long call = solo.ask(write("a", "1"));
 

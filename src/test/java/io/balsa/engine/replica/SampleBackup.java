@@ -1,6 +1,7 @@
 package io.balsa.engine.replica;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.backup.EtcdBackupWriter;
 import io.balsa.engine.backup.EtcdBackupWriter.Origin;
 import io.balsa.mvcc.Store;
@@ -25,7 +26,12 @@ public final class SampleBackup {
 
   /** A backup with these keys and users. */
   public SampleBackup(Store keys, Auth users) {
-    Origin origin = new Origin(7, new EntryId(3, 400), ConfState.ofVoters(List.of(5L)));
+    this(keys, users, 7, BackupLabel.NONE);
+  }
+
+  private SampleBackup(Store keys, Auth users, long cluster, BackupLabel label) {
+    Origin origin =
+        new Origin(cluster, new EntryId(3, 400), ConfState.ofVoters(List.of(5L)), label);
     writer = new EtcdBackupWriter(origin, keys, users.state());
   }
 
@@ -51,16 +57,29 @@ public final class SampleBackup {
 
   /** Writes a file with so many keys, each of so many bytes and with a value of so many. */
   public static void write(Path file, int keys, int keyBytes, int valueBytes) throws IOException {
+    new SampleBackup(store(keys, keyBytes, valueBytes), new Auth()).writeTo(file);
+  }
+
+  /** The same of a certain cluster, with small keys. */
+  public static void write(Path file, long cluster, BackupLabel label, int keys)
+      throws IOException {
+    new SampleBackup(store(keys, 10, 10), new Auth(), cluster, label).writeTo(file);
+  }
+
+  private static Store store(int keys, int keyBytes, int valueBytes) {
     Store store = new Store();
     Bytes value = Bytes.wrap(new byte[valueBytes]);
     for (int i = 0; i < keys; i++) {
       store.apply(new Command.Write(Op.Put.of(key(i, keyBytes), value, 0)));
     }
-    SampleBackup backup = new SampleBackup(store, new Auth());
+    return store;
+  }
+
+  private void writeTo(Path file) throws IOException {
     try (OutputStream out = Files.newOutputStream(file);
         DigestOutputStream digesting =
             new DigestOutputStream(out, MessageDigest.getInstance("SHA-256"))) {
-      for (Bytes part = backup.next(); part != null; part = backup.next()) {
+      for (Bytes part = next(); part != null; part = next()) {
         digesting.write(part.toArray());
       }
       out.write(digesting.getMessageDigest().digest());

@@ -3,11 +3,13 @@ package io.balsa.engine.replica.cluster;
 import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.membership.Archive;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,9 @@ public final class ClusterDuties {
 
   // For founders that start together: one of an older release cannot join afterwards.
   private static final long FOUNDERS_NANOS = 3_000_000_000L;
+
+  // A stray file must not take the revisions beyond what JSON numbers hold.
+  private static final long PLAUSIBLE_REVISION_MAX = 1L << 52;
 
   private record Reported(int version, long term) {}
 
@@ -92,7 +97,8 @@ public final class ClusterDuties {
       if (cluster.awaitsHistory()
           && !state.surroundings().equals(Reply.Surroundings.UNKNOWN)
           && history.isDue(state)) {
-        proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
+        long id = cluster.clusterId(random.nextLong() | 1);
+        proposals.accept(new Envelope.NewHistory(id, firstRevision()));
       }
     }
   }
@@ -164,9 +170,29 @@ public final class ClusterDuties {
 
   private long firstRevision() {
     long restored = state.store().revision();
-    long byClock = ClusterState.revisionAt(state.surroundings().clockMillis());
+    long byClock = ClusterState.revisionAt(state.surroundings().clockMillis()) + clockLead();
     return byClock > restored
         ? byClock
         : restored + random.nextLong(ClusterState.REVISIONS_LEFT_OUT);
+  }
+
+  /**
+   * A restore of a young cluster begins ahead of the clock. So each cluster begins where a restore
+   * of the highest backup would now: above all that began so earlier, with or without backups.
+   */
+  private long clockLead() {
+    return state.options().archive.backups().stream()
+        .filter(backup -> backup.revision() < PLAUSIBLE_REVISION_MAX)
+        .max(Comparator.comparingLong(Archive.Saved::revision))
+        .map(
+            highest ->
+                highest.revision()
+                    + ClusterState.REVISIONS_LEFT_OUT
+                    - Math.max(
+                        0,
+                        ClusterState.revisionAt(
+                            Math.min(highest.takenMillis(), state.surroundings().clockMillis()))))
+        .filter(lead -> lead > 0)
+        .orElse(0L);
   }
 }

@@ -1,11 +1,15 @@
 package io.balsa.engine.replica.cluster;
 
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.LogSummary;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
+import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.RosterEntry;
+import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.membership.Health;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Membership;
@@ -34,6 +38,9 @@ public final class ManagedDuties {
   // Enough for an election with a split vote.
   private static final int LEADERLESS_ELECTION_TIMEOUTS = 3;
 
+  // A steady load then costs one small write in this time.
+  private static final long SERVICE_RECORD_MILLIS = 1_000;
+
   private final ReplicaState state;
   private final BiConsumer<Envelope.Payload, ConfChange> proposals;
   private final Resend presence = new Resend(RESEND_NANOS);
@@ -42,6 +49,8 @@ public final class ManagedDuties {
   private Steward steward; // Null unless this member leads.
   private long stewardTerm;
   private PeerInput.Pulse pulse = PeerInput.Pulse.NONE;
+  private Optional<ServiceRecord> service;
+  private long recordedWrites;
   private boolean hasSeenRaft;
   private boolean hadLeader;
   private long ledNanos;
@@ -58,6 +67,7 @@ public final class ManagedDuties {
     this.state = state;
     this.proposals = proposals;
     this.ledNanos = state.nowNanos();
+    this.service = state.options().service;
   }
 
   /** Tells the transport how this member is doing. Call it before the first members are told. */
@@ -74,12 +84,40 @@ public final class ManagedDuties {
                       state.knowsLeader() && state.isCaughtUp(),
                       hadLeader,
                       state.view().last(),
-                      settings.recovery());
+                      settings.recovery(),
+                      Optional.of(summary()),
+                      service);
               if (!now.equals(pulse)) {
                 pulse = now;
                 state.out().toPeers(now);
               }
             });
+  }
+
+  private LogSummary summary() {
+    long last = state.view().last().index();
+    return state
+        .machine()
+        .summary(state.options().clusterId, last > state.applied().index() ? last : 0, service);
+  }
+
+  /** Call it when entries were applied, before their clients are answered. */
+  public void recordService() {
+    if (state.options().managed.isEmpty() || !state.knowsLeader()) {
+      return;
+    }
+    Optional<RestoreOrder> order = state.options().managed.get().restore();
+    long wroteMillis = service.isPresent() ? service.get().wroteMillis() : 0;
+    boolean hasWritten =
+        recordedWrites != state.counts().clientWrites && state.clockMillis() > wroteMillis;
+    recordedWrites = state.clockMillis() > 0 ? state.counts().clientWrites : recordedWrites;
+    if (hasWritten || service.isEmpty() || !service.get().order().equals(order)) {
+      service =
+          Optional.of(
+              new ServiceRecord(
+                  order, hasWritten ? state.clockMillis() + SERVICE_RECORD_MILLIS : wroteMillis));
+      state.out().toDisk(new DiskInput.KeepService(service.get()));
+    }
   }
 
   /** The view of consensus has changed. */
@@ -90,6 +128,7 @@ public final class ManagedDuties {
     }
     if (state.knowsLeader() && !hadLeader) {
       hadLeader = true;
+      recordService();
       tellPulse();
     }
   }

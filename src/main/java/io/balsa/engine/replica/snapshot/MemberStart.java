@@ -1,7 +1,11 @@
 package io.balsa.engine.replica.snapshot;
 
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.membership.Acquaintances;
@@ -12,7 +16,9 @@ import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.Standing;
+import io.balsa.mvcc.command.Command;
 import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
@@ -26,8 +32,13 @@ import java.util.random.RandomGenerator;
  * What a member has when its data directory is read.
  *
  * @param acquaintances with this start counted
+ * @param service empty if no earlier run has kept one
  */
-public record MemberStart(Recovery recovery, Standing standing, Acquaintances acquaintances) {
+public record MemberStart(
+    Recovery recovery,
+    Standing standing,
+    Acquaintances acquaintances,
+    Optional<ServiceRecord> service) {
   private static final long GENESIS_INDEX = 1;
 
   /**
@@ -106,7 +117,17 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
     return new MemberStart(
         recovery,
         standing,
-        settings.peerUrls().isEmpty() ? new Acquaintances() : notes.start(standing, random));
+        settings.peerUrls().isEmpty() ? new Acquaintances() : notes.start(standing, random),
+        serviceOf(store));
+  }
+
+  private static Optional<ServiceRecord> serviceOf(MemberStore store) {
+    try {
+      Optional<Bytes> kept = store.scratch(ServiceRecord.FILE).read();
+      return kept.isEmpty() ? Optional.empty() : Optional.of(ServiceRecord.decode(kept.get()));
+    } catch (StorageException | MalformedException e) {
+      return Optional.empty();
+    }
   }
 
   private static long lastIndex(Recovery recovery) {
@@ -126,13 +147,40 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
         // Until a joint change is committed, the former voters can go on without this member.
         last.confState().voters().equals(List.of(self)) && !last.confState().isJoint(),
         lastIndex(recovery),
-        listed == null ? List.of() : listed.peerUrls());
+        listed == null ? List.of() : listed.peerUrls(),
+        recovery
+            .state()
+            .summary(
+                standing.clusterId(),
+                recovery.recovered().entries().stream()
+                    .filter(MemberStart::mayWrite)
+                    .mapToLong(Entry::index)
+                    .max()
+                    .orElse(0),
+                service),
+        service);
+  }
+
+  private static boolean mayWrite(Entry entry) {
+    if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+      return false;
+    }
+    try {
+      Envelope.Payload payload = Envelope.decode(entry.data()).payload();
+      if (payload instanceof Envelope.KeyValueCommand kv) {
+        return !(kv.command() instanceof Command.LeaseKeepAlive
+            || kv.command() instanceof Command.LeaseCheckpoint);
+      }
+      return !(payload instanceof Envelope.Notice || payload instanceof Envelope.Publish);
+    } catch (MalformedException e) {
+      return true;
+    }
   }
 
   /** As {@link Recovery#withLeaseTimes}. */
   public MemberStart withLeaseTimes(MemberStore store, String clock, long nowNanos) {
     return new MemberStart(
-        recovery.withLeaseTimes(store, clock, nowNanos), standing, acquaintances);
+        recovery.withLeaseTimes(store, clock, nowNanos), standing, acquaintances, service);
   }
 
   /** The gate for this run. */

@@ -14,6 +14,7 @@ import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.disk.ValueTidying;
 import io.balsa.engine.membership.Founding;
 import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.store.LeaseNote;
 import io.balsa.mvcc.Store;
@@ -234,13 +235,14 @@ public record Recovery(
       MemberStore store,
       List<MemberInfo> founders,
       Set<Long> strangers,
+      ClusterState.Beginning beginning,
       Store keys,
       Auth users,
       StoredValues values)
       throws StorageException {
     Recovery founded = founded(founders, store.recovered().report(), keys, users, values);
     founded.state().membership().exclude(strangers);
-    founded.state().cluster().markRestored();
+    founded.state().cluster().awaitHistory(beginning);
     keep(store, founded);
   }
 

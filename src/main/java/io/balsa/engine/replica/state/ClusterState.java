@@ -5,6 +5,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.Lineage;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.membership.Membership;
 import io.balsa.mvcc.WorkLimits;
@@ -34,7 +35,8 @@ public final class ClusterState {
 
   private int version = ClusterVersion.FIRST;
   private boolean awaitsHistory;
-  private long historyId; // 0 unless the cluster was restored.
+  private long historyId; // 0 if the cluster began empty in manual mode, or has yet to draw one.
+  private Lineage lineage = Lineage.NONE;
   // By member.
   private final SortedMap<Long, Long> indexBytesMax = new TreeMap<>();
   private final SortedMap<Long, Long> divergedSince = new TreeMap<>();
@@ -50,14 +52,24 @@ public final class ClusterState {
     return (clockMillis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
   }
 
-  /** The cluster goes on with the keys of another: its first leader begins its history. */
-  public void markRestored() {
-    awaitHistory(ClusterVersion.LATEST);
+  /**
+   * How a cluster begins whose first leader must choose its first revision.
+   *
+   * @param clusterId for clients; 0 if its first leader must draw one, because another cluster may
+   *     have its founding id
+   */
+  public record Beginning(int version, long clusterId, Lineage lineage) {}
+
+  /** Makes this the state of a cluster whose first leader begins its history. */
+  public void awaitHistory(Beginning beginning) {
+    version = beginning.version();
+    awaitsHistory = true;
+    historyId = beginning.clusterId();
+    lineage = version >= ClusterVersion.LINEAGE ? beginning.lineage() : Lineage.NONE;
   }
 
-  void awaitHistory(int firstVersion) {
-    version = firstVersion;
-    awaitsHistory = true;
+  public Lineage lineage() {
+    return lineage;
   }
 
   public int version() {
@@ -112,9 +124,10 @@ public final class ClusterState {
   }
 
   /**
-   * The id that clients see. Members know each other by {@code foundingId}, which restores share.
+   * The id that clients see. Members know each other by {@code foundingId}, which offline restores
+   * of one file share.
    */
-  long clusterId(long foundingId) {
+  public long clusterId(long foundingId) {
     return historyId == 0 ? foundingId : historyId;
   }
 
@@ -171,6 +184,9 @@ public final class ClusterState {
       trials.forEach(
           (machine, trial) -> writer.text(machine).bytes(trial.due()).varint(trial.attempts()));
     }
+    if (version >= ClusterVersion.LINEAGE) {
+      lineage.encode(writer);
+    }
   }
 
   private static void encode(Map<Long, Long> byMember, ByteWriter writer) {
@@ -193,6 +209,9 @@ public final class ClusterState {
       for (int left = reader.count(3); left > 0; left--) {
         state.setTrial(new MachineEntry.Trial(reader.text(), reader.bytes(), reader.varint()));
       }
+    }
+    if (state.version >= ClusterVersion.LINEAGE) {
+      state.lineage = Lineage.decode(reader);
     }
     return state;
   }

@@ -4,6 +4,7 @@ package io.balsa.engine.replica.state;
 public final class Counts {
   public long leaderChanges;
   public long proposalsApplied;
+  public long clientWrites; // Of all members, without those that were committed before the start.
   public long proposalsFailed;
   public long readsServed;
   public long leasesExpired;

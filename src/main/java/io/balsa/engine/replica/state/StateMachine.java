@@ -10,9 +10,12 @@ import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.Lineage;
+import io.balsa.engine.LogSummary;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RosterEntry;
+import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
 import io.balsa.engine.machine.MachineRun;
@@ -38,6 +41,7 @@ import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Snapshot;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -102,7 +106,8 @@ public final class StateMachine {
 
   /** Makes a state before any command that of a managed cluster. */
   public void beginManaged(Founding founding) {
-    cluster.awaitHistory(founding.clusterVersion());
+    cluster.awaitHistory(
+        new ClusterState.Beginning(founding.clusterVersion(), founding.clusterId(), Lineage.NONE));
     for (Founding.Founder founder : founding.voters()) {
       membership.take(founder.member().id(), new RosterEntry.Presence(founder.profile(), false));
     }
@@ -241,6 +246,22 @@ public final class StateMachine {
       Envelope.Id id = Envelope.idOf(entry);
       numbers.put(id.origin(), Math.max(id.number(), numbers.last(id.origin())));
     }
+  }
+
+  /**
+   * For the member that has this state.
+   *
+   * @param pendingIndex as in {@link LogSummary}
+   */
+  public LogSummary summary(long foundingId, long pendingIndex, Optional<ServiceRecord> service) {
+    return new LogSummary(
+        cluster.clusterId(foundingId),
+        cluster.lineage(),
+        membership.confState().voters(),
+        membership.confState().votersOutgoing(),
+        store.revision(),
+        pendingIndex,
+        service.map(ServiceRecord::wroteMillis).orElse(0L));
   }
 
   public EntryId applied() {

@@ -9,6 +9,7 @@ import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.Warning;
 import io.balsa.raft.message.ConfState;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 final class ManagedStatus {
   // More than an election with two split votes takes.
   private static final int LEADERLESS_ELECTION_TIMEOUTS = 6;
+  private static final long COPY_WARNING_MILLIS = 24 * 60 * 60 * 1_000L;
 
   private ManagedStatus() {}
 
@@ -64,6 +66,21 @@ final class ManagedStatus {
             new Warning(
                 Warning.NOT_MANAGED,
                 "the cluster does not manage its members yet: " + obstacle(state)));
+  }
+
+  /** Says for a day that a copy of a data directory has voted. */
+  static Optional<Warning> copyWarning(ReplicaState state) {
+    return state.membership().roster().steps().stream()
+        .filter(step -> step.kind() == RosterEntry.Kind.COPY_VOTED)
+        .filter(step -> state.clockMillis() - step.clockMillis() < COPY_WARNING_MILLIS)
+        .reduce((earlier, later) -> later)
+        .map(
+            step ->
+                new Warning(
+                    Warning.COPY_VOTED,
+                    Text.format(
+                        "acknowledged writes from before %s may be lost: %s; compare the data with a backup from before then",
+                        Instant.ofEpochSecond(step.clockMillis() / 1_000), step.reason())));
   }
 
   private static String neededMajorities(Membership membership) {

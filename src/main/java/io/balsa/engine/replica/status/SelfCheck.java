@@ -63,7 +63,7 @@ final class SelfCheck {
     return warning(
         !foreign.isEmpty(),
         Warning.FOREIGN_CLUSTER,
-        "another cluster is in contact with this one: %s%s; %s: diagnose the cluster",
+        "another cluster is in contact with this one: %s%s; %s: diagnose the cluster, choose one, stop all instances of the other, and keep their data directories",
         foreign.stream()
             .limit(FOREIGN_NAMES_MAX)
             .map(

@@ -189,6 +189,7 @@ public final class StatusReport {
     redundancy.impairedWarning(membership, view.conditions().assessment()).ifPresent(warnings::add);
     Redundancy.nodeWarning(view.conditions().assessment()).ifPresent(warnings::add);
     ManagedStatus.warning(state).ifPresent(warnings::add);
+    ManagedStatus.copyWarning(state).ifPresent(warnings::add);
     warnings.addAll(machines.warnings());
     if (!addressWarning.isEmpty()) {
       warnings.add(new Reply.Warning(Reply.Warning.ADDRESS_UNREACHABLE, addressWarning));

@@ -3,8 +3,10 @@ package io.balsa.engine.replica.store;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.backup.EtcdBackupWriter;
 import io.balsa.engine.backup.EtcdBackupWriter.Origin;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
@@ -61,7 +63,13 @@ public final class Backups implements ReplicaPart {
     }
     EtcdBackupWriter writer =
         new EtcdBackupWriter(
-            new Origin(replica.clusterId(), state.applied(), state.membership().confState()),
+            new Origin(
+                replica.clusterId(),
+                state.applied(),
+                state.membership().confState(),
+                new BackupLabel(
+                    replica.options().managed.map(ManagedSettings::token).orElse(""),
+                    state.cluster().lineage())),
             state.store(),
             state.auth().state());
     Open opened = new Open(address, writer, state.store().revision());

@@ -2,8 +2,10 @@ package io.balsa.engine.replica;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.Lineage;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
@@ -214,7 +216,9 @@ public final class EngineInsight {
     Store keys = StoreLoader.goOnAt(revision, backup.state().store());
     StateMachine state =
         StateMachine.genesis(firstSnapshot(founders), founders, keys, backup.state().auth());
-    state.cluster().markRestored();
+    state
+        .cluster()
+        .awaitHistory(new ClusterState.Beginning(ClusterVersion.LATEST, 0, Lineage.NONE));
     return new State(state);
   }
 

@@ -1,0 +1,28 @@
+package io.balsa.engine;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+
+/**
+ * What a backup says about its cluster beside the ID. Releases up to 0.5.0 neither write nor read
+ * it.
+ *
+ * @param token the cluster's {@code initial-cluster-token}; empty in manual mode
+ */
+public record BackupLabel(String token, Lineage lineage) {
+  public static final BackupLabel NONE = new BackupLabel("", Lineage.NONE);
+
+  /** Later releases may append to it. */
+  public Bytes encode() {
+    ByteWriter writer = new ByteWriter(128).text(token);
+    lineage.encode(writer);
+    return writer.toBytes();
+  }
+
+  public static BackupLabel decode(Bytes bytes) throws MalformedException {
+    ByteReader reader = new ByteReader(bytes);
+    return new BackupLabel(reader.text(), Lineage.decode(reader));
+  }
+}

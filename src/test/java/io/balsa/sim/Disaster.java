@@ -1,0 +1,114 @@
+package io.balsa.sim;
+
+import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.membership.ManagedSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * What the cluster of a {@link RandomDisasters} cannot survive by itself, and what people do wrong.
+ */
+enum Disaster {
+  TOTAL_LOSS {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      replace(world, world.wanted(), false);
+    }
+  },
+
+  /** The instances return on their disks, before or after a restore. */
+  OUTAGE {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      replace(world, world.wanted(), true);
+    }
+  },
+
+  LOST_MAJORITY {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      replace(world, majority(world), world.random.nextBoolean());
+    }
+  },
+
+  /** The majority goes on serving. */
+  PARTITION {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      List<SimHost> majority = majority(world);
+      long nanos = world.millis(90_000);
+      world.wanted().stream()
+          .filter(host -> !majority.contains(host))
+          .forEach(host -> world.cut(host, majority, nanos));
+    }
+  },
+
+  SECRET_REPLACED_IN_ONE_STEP {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      SimHost first = world.any(world.voterHosts());
+      world.hasSecrets = true;
+      first.secret = "new";
+      first.restartInOrder(world.millis(3_000));
+    }
+  },
+
+  /** A template has left the seeds empty. */
+  EMPTY_SEEDS {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      if (world.wallMillis() >= world.foundsUntilMillis && world.restore.isEmpty()) {
+        world.lacksSeeds = true;
+        world.add().isSeed = false;
+        world.lacksSeeds = false;
+      }
+    }
+  },
+
+  /** A person names any file, and leaves the order in place. */
+  TOTAL_LOSS_AND_ANY_FILE {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      TOTAL_LOSS.strike(world, operator);
+      RestoreOrder order =
+          ObedientOperator.orderFor(
+                  world, world.any(world.volume.shared).facts().path(), world.random.nextInt(4) - 1)
+              .orElseThrow();
+      operator.restore(
+          world.random.nextInt(4) == 0
+              ? new RestoreOrder(order.path(), RestoreOrder.ALWAYS, true)
+              : order);
+    }
+  },
+
+  /** A person prefers an empty cluster to none, and has forgotten the last order. */
+  TOTAL_LOSS_UNDER_FOUND_ALWAYS {
+    @Override
+    void strike(ManagedWorld world, ObedientOperator operator) {
+      long before = world.foundsUntilMillis;
+      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      TOTAL_LOSS.strike(world, operator);
+      world.foundsUntilMillis = before;
+    }
+  };
+
+  abstract void strike(ManagedWorld world, ObedientOperator operator);
+
+  private static List<SimHost> majority(ManagedWorld world) {
+    List<SimHost> voters = new ArrayList<>(world.voterHosts());
+    Collections.shuffle(voters, world.random);
+    return List.copyOf(voters.subList(0, voters.size() / 2 + 1));
+  }
+
+  /** The platform starts as many empty instances. */
+  private static void replace(ManagedWorld world, List<SimHost> lost, boolean theyReturn) {
+    lost.forEach(world::destroy);
+    world.add(lost.size());
+    if (theyReturn) {
+      boolean getSettings = world.random.nextBoolean();
+      long nanos = world.millis(90_000);
+      lost.forEach(host -> world.bringBack(host, nanos + world.millis(5_000), getSettings));
+    }
+  }
+}

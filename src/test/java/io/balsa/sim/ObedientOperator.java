@@ -1,0 +1,152 @@
+package io.balsa.sim;
+
+import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.request.Reply.Warning;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A person who reads what one instance says, and follows its advice to the letter. Where the advice
+ * has a condition, such as "if they are lost for good", the person takes it to hold. Where it
+ * offers a choice, the person wants the newest backup and the newest cluster.
+ */
+final class ObedientOperator {
+  private record Rule(Pattern advice, BiConsumer<SimHost, Matcher> action) {}
+
+  private final ManagedWorld world;
+  private final List<Rule> rules;
+
+  ObedientOperator(ManagedWorld world) {
+    this.world = world;
+    this.rules =
+        List.of(
+            rule("give this instance their settings", (host, found) -> shareSecret()),
+            rule("to join a cluster, set seeds", (host, found) -> reconfigure(host)),
+            rule("give this instance restore-from=(\\S+)@(\\S+)", this::orderOne),
+            rule("move the contents of its data directory", (host, found) -> setAside(host)),
+            rule("stop all instances of the other", (host, found) -> keepNewest()),
+            rule("give all instances recover=([^,]+),", (host, found) -> recover(found.group(1))),
+            rule("move the folder member out of", (host, found) -> setAside(host)),
+            rule("move the contents of every data directory", (host, found) -> setAllAside()),
+            rule("restore-from=(/\\S+)@([0-9-]+)", (host, found) -> restore(parse(found))),
+            rule(
+                "to begin a new, empty one, set found=([0-9-]+)",
+                (host, found) -> found(found.group(1))),
+            rule(
+                "\\b(empty|delete) (the|every|their) data director",
+                (host, found) -> {
+                  throw new Violation(host.name + " advises to destroy data");
+                }));
+  }
+
+  private static Rule rule(String advice, BiConsumer<SimHost, Matcher> action) {
+    return new Rule(Pattern.compile(advice), action);
+  }
+
+  /** An order whose date is so many days after today. */
+  static Optional<RestoreOrder> orderFor(ManagedWorld world, String path, int days) {
+    String date = RestoreOrder.dayOf(world.wallMillis()).plusDays(days).toString();
+    return Optional.of(new RestoreOrder(path, endOf(date), true));
+  }
+
+  private static long endOf(String date) {
+    return date.equals("always")
+        ? RestoreOrder.ALWAYS
+        : (LocalDate.parse(date).toEpochDay() + 1) * ManagedWorld.DAY_MILLIS;
+  }
+
+  private static RestoreOrder parse(Matcher found) {
+    return new RestoreOrder(found.group(1), endOf(found.group(2)), true);
+  }
+
+  /** Its warnings, or else why it waits. */
+  static String says(SimHost host) {
+    if (host.process == null) {
+      return "";
+    }
+    return host.engine() == null || !host.engine().isRunning()
+        ? host.process.waitingFor
+        : Stream.of(Warning.NO_QUORUM, Warning.FOREIGN_CLUSTER)
+            .flatMap(name -> Statuses.warning(host.engine().status(), name).stream())
+            .findFirst()
+            .orElse("");
+  }
+
+  /** Does what the instance advises, if anything. */
+  void obey(SimHost host) {
+    String text = says(host);
+    for (Rule rule : rules) {
+      Matcher found = rule.advice().matcher(text);
+      if (found.find()) {
+        world.note("a person follows %s: %s".formatted(host.name, text));
+        world.count("advice followed");
+        rule.action().accept(host, found);
+        return;
+      }
+    }
+  }
+
+  /** Replaces the instances that have no data, and leaves the others as they run. */
+  void rollOut() {
+    world.reconfigure(world.hosts);
+    List<SimHost> empty = world.wanted().stream().filter(host -> host.disk.clusterId == 0).toList();
+    (empty.isEmpty() ? world.wanted() : empty)
+        .forEach(host -> host.restartInOrder(world.millis(3_000)));
+  }
+
+  void restore(RestoreOrder order) {
+    world.restore = Optional.of(order);
+    rollOut();
+  }
+
+  private void recover(String order) {
+    world.recovery = RecoveryOrder.parse(order);
+    rollOut();
+  }
+
+  private void found(String date) {
+    world.foundsUntilMillis = endOf(date);
+    rollOut();
+  }
+
+  private void orderOne(SimHost host, Matcher found) {
+    world.restore = Optional.of(parse(found));
+    reconfigure(host);
+  }
+
+  private void reconfigure(SimHost host) {
+    world.reconfigure(List.of(host));
+    host.isSeed = true;
+    host.restartInOrder(0);
+  }
+
+  private void shareSecret() {
+    for (SimHost host : world.wanted()) {
+      if (!host.secret.isEmpty()) {
+        host.secret = "";
+        host.restartInOrder(0);
+      }
+    }
+  }
+
+  private void setAside(SimHost host) {
+    world.wipe(host);
+  }
+
+  private void setAllAside() {
+    world.wanted().forEach(this::setAside);
+    restore(orderFor(world, SimBackups.DIRECTORY, 1).orElseThrow());
+  }
+
+  private void keepNewest() {
+    world.wanted().stream()
+        .filter(host -> host.disk.clusterId != 0 && host.disk.clusterId != world.clusterId())
+        .forEach(this::setAside);
+  }
+}

@@ -1,0 +1,163 @@
+package io.balsa.sim;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.backup.EtcdBackupCheck;
+import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupFiles;
+import io.balsa.engine.membership.BackupOffer;
+import io.balsa.engine.membership.BackupSelection;
+import io.balsa.engine.membership.BackupView;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.sim.Histories.History;
+import io.balsa.storage.file.MemoryFile;
+import io.balsa.storage.file.StorageException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The backup files of a {@link ManagedWorld}. The shipped {@link BackupSelection} chooses among
+ * them.
+ */
+final class SimBackups {
+  static final String DIRECTORY = "/backups";
+
+  /** A backup, and the writes that were acknowledged before it. */
+  record Taken(Archive.Saved facts, Bytes file, History history, List<Bytes> writes) {}
+
+  /** Those in the {@code backup-dir} that all instances share, the oldest first. */
+  final List<Taken> shared = new ArrayList<>();
+
+  /** What a host has on a disk of its own at that path. */
+  final Map<SimHost, Taken> local = new HashMap<>();
+
+  /** The hosts that cannot read any backup. */
+  final Set<SimHost> unreadable = new HashSet<>();
+
+  private final ManagedWorld world;
+  private final Map<String, Taken> all = new HashMap<>();
+
+  SimBackups(ManagedWorld world) {
+    this.world = world;
+  }
+
+  /** Takes a backup through a ready member, and keeps it nowhere; empty if that fails. */
+  Optional<Taken> take(SimHost host) {
+    History history = host.disk.history;
+    List<Bytes> writes = List.copyOf(history.acknowledged);
+    long takenMillis = world.wallMillis();
+    Bytes file = Bytes.EMPTY;
+    Request next = new Request.BackupOpen();
+    SimEngine engine = host.engine();
+    while (true) {
+      List<Reply> replies = new ArrayList<>();
+      engine.call(next, 2_000, replies::add);
+      if (!world.comesTrue(3, () -> !replies.isEmpty())
+          || !(replies.get(0) instanceof Reply.BackupPart part)) {
+        return Optional.empty();
+      }
+      file = file.append(part.data());
+      if (part.last()) {
+        Taken taken = new Taken(factsOf(file, takenMillis), file, history, writes);
+        all.put(taken.facts().path(), taken);
+        return Optional.of(taken);
+      }
+      next = new Request.BackupNext(part.backup());
+    }
+  }
+
+  private Archive.Saved factsOf(Bytes file, long takenMillis) {
+    try {
+      EtcdBackupCheck.Found found =
+          EtcdBackupCheck.check(new MemoryFile(file), file.length(), Progress.NONE);
+      return new Archive.Saved(
+          "%s/%d.db".formatted(DIRECTORY, all.size()),
+          found.clusterId(),
+          takenMillis,
+          found.revision(),
+          false,
+          world.planted.label(EtcdBackupCheck.labelOf(new MemoryFile(file), file.length())));
+    } catch (IOException | MalformedException | StorageException e) {
+      throw new Violation("a backup cannot be read", e);
+    }
+  }
+
+  Taken at(String path) {
+    return all.get(path);
+  }
+
+  /** Of the shared directory. */
+  Archive archive() {
+    return archiveOf(shared);
+  }
+
+  private static Archive archiveOf(List<Taken> files) {
+    return new Archive(DIRECTORY, files.stream().map(Taken::facts).toList(), "");
+  }
+
+  /** The backups that a host can name. */
+  List<Taken> on(SimHost host) {
+    return local.containsKey(host) ? List.of(local.get(host)) : shared;
+  }
+
+  BackupView viewOf(SimHost host, ManagedSettings settings) {
+    return new BackupView() {
+      @Override
+      public Optional<BackupOffer> offer() {
+        return settings
+            .restore()
+            .map(
+                order ->
+                    new BackupSelection(
+                            order,
+                            settings.token(),
+                            SimBackups.this.archive(),
+                            new OfHost(host),
+                            world.wallMillis())
+                        .offer());
+      }
+
+      @Override
+      public Optional<Archive> archive() {
+        return Optional.of(SimBackups.this.archive());
+      }
+    };
+  }
+
+  private final class OfHost implements BackupFiles {
+    private final SimHost host;
+
+    OfHost(SimHost host) {
+      this.host = host;
+    }
+
+    @Override
+    public Optional<Archive> list(String path) {
+      return path.equals(DIRECTORY) ? Optional.of(archiveOf(on(host))) : Optional.empty();
+    }
+
+    @Override
+    public BackupOffer verify(String file) {
+      if (unreadable.contains(host)) {
+        return BackupOffer.notReady(BackupOffer.State.UNUSABLE, "it is unreadable");
+      }
+      return on(host).contains(at(file))
+          ? BackupOffer.ready(file, at(file).facts().clusterId(), at(file).facts().revision())
+          : BackupOffer.notReady(BackupOffer.State.MISSING, file + " does not exist");
+    }
+
+    @Override
+    public long takenMillis(String file) {
+      return at(file).facts().takenMillis();
+    }
+  }
+}
