@@ -63,6 +63,15 @@ public class BalsaOptions {
           Map.entry("warningUnaryRequestDurationMillis", Flag.WARNING_UNARY_REQUEST_DURATION),
           Map.entry("backupIntervalMillis", Flag.BACKUP_INTERVAL));
 
+  // A number is milliseconds by the contract of their setters. A text without a unit is doubted.
+  private static final Set<Flag> DOUBTED_WITHOUT_UNIT =
+      EnumSet.of(
+          Flag.REQUEST_TIMEOUT,
+          Flag.MACHINE_TIMEOUT,
+          Flag.VOTER_TIMEOUT,
+          Flag.UPGRADE_DELAY,
+          Flag.BACKUP_INTERVAL);
+
   private final JsonObject values;
   private final List<Machine<?, ?>> machines = new ArrayList<>();
   private final Map<Flag, TlsSource> supplied = new EnumMap<>(Flag.class);
@@ -98,7 +107,12 @@ public class BalsaOptions {
         throw new IllegalArgumentException(
             "options: '" + name + "' and '" + property + "' are the same option");
       }
-      values.put(property, option.getValue());
+      Object value = option.getValue();
+      values.put(
+          property,
+          name.endsWith("Millis") && value instanceof String text && text.matches("[0-9]{1,18}")
+              ? (Object) Long.parseLong(text)
+              : value);
     }
   }
 
@@ -627,7 +641,11 @@ public class BalsaOptions {
     values.forEach(
         value -> {
           if (value.getValue() != null) {
-            settings.put(flag(value.getKey()).orElseThrow(), text(value.getValue()));
+            Flag flag = flag(value.getKey()).orElseThrow();
+            boolean isMillis =
+                DOUBTED_WITHOUT_UNIT.contains(flag)
+                    && (value.getValue() instanceof Long || value.getValue() instanceof Integer);
+            settings.put(flag, text(value.getValue()) + (isMillis ? "ms" : ""));
           }
         });
     Settings all = Settings.embedded(settings).withMachines(machines);

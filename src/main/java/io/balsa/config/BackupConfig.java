@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param kept how many backups of one cluster stay in the directory
  */
 public record BackupConfig(Path directory, long intervalMillis, int kept) {
+  static final Duration INTERVAL_MAX = Duration.ofDays(30);
+
   static Optional<BackupConfig> of(Settings settings) throws BadSettingException {
     Optional<Setting> directory = settings.find(Flag.BACKUP_DIR);
     if (directory.isEmpty()) {
@@ -25,8 +27,8 @@ public record BackupConfig(Path directory, long intervalMillis, int kept) {
     refuseAmongData(directory.get(), settings.get(Flag.DATA_DIR));
     return Optional.of(
         new BackupConfig(
-            directory.get().path(),
-            settings.get(Flag.BACKUP_INTERVAL).millis(Duration.ofSeconds(1), Duration.ofDays(30)),
+            directory.get().meantPath(),
+            settings.get(Flag.BACKUP_INTERVAL).millis(Duration.ofSeconds(1), INTERVAL_MAX),
             (int) settings.get(Flag.BACKUP_KEEP).number(1, 10_000, "backups")));
   }
 
@@ -34,7 +36,7 @@ public record BackupConfig(Path directory, long intervalMillis, int kept) {
   private static void refuseAmongData(Setting directory, Setting dataDir)
       throws BadSettingException {
     Path data = dataDir.path().toAbsolutePath().normalize();
-    for (Path each = directory.path().toAbsolutePath().normalize();
+    for (Path each = directory.meantPath().toAbsolutePath().normalize();
         each.getParent() != null;
         each = each.getParent()) {
       if (each.getParent().equals(data)

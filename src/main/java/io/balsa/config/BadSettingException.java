@@ -19,6 +19,9 @@ public final class BadSettingException extends Exception {
   private static final Pattern SECRET =
       Pattern.compile("(?<![\\w+/])[A-Za-z0-9+/]{43}=(?![\\w+/])");
 
+  // In a URL, also after a path has lost one of its two slashes.
+  private static final Pattern PASSWORD = Pattern.compile("(://?[^/:@\\s]+:)[^/@\\s]+@");
+
   private static final Pattern VALUE_OR_FLAG = Pattern.compile("\"[^\"]*\"|(?<!\\S)--([a-z-]+)");
 
   /**
@@ -50,6 +53,7 @@ public final class BadSettingException extends Exception {
   /** {@code text} in quotes on one line: invisible characters escaped, cut off when too long. */
   public static String quoted(String text) {
     String value = SECRET.matcher(text).replaceAll("(a secret)");
+    value = PASSWORD.matcher(value).replaceAll("$1(a password)@");
     StringBuilder shown = new StringBuilder("\"");
     int end = Math.min(value.length(), SHOWN_CHARACTERS_MAX);
     for (int i = 0; i < end; i++) {

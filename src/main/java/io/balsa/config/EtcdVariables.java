@@ -31,7 +31,7 @@ record EtcdVariables(Map<Flag, Setting> settings, List<String> ignored, List<Str
         new EtcdVariables(new EnumMap<>(Flag.class), new ArrayList<>(), new ArrayList<>());
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       if (variable.getKey().startsWith(PREFIX)) {
-        found.take(variable.getKey(), Settings.unquoted(variable.getValue()));
+        found.take(variable.getKey(), Spelling.unquoted(variable.getValue()));
       }
     }
     return found;

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.Text;
 import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.membership.ManagedSettings;
 import java.time.DateTimeException;
@@ -9,11 +10,13 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads {@link Flag#FOUND}, the permission to found a cluster. */
 final class FoundSetting {
+  private static final String LEAD = Flag.FOUND.key() + "=";
   // YAML parsers and templates add a time of day to a date.
   private static final Pattern YEAR_FIRST =
       Pattern.compile(
@@ -25,7 +28,12 @@ final class FoundSetting {
 
   /** The end of the permission, as in {@link ManagedSettings#foundsUntilMillis}. */
   static long untilMillis(Setting found, Instant now) throws BadSettingException {
-    return untilMillis(found, found.value().strip(), Flag.FOUND.key() + "=", now);
+    return untilMillis(found, found.value().strip(), LEAD, now);
+  }
+
+  /** See {@link SettingsReview#mistakes}. */
+  static Optional<String> mistake(Setting found, Instant now) {
+    return tooFarAhead(found.value().strip(), LEAD, now).map(found::remark);
   }
 
   /**
@@ -38,23 +46,42 @@ final class FoundSetting {
     if (text.equalsIgnoreCase("always")) {
       return ManagedSettings.FOUNDS_ALWAYS;
     }
-    LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
-    String example = lead + today.plusDays(1);
-    LocalDate day;
-    try {
-      day = date(text);
-    } catch (DateTimeException e) {
-      throw found.refused("must be always, or a date as year-month-day, such as " + example);
-    }
-    if (day.isAfter(today.plusDays(RestoreOrder.DAYS_AHEAD_MAX))) {
-      throw found.refused(
-          "must be at most "
-              + RestoreOrder.DAYS_AHEAD_MAX
-              + " days ahead, so that it cannot found a second cluster later; use "
-              + example);
-    }
+    LocalDate day = day(text).orElseThrow(() -> found.refused(formatRule(lead, now)));
     long endMillis = day.plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli();
     return Math.max(ManagedSettings.FOUNDS_NEVER, endMillis);
+  }
+
+  /** Whether it is {@code always} or a date. */
+  static boolean isValid(String text) {
+    return text.equalsIgnoreCase("always") || day(text).isPresent();
+  }
+
+  static String formatRule(String lead, Instant now) {
+    return "must be always, or a date as year-month-day, such as " + example(lead, now);
+  }
+
+  /** The mistake of a date that is too far ahead. It may be the clock that is wrong. */
+  static Optional<String> tooFarAhead(String text, String lead, Instant now) {
+    LocalDate today = RestoreOrder.dayOf(now.toEpochMilli());
+    return day(text)
+        .filter(day -> day.isAfter(today.plusDays(RestoreOrder.DAYS_AHEAD_MAX)))
+        .map(
+            day ->
+                Text.format(
+                    "must be at most %d days ahead, so that it cannot found a second cluster later, but the clock said %s at the start; correct the clock, or else use %s",
+                    RestoreOrder.DAYS_AHEAD_MAX, today, example(lead, now)));
+  }
+
+  private static String example(String lead, Instant now) {
+    return lead + RestoreOrder.tomorrow(now.toEpochMilli());
+  }
+
+  private static Optional<LocalDate> day(String text) {
+    try {
+      return Optional.of(date(text));
+    } catch (DateTimeException e) {
+      return Optional.empty();
+    }
   }
 
   private static LocalDate date(String text) {

@@ -34,8 +34,8 @@ public record ManagedConfig(
   private static final int VOTERS_DEFAULT = 3;
   // An election must not look like the loss of a voter.
   private static final int ELECTIONS_PER_VOTER_TIMEOUT_MIN = 3;
-  private static final Duration VOTER_TIMEOUT_MAX = Duration.ofDays(1);
-  private static final Duration UPGRADE_DELAY_MAX = Duration.ofDays(30);
+  static final Duration VOTER_TIMEOUT_MAX = Duration.ofDays(1);
+  static final Duration UPGRADE_DELAY_MAX = Duration.ofDays(30);
 
   public ManagedConfig {
     seeds = List.copyOf(seeds);
@@ -68,9 +68,14 @@ public record ManagedConfig(
    *
    * @param settings with the {@link ManagedDefaults}
    * @param peerUrls the advertised ones; empty without a peer URL
+   * @param mistakes of the {@link SettingsReview}
    */
   static ManagedConfig of(
-      Settings settings, List<String> peerUrls, long electionMillis, Instant now)
+      Settings settings,
+      List<String> peerUrls,
+      long electionMillis,
+      List<String> mistakes,
+      Instant now)
       throws BadSettingException {
     List<Endpoint> seeds = seeds(settings, peerUrls);
     boolean isAlone = seeds.isEmpty() && !MemberConfig.byHazelcast(settings);
@@ -95,7 +100,7 @@ public record ManagedConfig(
             RescueSettings.restore(settings, foundsUntilMillis, now),
             RescueSettings.recovery(settings),
             SecretSetting.source(settings).isPresent(),
-            List.of()),
+            mistakes),
         seeds,
         RescueSettings.restoreFrom(settings));
   }

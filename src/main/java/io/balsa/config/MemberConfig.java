@@ -52,6 +52,7 @@ import java.util.stream.Stream;
  * @param machines the application's, in all their versions
  * @param isEmbedded whether it runs in an application, not as a server
  * @param process what does not concern the member alone
+ * @param review objections to settings that are valid
  */
 public record MemberConfig(
     String name,
@@ -81,7 +82,8 @@ public record MemberConfig(
     Optional<SignedTokens> signedTokens,
     MachineCode machines,
     boolean isEmbedded,
-    ProcessConfig process) {
+    ProcessConfig process,
+    SettingsReview review) {
   /** The peer URL of a member that opens no port for others, and so stays alone. */
   public static final Endpoint NO_PEER_URL = new Endpoint(false, "127.0.0.1", -1);
 
@@ -96,7 +98,7 @@ public record MemberConfig(
   private static final Duration ELECTION_MAX = Duration.ofSeconds(50); // As etcd.
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5; // As etcd.
   private static final Duration REQUEST_TIMEOUT_MIN = Duration.ofMillis(10);
-  private static final Duration REQUEST_TIMEOUT_MAX = Duration.ofMinutes(10);
+  static final Duration REQUEST_TIMEOUT_MAX = Duration.ofMinutes(10);
   private static final long WATCH_PROGRESS_MILLIS_MIN = 100; // As etcd.
   private static final Duration WATCH_PROGRESS_MAX = Duration.ofDays(1);
   private static final Duration SLOW_REQUEST_MAX = Duration.ofMinutes(10);
@@ -169,7 +171,8 @@ public record MemberConfig(
         signedTokens,
         machines,
         isEmbedded,
-        process);
+        process,
+        review);
   }
 
   /** No URL to advertise can name a port that is chosen later, so a wildcard becomes loopback. */
@@ -281,11 +284,17 @@ public record MemberConfig(
     boolean byHazelcast = byHazelcast(settings);
     checkDiscovery(settings, byHazelcast, isManaged);
     Limits limits = limits(settings);
+    SecretSetting.Secrets secrets = SecretSetting.read(settings);
+    SettingsReview review = SettingsReview.of(settings, secrets, now);
     Optional<ManagedConfig> managed =
         isManaged
             ? Optional.of(
                 ManagedConfig.of(
-                    settings, advertisePeerUrls, timing(settings).electionMillis(), now))
+                    settings,
+                    advertisePeerUrls,
+                    timing(settings).electionMillis(),
+                    review.mistakes(),
+                    now))
             : Optional.empty();
     Optional<PeerTls> peerTls = PeerSecurity.certificates(settings);
     return new MemberConfig(
@@ -312,13 +321,14 @@ public record MemberConfig(
         settings.get(Flag.EVENT_BUS).oneOf(EventBus.class),
         TlsSettings.ofClients(settings),
         peerTls,
-        PeerSecurity.of(settings, main(listenPeerUrls), peerTls, isManaged),
+        PeerSecurity.of(settings, secrets, main(listenPeerUrls), peerTls, isManaged),
         BackupConfig.of(settings),
         web(settings),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
         MachineSettings.read(settings),
         settings.isEmbedded(),
-        ProcessConfig.of(settings));
+        ProcessConfig.of(settings),
+        review);
   }
 
   static boolean byHazelcast(Settings settings) throws BadSettingException {

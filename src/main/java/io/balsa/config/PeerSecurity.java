@@ -10,24 +10,35 @@ import java.util.Optional;
  * What protects the peer port, beside certificates.
  *
  * @param secrets the first is presented, and all are accepted; empty without a cluster secret
+ * @param formerSecrets what release 0.5.0 reads from the same text; empty if that is the same, or
+ *     if it refuses the text
  * @param allowsPlainText whether the team has accepted unauthenticated peers
  * @param exposure why the settings leave the port open, and the cure; empty if they do not, or if
  *     that is accepted
  */
 public record PeerSecurity(
-    List<String> secrets, boolean allowsPlainText, Optional<String> exposure) {
+    List<String> secrets,
+    List<String> formerSecrets,
+    boolean allowsPlainText,
+    Optional<String> exposure) {
   public PeerSecurity {
     secrets = List.copyOf(secrets);
+    formerSecrets = List.copyOf(formerSecrets);
   }
 
   static PeerSecurity of(
-      Settings settings, Endpoint url, Optional<PeerTls> certificates, boolean isManaged)
+      Settings settings,
+      SecretSetting.Secrets secrets,
+      Endpoint url,
+      Optional<PeerTls> certificates,
+      boolean isManaged)
       throws BadSettingException {
-    List<String> secrets = SecretSetting.read(settings);
     boolean allowsPlainText = settings.get(Flag.INSECURE_PEERS).bool();
     boolean hasAuthority = certificates.map(tls -> tls.files().authorities()).isPresent();
     boolean isOpen =
-        secrets.isEmpty() && !(url.tls() && hasAuthority) && !ThisHost.isLoopback(url.host());
+        secrets.current().isEmpty()
+            && !(url.tls() && hasAuthority)
+            && !ThisHost.isLoopback(url.host());
     String exposure = null;
     if (isOpen && !allowsPlainText) {
       exposure =
@@ -48,7 +59,8 @@ public record PeerSecurity(
           "the peer port speaks plain text despite its certificate: change the peer URL to https"
               + " once all members have certificates";
     }
-    return new PeerSecurity(secrets, allowsPlainText, Optional.ofNullable(exposure));
+    return new PeerSecurity(
+        secrets.current(), secrets.former(), allowsPlainText, Optional.ofNullable(exposure));
   }
 
   static Optional<PeerTls> certificates(Settings settings) throws BadSettingException {

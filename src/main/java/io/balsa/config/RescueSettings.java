@@ -7,29 +7,62 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads {@link Flag#RESTORE_FROM} and {@link Flag#RECOVER}. */
 final class RescueSettings {
-  // A path may contain an @ too.
+  // A path may contain an @ too. Templates add a time of day to a date.
   private static final Pattern DATED =
-      Pattern.compile("(?is)(.*?)\\s*@\\s*(always|[0-9]{8}|[0-9]+[-/.][0-9]+[-/.][0-9]+)\\s*");
+      Pattern.compile(
+          "(?is)(.*?)\\s*@\\s*(always|[0-9]{8}|[0-9]+[-/.][0-9]+[-/.][0-9]+)([T ][0-9]{1,2}:[0-9]{2}[^/#]*|Z)?\\s*");
+  private static final Pattern NO_DATE =
+      Pattern.compile("(?is)(.*?)\\s*@\\s*(today|tomorrow|now)?");
 
   private RescueSettings() {}
+
+  /**
+   * The two parts of {@link Flag#RESTORE_FROM}.
+   *
+   * @param date present if it has its own
+   */
+  private record Parts(Setting path, Optional<String> date) {
+    /** What precedes the date in an example. */
+    String lead() {
+      return leadOf(path.value());
+    }
+  }
+
+  private static String leadOf(String path) {
+    return Flag.RESTORE_FROM.key() + "=" + path + "@";
+  }
+
+  private static Parts parts(Setting given) throws BadSettingException {
+    Matcher former = DATED.matcher(given.former());
+    boolean wasDated = former.matches() && former.group(3) == null;
+    Matcher dated = DATED.matcher(given.value());
+    // A bad date is refused only where release 0.5.0 has refused it.
+    boolean isDated = dated.matches() && (wasDated || FoundSetting.isValid(dated.group(2)));
+    String path = isDated ? Spelling.withoutQuotes(dated.group(1)) : given.value();
+    String formerPath = wasDated ? former.group(1) : given.former();
+    if (formerPath.isBlank()) {
+      throw given.refused("must begin with the path of a backup, or of a directory of backups");
+    }
+    return path.isBlank()
+        ? new Parts(new Setting(given.origin(), formerPath.strip(), true), Optional.empty())
+        : new Parts(
+            new Setting(given.origin(), path, true, formerPath),
+            isDated ? Optional.of(dated.group(2)) : Optional.empty());
+  }
+
+  /** The setting without its date. */
+  static Setting pathOf(Setting restoreFrom) throws BadSettingException {
+    return parts(restoreFrom).path();
+  }
 
   /** The path, which need not exist: the setting may stay in place when the backup is gone. */
   static Optional<Path> restoreFrom(Settings settings) throws BadSettingException {
     Optional<Setting> given = settings.given(Flag.RESTORE_FROM);
-    if (given.isEmpty()) {
-      return Optional.empty();
-    }
-    Matcher dated = DATED.matcher(given.get().value());
-    String path = dated.matches() ? dated.group(1) : given.get().value();
-    if (path.isBlank()) {
-      throw given
-          .get()
-          .refused("must begin with the path of a backup, or of a directory of backups");
-    }
-    return Optional.of(new Setting(given.get().origin(), path, true).path());
+    return given.isEmpty() ? Optional.empty() : Optional.of(pathOf(given.get()).meantPath());
   }
 
   /**
@@ -41,18 +74,28 @@ final class RescueSettings {
     if (given.isEmpty()) {
       return Optional.empty();
     }
-    Matcher dated = DATED.matcher(given.get().value());
+    Parts parts = parts(given.get());
     long untilMillis =
-        dated.matches()
-            ? FoundSetting.untilMillis(
-                given.get(),
-                dated.group(2),
-                Flag.RESTORE_FROM.key() + "=" + dated.group(1) + "@",
-                now)
+        parts.date().isPresent()
+            ? FoundSetting.untilMillis(given.get(), parts.date().get(), parts.lead(), now)
             : foundsUntilMillis;
     return Optional.of(
         new RestoreOrder(
-            restoreFrom(settings).orElseThrow().toString(), untilMillis, dated.matches()));
+            parts.path().meantPath().toString(), untilMillis, parts.date().isPresent()));
+  }
+
+  /** A date that is too far ahead, or something else in place of a date. */
+  static Optional<String> dateMistake(Setting restoreFrom, Instant now) throws BadSettingException {
+    Parts parts = parts(restoreFrom);
+    Optional<String> rule =
+        parts.date().isPresent()
+            ? FoundSetting.tooFarAhead(parts.date().get(), parts.lead(), now)
+            : Stream.of(DATED, NO_DATE)
+                .map(pattern -> pattern.matcher(parts.path().value()))
+                .filter(Matcher::matches)
+                .findFirst()
+                .map(end -> "its date " + FoundSetting.formatRule(leadOf(end.group(1)), now));
+    return rule.map(restoreFrom::remark);
   }
 
   static Optional<RecoveryOrder> recovery(Settings settings) throws BadSettingException {

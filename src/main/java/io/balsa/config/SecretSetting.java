@@ -1,9 +1,9 @@
 package io.balsa.config;
 
 import io.balsa.data.Text;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Reads the cluster secrets from their setting or their file. No message quotes one. */
 final class SecretSetting {
@@ -13,10 +13,25 @@ final class SecretSetting {
   private static final int CHARACTERS_MIN = 32;
   private static final int SECRETS_MAX = 8;
   private static final int FILE_BYTES_MAX = 64 << 10;
-  // Files that were concatenated may have a byte-order mark each.
-  private static final Pattern SEPARATOR = Pattern.compile("[,\\r\\n\\uFEFF]");
+  private static final String CURE =
+      "; make a secret with \"" + COMMAND + "\", and rotate a running cluster to it";
 
   private SecretSetting() {}
+
+  /**
+   * What the setting says.
+   *
+   * @param current in the order given
+   * @param former see {@link PeerSecurity#formerSecrets}
+   * @param mistakes as in {@link SettingsReview}, like {@code doubts}
+   */
+  record Secrets(
+      List<String> current, List<String> former, List<String> mistakes, List<String> doubts) {
+    @Override
+    public String toString() {
+      return "Secrets[" + current.size() + "]";
+    }
+  }
 
   /** The one setting that has the secrets. */
   static Optional<Setting> source(Settings settings) throws BadSettingException {
@@ -28,35 +43,64 @@ final class SecretSetting {
     return text.or(() -> file);
   }
 
-  /** In the order given; empty if neither setting is. */
-  static List<String> read(Settings settings) throws BadSettingException {
+  /** All lists are empty if neither setting is given. */
+  static Secrets read(Settings settings) throws BadSettingException {
     Setting source = source(settings).orElse(null);
     if (source == null) {
-      return List.of();
+      return new Secrets(List.of(), List.of(), List.of(), List.of());
     }
-    String text = settings.given(Flag.CLUSTER_SECRET).isPresent() ? source.value() : file(source);
-    List<String> secrets =
-        SEPARATOR
-            .splitAsStream(text)
-            .map(Settings::unquoted)
-            .filter(each -> !each.isEmpty())
-            .toList();
+    boolean isFile = settings.given(Flag.CLUSTER_SECRET).isEmpty();
+    String text = isFile ? file(source) : source.value();
+    List<String> secrets = SecretText.secrets(text);
+    List<String> former = SecretText.formerSecrets(isFile ? text : source.former());
+    boolean wasValid = brokenRule(former).isEmpty();
+    Optional<String> broken = brokenRule(secrets);
+    if (broken.isPresent() && !wasValid) {
+      throw source.refused(broken.get() + "; make one with \"" + COMMAND + "\"");
+    }
+    if (broken.isPresent()) {
+      String mistake =
+          "a comment or other text serves as the secret, because without that "
+              + (secrets.isEmpty() ? "there is none" : broken.get())
+              + CURE
+              + ", with the present text in quotes as the old secret";
+      return new Secrets(former, List.of(), List.of(source.remark(mistake)), List.of());
+    }
+    List<String> mistakes = new ArrayList<>();
+    List<String> doubts = new ArrayList<>();
+    for (int i = 0; i < secrets.size(); i++) {
+      String which = which(secrets, i);
+      SecretText.mistake(secrets.get(i))
+          .ifPresent(why -> mistakes.add(source.remark(which + " " + why + CURE)));
+      if (isFile && secrets.size() > 1 && secrets.get(i).startsWith("#")) {
+        doubts.add(
+            source.remark(which + " begins with #, but is in use: a comment needs a space in it"));
+      }
+    }
+    return new Secrets(
+        secrets, wasValid && !former.equals(secrets) ? former : List.of(), mistakes, doubts);
+  }
+
+  private static Optional<String> brokenRule(List<String> secrets) {
     if (secrets.isEmpty() || secrets.size() > SECRETS_MAX) {
-      throw refused(
-          source, Text.format("must have 1 to %d secrets, not %d", SECRETS_MAX, secrets.size()));
+      return Optional.of(
+          Text.format("must have 1 to %d secrets, not %d", SECRETS_MAX, secrets.size()));
     }
     for (int i = 0; i < secrets.size(); i++) {
-      String which = secrets.size() == 1 ? "the secret" : "secret " + (i + 1);
       if (secrets.get(i).chars().anyMatch(Character::isISOControl)) {
-        throw refused(source, which + " must be text without control characters");
+        return Optional.of(which(secrets, i) + " must be text without control characters");
       }
       if (secrets.get(i).length() < CHARACTERS_MIN) {
-        throw refused(
-            source,
-            Text.format("%s must have at least %d random characters", which, CHARACTERS_MIN));
+        return Optional.of(
+            Text.format(
+                "%s must have at least %d random characters", which(secrets, i), CHARACTERS_MIN));
       }
     }
-    return secrets;
+    return Optional.empty();
+  }
+
+  private static String which(List<String> secrets, int position) {
+    return secrets.size() == 1 ? "the secret" : "secret " + (position + 1);
   }
 
   private static String file(Setting file) throws BadSettingException {
@@ -65,9 +109,5 @@ final class SecretSetting {
     } catch (BadSettingException e) {
       throw new BadSettingException(e.getMessage() + "; make a secret with \"" + COMMAND + "\"");
     }
-  }
-
-  private static BadSettingException refused(Setting source, String rule) {
-    return source.refused(rule + "; make one with \"" + COMMAND + "\"");
   }
 }

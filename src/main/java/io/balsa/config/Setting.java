@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,9 +36,11 @@ import java.util.stream.Stream;
  *
  * @param origin how the operator gave it: {@code --name}, {@code BALSA_NAME}, {@code balsa.yaml:3:
  *     name}
+ * @param value without the white space and the quotes around it, see {@link Spelling}
  * @param given false for a default
+ * @param former the value as release 0.5.0 took it from the same source
  */
-public record Setting(String origin, String value, boolean given) {
+public record Setting(String origin, String value, boolean given, String former) {
   private static final int PEM_BYTES_MAX = 1 << 20;
   // The end of an origin, in the spellings of flags, variables and options.
   private static final Pattern CONFIDENTIAL = Pattern.compile("(?i)(secret|password)$");
@@ -55,14 +58,20 @@ public record Setting(String origin, String value, boolean given) {
   private static final String BYTE_UNITS = "KMG";
   private static final long DURATION_NUMBER_MAX = 999_999_999;
   private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final Pattern DURATION_PART =
-      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
-  private static final Map<String, Long> TIME_UNITS =
-      Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
+
+  /** One whose spelling has always meant the same. */
+  public Setting(String origin, String value, boolean given) {
+    this(origin, value, given, value);
+  }
 
   /** The error that this value breaks {@code rule}. */
   BadSettingException refused(String rule) {
-    return new BadSettingException(mention() + ": " + rule);
+    return new BadSettingException(remark(rule));
+  }
+
+  /** A line for the operator about this value. */
+  String remark(String text) {
+    return mention() + ": " + text;
   }
 
   /** This setting as a message mentions it: with its value, unless that is confidential. */
@@ -119,7 +128,9 @@ public record Setting(String origin, String value, boolean given) {
     }
   }
 
-  /** Milliseconds, from a duration such as {@code 1m30s} or a plain number of milliseconds. */
+  /**
+   * Milliseconds, from a {@linkplain Spelling#durationMillis duration} or a plain number of them.
+   */
   public long millis(Duration min, Duration max) throws BadSettingException {
     long millis = durationMillis(1);
     if (millis < min.toMillis() || millis > max.toMillis()) {
@@ -128,7 +139,7 @@ public record Setting(String origin, String value, boolean given) {
               + text(min)
               + " to "
               + text(max)
-              + " such as 7s or 500ms, or a whole number of milliseconds");
+              + " such as 500ms, 7s, 30m, 1h or 1d, or a whole number of milliseconds");
     }
     return millis;
   }
@@ -145,25 +156,20 @@ public record Setting(String origin, String value, boolean given) {
   }
 
   /**
-   * The milliseconds of a duration with units ms, s, m and h in any order; -1 if it is not one.
+   * The milliseconds of a duration with or without units; negative if it is not one.
    *
    * @param plainMillis the value of 1 without a unit
    */
   long durationMillis(long plainMillis) {
     long number = whole(value);
-    if (number >= 0 && number <= DURATION_NUMBER_MAX) {
-      return number * plainMillis;
-    }
-    BigDecimal millis = BigDecimal.ZERO;
-    for (String text : value.split("(?<=[a-z])(?=[0-9])")) {
-      Matcher part = DURATION_PART.matcher(text);
-      if (!part.matches()) {
-        return -1;
-      }
-      BigDecimal unit = BigDecimal.valueOf(TIME_UNITS.get(part.group(2)));
-      millis = millis.add(new BigDecimal(part.group(1)).multiply(unit));
-    }
-    return millis.min(BigDecimal.valueOf(Long.MAX_VALUE)).longValue();
+    return number >= 0 && number <= DURATION_NUMBER_MAX
+        ? number * plainMillis
+        : Spelling.durationMillis(value);
+  }
+
+  /** The number, if the value is a whole one without a unit. */
+  Optional<Long> plainNumber() {
+    return Optional.of(whole(value)).filter(number -> number >= 0);
   }
 
   /** A number from 0 to 1. */
@@ -512,10 +518,36 @@ public record Setting(String origin, String value, boolean given) {
     throw refused("must be a readable PEM file with " + what);
   }
 
-  /** A path. A leading {@code ~} is the home directory. */
+  /**
+   * The {@link #meantPath}, unless the {@link #formerPath} exists: a member must not lose its data,
+   * or a file that it has used.
+   */
   public Path path() throws BadSettingException {
+    Optional<Path> used = formerPath().filter(Files::exists);
+    return used.isPresent() ? used.get() : meantPath();
+  }
+
+  /**
+   * A path or a {@code file:} URL. A leading {@code ~} is the home directory. A {@linkplain
+   * PathSpelling#mistake mistake} keeps its former meaning.
+   */
+  Path meantPath() throws BadSettingException {
+    return path(PathSpelling.mistake(value).isPresent() ? former : PathSpelling.local(value));
+  }
+
+  /** The path that release 0.5.0 made of the same text, if that is another one. */
+  Optional<Path> formerPath() throws BadSettingException {
+    Path meant = meantPath();
     try {
-      Path path = PathText.parse(value);
+      return Optional.of(path(former)).filter(path -> !path.equals(meant));
+    } catch (BadSettingException refusedThen) {
+      return Optional.empty();
+    }
+  }
+
+  private Path path(String text) throws BadSettingException {
+    try {
+      Path path = PathText.parse(text);
       // Releases up to 0.2.0 created a directory named ~, which may have a member's data.
       return path.startsWith(HOME) && !Files.exists(path) ? inHome(path) : path;
     } catch (InvalidPathException e) {

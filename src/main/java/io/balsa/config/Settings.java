@@ -4,11 +4,13 @@ import io.balsa.machine.Machine;
 import io.balsa.net.TlsSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * All settings as text. The first source that has a setting counts: flags, {@code BALSA_*}, YAML
@@ -20,6 +22,7 @@ public final class Settings {
 
   private final Map<Flag, Setting> given = new EnumMap<>(Flag.class);
   private final Map<Flag, TlsSource> supplied = new EnumMap<>(Flag.class);
+  private final Set<Flag> blank = EnumSet.noneOf(Flag.class);
   private final Set<String> unknownVariables = new TreeSet<>();
   private final List<String> ignoredKeys = new ArrayList<>();
   private final List<String> etcdVariables = new ArrayList<>();
@@ -41,17 +44,18 @@ public final class Settings {
     Settings settings = new Settings();
     environment.keySet().stream().filter(Flag::claims).forEach(settings.unknownVariables::add);
     for (Flag flag : Flag.values()) {
-      String variable = environment.getOrDefault(flag.variable(), "");
-      // Version 0.1.0 took quotes for a part of the token, which must be the same on all members.
-      variable = flag == Flag.INITIAL_CLUSTER_TOKEN ? variable.strip() : unquoted(variable);
-      boolean isOfService = isOfService(flag.variable(), variable);
+      Setting variable = Spelling.ofVariable(flag, environment.getOrDefault(flag.variable(), ""));
+      boolean isOfService = isOfService(flag.variable(), variable.value());
       if (!isOfService) {
         settings.unknownVariables.remove(flag.variable());
       }
       if (flags.containsKey(flag)) {
-        settings.given.put(flag, new Setting(flag.option(), flags.get(flag), true));
-      } else if (!variable.isEmpty() && !isOfService) {
-        settings.given.put(flag, new Setting(flag.variable(), variable, true));
+        settings.take(flag, Spelling.ofText(flag, flag.option(), flags.get(flag)));
+      }
+      if (!variable.value().isEmpty() && !isOfService) {
+        settings.take(flag, variable);
+      } else if (environment.containsKey(flag.variable())) {
+        settings.blank.add(flag);
       }
     }
     EtcdVariables etcd = EtcdVariables.of(environment);
@@ -61,12 +65,44 @@ public final class Settings {
       settings.add(etcd);
     } else {
       YamlFile yaml = YamlFile.read(file);
-      yaml.settings().forEach(settings.given::putIfAbsent);
+      yaml.settings().forEach(settings::take);
+      settings.blank.addAll(yaml.emptyKeys());
       settings.ignoredKeys.addAll(yaml.ignoredKeys());
       settings.add(etcd);
       settings.warnOfGaps(file, yaml);
     }
-    return settings;
+    return settings.keepingQuotedName();
+  }
+
+  /**
+   * Unless an earlier source has it. An empty flag or option stays, to be refused, but blank seeds
+   * get the same warning from every source.
+   */
+  private void take(Flag flag, Setting setting) {
+    if (setting.value().isBlank() && (flag == Flag.SEEDS || isEmptyQuotes(setting))) {
+      blank.add(flag);
+    } else {
+      given.putIfAbsent(flag, setting);
+    }
+  }
+
+  private static boolean isEmptyQuotes(Setting setting) {
+    return !setting.former().isBlank();
+  }
+
+  /**
+   * A data directory belongs to a name, of which release 0.5.0 took quotes for a part. They stay,
+   * unless the founders have the name without them: that release refused such settings.
+   */
+  private Settings keepingQuotedName() {
+    Setting name = given.get(Flag.NAME);
+    String founders = given(Flag.INITIAL_CLUSTER).map(Setting::value).orElse("");
+    if (name != null
+        && Stream.of(founders.split(",", -1))
+            .noneMatch(founder -> founder.strip().startsWith(name.value() + "="))) {
+      given.put(Flag.NAME, new Setting(name.origin(), name.former().strip(), true));
+    }
+    return this;
   }
 
   private void add(EtcdVariables etcd) {
@@ -101,15 +137,6 @@ public final class Settings {
   }
 
   /**
-   * Removes quotes, which {@code docker --env-file} keeps, and the line break of secrets from
-   * files.
-   */
-  static String unquoted(String variable) {
-    String value = variable.strip();
-    return value.matches("(?s)\".*\"|'.*'") ? value.substring(1, value.length() - 1) : value;
-  }
-
-  /**
    * Whether Kubernetes set the variable: a service balsa-x adds {@code BALSA_X_PORT=tcp://...} to
    * each pod.
    */
@@ -121,9 +148,9 @@ public final class Settings {
   public static Settings embedded(Map<Flag, String> options) {
     Settings settings = new Settings();
     options.forEach(
-        (flag, value) -> settings.given.put(flag, new Setting(flag.property(), value, true)));
+        (flag, value) -> settings.take(flag, Spelling.ofText(flag, flag.property(), value)));
     settings.isEmbedded = true;
-    return settings.sharingHeap(EMBEDDED_HEAP_PARTS);
+    return settings.keepingQuotedName().sharingHeap(EMBEDDED_HEAP_PARTS);
   }
 
   boolean isEmbedded() {
@@ -172,6 +199,7 @@ public final class Settings {
   Settings copy() {
     Settings copy = new Settings().withMachines(machines).sharingHeap(heapParts);
     copy.given.putAll(given);
+    copy.blank.addAll(blank);
     copy.supplied.putAll(supplied);
     copy.isEmbedded = isEmbedded;
     return copy;
@@ -192,7 +220,7 @@ public final class Settings {
       return Optional.of(new Setting(flag, value, true));
     }
     return Optional.of(
-            new Setting(variable, unquoted(environment.getOrDefault(variable, "")), true))
+            new Setting(variable, Spelling.unquoted(environment.getOrDefault(variable, "")), true))
         .filter(setting -> !setting.value().isEmpty());
   }
 
@@ -219,6 +247,11 @@ public final class Settings {
   /** The setting, if one of the sources has it. */
   public Optional<Setting> given(Flag flag) {
     return Optional.ofNullable(given.get(flag));
+  }
+
+  /** Whether a source names the setting, but none gives it a value. */
+  boolean isBlank(Flag flag) {
+    return blank.contains(flag) && !given.containsKey(flag);
   }
 
   /** The setting, or its default. */

@@ -173,7 +173,7 @@ final class YamlFile {
       }
     } else if (value.isEmpty()) {
       emptyKeys.add(flag.get());
-    } else if (settings.put(flag.get(), new Setting(origin, value, true)) != null) {
+    } else if (settings.put(flag.get(), Spelling.ofText(flag.get(), origin, value)) != null) {
       throw settings.get(flag.get()).refused("must be given once");
     }
   }

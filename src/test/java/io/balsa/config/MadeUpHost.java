@@ -14,7 +14,11 @@ public final class MadeUpHost extends ThisHost {
 
   /** The configuration of a member on this host. */
   public static MemberConfig config(Settings settings) throws BadSettingException {
-    return MemberConfig.of(settings, new MadeUpHost(), Instant.now());
+    return config(settings, Instant.now());
+  }
+
+  static MemberConfig config(Settings settings, Instant now) throws BadSettingException {
+    return MemberConfig.of(settings, new MadeUpHost(), now);
   }
 
   /** The URL of one of its ports. */

@@ -353,13 +353,11 @@ class ManagedConfigTest {
           max-voters=4                      | maxVoters "4": must be odd
           zone=a/b                          | zone "a/b": must be 1 to 128 characters
           node=a/b                          | node "a/b": must be 1 to 253 characters
-          found=2027-01-12                  | at most 7 days ahead, so that it cannot found a second cluster later; use found=2027-01-05
           found=true                        | must be always, or a date as year-month-day, such as found=2027-01-05
           found=01/05/2027                  | year-month-day
           found=2026-02-30                  | year-month-day
           voter-timeout=30                  | must be at least 3 times --election-timeout "1000", which is 3000ms
           restore-from=@2027-01-05          | must begin with the path of a backup
-          restore-from=/b@2027-01-12        | at most 7 days ahead, so that it cannot found a second cluster later; use restore-from=/b@2027-01-05
           restore-from=/b@05.01.2027        | year-month-day, such as restore-from=/b@2027-01-05
           recover=true                      | recover "true": must be the value that the warning no-quorum gives
           upgrade-delay=-1                  | upgradeDelay "-1": must be a duration

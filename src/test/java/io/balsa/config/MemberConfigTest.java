@@ -312,9 +312,9 @@ class MemberConfigTest {
 
   static Stream<Arguments> badValues() {
     return Stream.of(
-        bad("name", "must be 1 to 128 characters", "", " ", "a b", "a,b", "a=b", "a/b", "a\nb"),
+        bad("name", "must be 1 to 128 characters", "", "a b", "a,b", "a=b", "a/b", "a\nb"),
         bad("name", "must be 1 to 128 characters", "\uFFFD", "x".repeat(129), "x".repeat(100_000)),
-        bad("data-dir", "must be a path", "", "  ", "a\0b", "\uFFFD"),
+        bad("data-dir", "must be a path", "", "a\0b", "\uFFFD"),
         bad("data-dir", "must be a writable directory", "/dev/null", "/dev/null/x"),
         bad("listen-client-urls", "must be http://host:port", "", "localhost:2379", "http://h"),
         bad("listen-client-urls", "must be http://host:port", "http://h:1/x", ","),
@@ -372,14 +372,14 @@ class MemberConfigTest {
         bad("quota-backend-bytes", "must be a number of bytes", "", "-1", "x", "1023"),
         bad("quota-backend-bytes", "must be a number of bytes", "2GB", "1025GiB", "GiB", "1.5GiB"),
         bad("quota-backend-bytes", "must be a number of bytes", "999999999999999999GiB"),
-        bad("max-request-bytes", "must be a number of bytes", "", "0", "33MiB", "1\n", "abc"),
+        bad("max-request-bytes", "must be a number of bytes", "", "0", "33MiB", "1\n0", "abc"),
         bad("warning-unary-request-duration", "must be a duration", "", "-1", "11m", "soon"),
         bad("max-concurrent-streams", "must be a whole number of calls", "0", "4294967296"),
         bad("max-txn-ops", "must be a whole number of operations", "", "0", "100001", "many"),
         bad("memory-budget-bytes", "must be a number of bytes", "", "1", "-1", "half"),
         bad("history-bytes", "must be a number of bytes", "", "1", "2TiB", "256 M iB"),
         bad("auto-compaction-mode", "must be one of periodic, revision", "", "off"),
-        bad("auto-compaction-retention", "must be a duration", "", "-1", "1d", "x", "1.h"),
+        bad("auto-compaction-retention", "must be a duration", "", "-1", "1w", "x", "1.h"),
         bad("auto-compaction-retention", "must be a duration", "87841h", "9".repeat(20)),
         bad("leader-priority", "must be a whole number from 0", "", "-1", "101", "high"),
         bad("max-voters", "must be a whole number of voters from 0 to 64", "", "-1", "65"),

@@ -67,7 +67,8 @@ class PeerSecurityTest {
       }
       Files.writeString(directory.resolve("secret"), text, random.nextBoolean() ? UTF_8 : UTF_16LE);
 
-      assertThat(SecretSetting.read(settings("cluster-secret-file=@/secret"))).isEqualTo(secrets);
+      assertThat(SecretSetting.read(settings("cluster-secret-file=@/secret")).current())
+          .isEqualTo(secrets);
     }
   }
 

@@ -315,8 +315,8 @@ class SettingsTest {
     assertRefused(
         file
             + ":3: heartbeat-interval \"fast\":"
-            + " must be a duration from 1ms to 10s such as 7s or 500ms, or a whole number of"
-            + " milliseconds");
+            + " must be a duration from 1ms to 10s such as 500ms, 7s, 30m, 1h or 1d, or a whole"
+            + " number of milliseconds");
   }
 
   @Test

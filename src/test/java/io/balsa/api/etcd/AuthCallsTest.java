@@ -403,7 +403,8 @@ class AuthCallsTest {
             Optional.of(tokens),
             plain.machines(),
             plain.isEmbedded(),
-            plain.process()));
+            plain.process(),
+            plain.review()));
   }
 
   // ---- The other ways in

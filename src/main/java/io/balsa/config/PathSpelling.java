@@ -1,0 +1,76 @@
+package io.balsa.config;
+
+import java.io.File;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads a {@code file:} URL as a path, and recognises texts that only look like a path. */
+final class PathSpelling {
+  private static final boolean IS_WINDOWS = File.separatorChar == '\\';
+  // With a host, as in file://nas/backups, it is no local path.
+  private static final Pattern FILE_URL =
+      Pattern.compile("(?is)file:(?://(?:localhost)?(?=/)|(?!//))(.+)");
+  private static final Pattern REMOTE = Pattern.compile("(?is)([^/\\\\]{2,}:/|classpath:).*");
+  private static final Pattern OF_WINDOWS = Pattern.compile("(?s)([A-Za-z]:[/\\\\]|\\\\\\\\).*");
+  private static final Pattern COMMENTED = Pattern.compile("\\s#(\\s|$)");
+  private static final Pattern SWITCH = Pattern.compile("(?i)none|null|false|true|off|no|disabled");
+  private static final Pattern SUSPECT = Pattern.compile("\\s#|/\\$[A-Za-z]");
+
+  private PathSpelling() {}
+
+  /** The path of a {@code file:} URL; any other text as it is. */
+  static String local(String text) {
+    Matcher url = FILE_URL.matcher(text);
+    if (!url.matches()) {
+      return text;
+    }
+    String path = decoded(url.group(1));
+    return IS_WINDOWS ? path.replaceFirst("^/(?=[A-Za-z]:)", "") : path;
+  }
+
+  private static String decoded(String path) {
+    try {
+      URI uri = new URI(path);
+      return path.equals(uri.getRawPath()) ? uri.getPath() : path;
+    } catch (URISyntaxException notEncoded) {
+      return path;
+    }
+  }
+
+  /** Why nobody can have meant this text as a path, with the cure. */
+  static Optional<String> mistake(String text) {
+    String path = local(text);
+    if (REMOTE.matcher(path).matches()) {
+      return Optional.of(
+          "must be a local path, not a URL or a remote one; mount the storage, and give its mount point");
+    }
+    if (!IS_WINDOWS && OF_WINDOWS.matcher(path).matches()) {
+      return Optional.of("must be a path of this system, not of Windows");
+    }
+    if (Spelling.hasPlaceholder(path) || Spelling.isPlaceholder(path.split("[/\\\\]", 2)[0])) {
+      return Optional.of("has a placeholder that was not replaced; write the path out");
+    }
+    if (COMMENTED.matcher(path).find()) {
+      return Optional.of("has a comment in its value; move that to a line of its own");
+    }
+    return path.startsWith("\"") || path.startsWith("'")
+        ? Optional.of("must be a path, with or without a pair of quotes around it")
+        : Optional.empty();
+  }
+
+  /** Why a text that is taken for a path may not have been meant as one. */
+  static Optional<String> doubt(String text) {
+    if (SWITCH.matcher(text).matches()) {
+      return Optional.of(
+          "is taken for the name of a directory; if that is meant, write ./"
+              + text
+              + ", or else leave the setting out");
+    }
+    return SUSPECT.matcher(text).find()
+        ? Optional.of("is taken literally: # begins no comment, and $ no variable")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,181 @@
+package io.balsa.config;
+
+import io.balsa.data.Text;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Objections to settings that have a meaning, and that release 0.5.0 has taken. Each is a line for
+ * the operator with the setting, the reason and the cure. None quotes a secret.
+ *
+ * @param mistakes nobody can have meant these. No cluster may be founded with one. A member that
+ *     has data or joins only warns, and keeps the meaning that the value has had
+ * @param doubts these may have been meant, and are only warnings
+ */
+public record SettingsReview(List<String> mistakes, List<String> doubts) {
+  public SettingsReview {
+    mistakes = List.copyOf(mistakes);
+    doubts = List.copyOf(doubts);
+  }
+
+  /** The mistakes, and then the doubts. */
+  public List<String> warnings() {
+    return Stream.concat(mistakes.stream(), doubts.stream()).toList();
+  }
+
+  static SettingsReview of(Settings settings, SecretSetting.Secrets secrets, Instant now)
+      throws BadSettingException {
+    Reviewer reviewer = new Reviewer(settings);
+    reviewer.mistakes.addAll(secrets.mistakes());
+    reviewer.doubts.addAll(secrets.doubts());
+    reviewer.dataDir();
+    reviewer.backupDir();
+    reviewer.restoreFrom(now);
+    settings
+        .given(Flag.FOUND)
+        .flatMap(found -> FoundSetting.mistake(found, now))
+        .ifPresent(reviewer.mistakes::add);
+    reviewer.name(Flag.NAME);
+    reviewer.duration(Flag.BACKUP_INTERVAL, BackupConfig.INTERVAL_MAX);
+    reviewer.duration(Flag.REQUEST_TIMEOUT, MemberConfig.REQUEST_TIMEOUT_MAX);
+    reviewer.duration(Flag.MACHINE_TIMEOUT, MemberConfig.REQUEST_TIMEOUT_MAX);
+    if (ManagedConfig.isChosen(settings)) {
+      reviewer.name(Flag.ZONE);
+      reviewer.name(Flag.NODE);
+      reviewer.duration(Flag.VOTER_TIMEOUT, ManagedConfig.VOTER_TIMEOUT_MAX);
+      reviewer.duration(Flag.UPGRADE_DELAY, ManagedConfig.UPGRADE_DELAY_MAX);
+      reviewer.seeds();
+    }
+    return new SettingsReview(reviewer.mistakes, reviewer.doubts);
+  }
+
+  private static final class Reviewer {
+    private static final List<Flag> NEED_PEERS =
+        List.of(Flag.CLUSTER_SECRET, Flag.CLUSTER_SECRET_FILE, Flag.FOUND, Flag.ZONE);
+
+    private final Settings settings;
+    private final List<String> mistakes = new ArrayList<>();
+    private final List<String> doubts = new ArrayList<>();
+
+    Reviewer(Settings settings) {
+      this.settings = settings;
+    }
+
+    void dataDir() throws BadSettingException {
+      Setting directory = settings.get(Flag.DATA_DIR);
+      Path used = directory.path();
+      Path meant = directory.meantPath();
+      if (!used.equals(meant)) {
+        doubts.add(
+            directory.remark(
+                Text.format(
+                    "the data stays in %s, where an earlier release has put it; to use %s, stop the member and move that directory there",
+                    shown(used), shown(meant))));
+      }
+      // Another value would leave the data behind.
+      path(directory, "; a member that has data needs that directory moved first");
+    }
+
+    void backupDir() throws BadSettingException {
+      Optional<Setting> directory = settings.given(Flag.BACKUP_DIR);
+      if (directory.isPresent()) {
+        backups(directory.get());
+      }
+    }
+
+    void restoreFrom(Instant now) throws BadSettingException {
+      Optional<Setting> given = settings.given(Flag.RESTORE_FROM);
+      if (given.isPresent()) {
+        backups(RescueSettings.pathOf(given.get()));
+        RescueSettings.dateMistake(given.get(), now).ifPresent(mistakes::add);
+      }
+    }
+
+    /** All instances must use one directory, so an old one is only pointed out. */
+    private void backups(Setting setting) throws BadSettingException {
+      path(setting, "");
+      Optional<Path> former = setting.formerPath();
+      // An absolute path may be on a file server that hangs.
+      if (former.isPresent()
+          && (former.get().isAbsolute()
+              ? !setting.former().equals(setting.former().strip())
+              : Files.exists(former.get()))) {
+        doubts.add(
+            setting.remark(
+                Text.format(
+                    "means %s, but release 0.5.0 took it for %s; move any backups to the new directory, and then remove the old one%s",
+                    shown(setting.meantPath()),
+                    shown(former.get()),
+                    former.get().isAbsolute() ? " and the white space in the setting" : "")));
+      }
+    }
+
+    private void path(Setting setting, String caution) throws BadSettingException {
+      Optional<String> mistake = PathSpelling.mistake(setting.value());
+      if (mistake.isPresent()) {
+        mistakes.add(
+            setting.remark(
+                mistake.get() + " (it is taken for " + shown(setting.path()) + caution + ")"));
+      } else {
+        PathSpelling.doubt(setting.value()).map(setting::remark).ifPresent(doubts::add);
+      }
+    }
+
+    private static String shown(Path path) {
+      return BadSettingException.quoted(path.toAbsolutePath().toString());
+    }
+
+    void name(Flag flag) {
+      settings
+          .given(flag)
+          .filter(name -> Spelling.hasPlaceholder(name.value()))
+          .map(name -> name.remark("has a placeholder that was not replaced"))
+          .ifPresent(mistakes::add);
+    }
+
+    /** A number that would be too large in seconds can only mean milliseconds. */
+    void duration(Flag flag, Duration max) {
+      Setting duration = settings.get(flag);
+      duration
+          .plainNumber()
+          .filter(number -> number > 0 && number <= max.toSeconds())
+          .map(
+              number ->
+                  Text.format(
+                      "has no unit, so it means %d milliseconds; add a unit: ms, s, m, h or d",
+                      number))
+          .or(
+              () ->
+                  Optional.of("means minutes, not months; write m, or d for days")
+                      .filter(any -> duration.value().matches("[0-9]+M")))
+          .map(duration::remark)
+          .ifPresent(doubts::add);
+    }
+
+    void seeds() throws BadSettingException {
+      if (settings.given(Flag.SEEDS).isPresent()
+          || settings.given(Flag.INITIAL_CLUSTER).isPresent()
+          || MemberConfig.byHazelcast(settings)) {
+        return;
+      }
+      List<String> signs =
+          NEED_PEERS.stream()
+              .flatMap(flag -> settings.given(flag).stream())
+              .map(Setting::origin)
+              .toList();
+      if (settings.isBlank(Flag.SEEDS) || !signs.isEmpty()) {
+        doubts.add(
+            Text.format(
+                "seeds %s%s, so this instance is a cluster of its own and shares no data or lock with others: set seeds if it is meant to have peers",
+                settings.isBlank(Flag.SEEDS) ? "is empty" : "is not set",
+                signs.isEmpty() ? "" : " despite " + String.join(" and ", signs)));
+      }
+    }
+  }
+}
