@@ -174,6 +174,12 @@ final class ConditionChecks {
               warning,
               names,
               "Set backup-dir to storage that outlives the host, such as a shared volume, or copy each backup there");
+      case "settings" ->
+          finding(
+              NOTICE,
+              warning,
+              names,
+              "Follow the warning's advice. A change of settings takes a rolling restart");
       case "clocks-apart" -> Optional.empty(); // Looked at by ourselves, and a minute newer.
       default -> // Of a later release.
           finding(WARNING, warning, names, "Read the documentation of its release");

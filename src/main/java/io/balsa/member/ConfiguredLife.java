@@ -1,6 +1,7 @@
 package io.balsa.member;
 
 import io.balsa.bus.Addresses;
+import io.balsa.config.BadSettingException;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Text;
 import io.balsa.engine.disk.KeptGrants;
@@ -89,7 +90,7 @@ final class ConfiguredLife implements Life, Incarnation.Events {
 
   private MemberData read(DataDir directory, Identity identity) throws StorageException {
     return MemberData.open(
-        config,
+        member,
         directory,
         identity,
         (store, values) ->
@@ -124,7 +125,15 @@ final class ConfiguredLife implements Life, Incarnation.Events {
                     ? vertx
                         .executeBlocking(() -> notes.refuse(refused))
                         .compose(Future::failedFuture)
-                    : Future.succeededFuture((JoinStep.Admitted) last));
+                    : unlessMistaken((JoinStep.Admitted) last));
+  }
+
+  /** Only a founder is admitted without a description of its cluster. */
+  private Future<JoinStep.Admitted> unlessMistaken(JoinStep.Admitted admitted) {
+    List<String> mistakes = config.review().mistakes();
+    return admitted.cluster().isEmpty() && !mistakes.isEmpty()
+        ? Future.failedFuture(new BadSettingException(String.join("; ", mistakes)))
+        : Future.succeededFuture(admitted);
   }
 
   private Future<Void> deploy(Opened opened) {

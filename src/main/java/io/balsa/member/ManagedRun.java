@@ -205,7 +205,7 @@ final class ManagedRun implements Run, Incarnation.Events {
     return blocking(
             () ->
                 MemberData.open(
-                    member.config(),
+                    member,
                     files.directory(),
                     identity,
                     (store, values) ->

@@ -75,6 +75,7 @@ public final class Member {
   private final ScheduledBackups backups;
   private volatile Life life; // Null until the certificates are read.
   private volatile ClientVerticles clients; // Null until the life has started.
+  private volatile String versionWatch; // Its deployment; null if none is needed.
   private Future<Void> stopped;
 
   private Member(Vertx vertx, Placement placement, MemberConfig config, Discovery discovery) {
@@ -194,6 +195,7 @@ public final class Member {
   }
 
   private Future<Void> start() {
+    config.review().warnings().forEach(line -> LOG.warn("{}", line));
     MachineCode code = config.machines();
     code.names()
         .forEach(
@@ -224,6 +226,7 @@ public final class Member {
                       : new ConfiguredLife(member, aborted.future(), new Ending());
               return failingOnThrow(life::start)
                   .compose(done -> backups.start(life.addresses()))
+                  .compose(done -> watchVersion())
                   .compose(done -> deployClients(member.options()))
                   .recover(failure -> stopAtOnce().transform(done -> Future.failedFuture(failure)));
             })
@@ -231,7 +234,30 @@ public final class Member {
   }
 
   private List<Reply.Warning> warnings() {
-    return Stream.concat(tls.warnings().stream(), backups.warnings().stream()).toList();
+    return Stream.of(tls.warnings(), backups.warnings(), settingsWarning())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<Reply.Warning> settingsWarning() {
+    List<String> lines =
+        Stream.concat(config.review().warnings().stream(), tls.formerSecrets().stream()).toList();
+    return lines.isEmpty()
+        ? List.of()
+        : List.of(new Reply.Warning(Reply.Warning.SETTINGS, String.join("; and ", lines)));
+  }
+
+  private Future<?> watchVersion() {
+    return tls.awaitsVersion()
+        ? vertx
+            .deployVerticle(new VersionWatch(life.addresses(), tls))
+            .andThen(ifSucceeded(deployment -> versionWatch = deployment))
+        : Future.succeededFuture();
+  }
+
+  private Future<Void> endVersionWatch() {
+    String deployment = versionWatch;
+    return deployment == null ? Future.succeededFuture() : vertx.undeploy(deployment);
   }
 
   /** Null if there is none. */
@@ -328,6 +354,7 @@ public final class Member {
       life.beginStop();
       stopped =
           (clients == null ? Future.<Void>succeededFuture() : clients.undeploy())
+              .eventually(this::endVersionWatch)
               .eventually(backups::stop)
               .eventually(life::stop)
               .eventually(() -> seeds == null ? Future.succeededFuture() : seeds.close())
@@ -371,6 +398,7 @@ public final class Member {
                 life.abandon();
               }
             },
+            this::endVersionWatch,
             backups::stop,
             () -> Optional.ofNullable(tls).ifPresent(MemberTls::close),
             () -> Optional.ofNullable(seeds).ifPresent(SeedDiscovery::close),

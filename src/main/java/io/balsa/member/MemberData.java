@@ -26,8 +26,9 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged,
   }
 
   /** Creates or recovers the member. Waits for the disk. */
-  static MemberData open(MemberConfig config, DataDir directory, Identity identity, Reader reader)
+  static MemberData open(MemberContext member, DataDir directory, Identity identity, Reader reader)
       throws StorageException {
+    MemberConfig config = member.config();
     WalOptions wal = WalOptions.forStoreOf(config.limits().quotaBytes());
     MemberStore store = MemberStore.open(directory, identity, wal, System::nanoTime);
     try {
@@ -48,6 +49,7 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged,
                 "members were added to the cluster of data directory %s: listenPeerUrls must not be none",
                 config.dataDir()));
       }
+      member.tls().clusterVersion(recovery.state().cluster().version()); // Before any connection.
       LOG.info(
           "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
           Long.toHexString(identity.memberId()),

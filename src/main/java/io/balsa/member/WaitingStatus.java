@@ -6,6 +6,7 @@ import io.balsa.engine.request.Reply;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The status of a managed member while no engine runs: alive, not ready, and without an ID. */
 final class WaitingStatus {
@@ -47,7 +48,11 @@ final class WaitingStatus {
         new Reply.Counters(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
         List.of(),
         surroundings(),
-        List.of(new Reply.Warning(Reply.Warning.WAITING, reason)),
+        Stream.concat(
+                Stream.of(new Reply.Warning(Reply.Warning.WAITING, reason)),
+                member.warnings().get().stream()
+                    .filter(warning -> warning.name().equals(Reply.Warning.SETTINGS)))
+            .toList(),
         List.of(),
         List.of(reason));
   }

@@ -26,7 +26,8 @@ class ProtectionTest {
   @CsvSource({
     "peers-insecure, INFO, cluster-secret",
     "backup-overdue, WARNING, backup-dir",
-    "backup-local, NOTICE, backup-dir"
+    "backup-local, NOTICE, backup-dir",
+    "settings, NOTICE, settings"
   })
   void aWarningKeepsItsDetailAndNamesItsSetting(String name, String severity, String setting) {
     cluster.process("n2").warnings = List.of(new Warning(name, "the specifics"));

@@ -15,6 +15,7 @@ import java.util.Optional;
  */
 public record TlsNote(DataDir directory) {
   static final String FILE = "peer-tls";
+  private static final String SECRET_FILE = "peer-secret";
   private static final List<String> STRICT = List.of("strict");
   private static final List<String> SEALED = List.of("sealed");
 
@@ -47,6 +48,22 @@ public record TlsNote(DataDir directory) {
                 case STRICT -> STRICT;
                 case SEALED -> SEALED;
               });
+    }
+  }
+
+  /**
+   * Remembers, in a second file, that the secrets no longer count as release 0.5.0 read them. The
+   * log says so too, but a start may apply it only once it has a leader.
+   */
+  public void endFormerSecrets() throws StorageException {
+    directory.note(SECRET_FILE).write(STRICT);
+  }
+
+  public boolean hasEndedFormerSecrets() throws StorageException {
+    try {
+      return directory.note(SECRET_FILE).read().isPresent();
+    } catch (DamagedException corrupt) {
+      return true;
     }
   }
 

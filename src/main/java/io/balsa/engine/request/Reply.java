@@ -790,6 +790,7 @@ public sealed interface Reply {
     public static final String PEERS_INSECURE = "peers-insecure";
     public static final String BACKUP_OVERDUE = "backup-overdue";
     public static final String BACKUP_LOCAL = "backup-local";
+    public static final String SETTINGS = "settings";
     public static final String MACHINE_STUCK = "machine-stuck";
     public static final String MACHINE_MISSING = "machine-missing";
     public static final String MACHINE_NEWER = "machine-newer";
@@ -823,6 +824,7 @@ public sealed interface Reply {
             PEERS_INSECURE,
             BACKUP_OVERDUE,
             BACKUP_LOCAL,
+            SETTINGS,
             MACHINE_STUCK,
             MACHINE_MISSING,
             MACHINE_NEWER,

@@ -36,7 +36,11 @@ import javax.security.auth.x500.X500Principal;
 /**
  * Mutual TLS 1.3 from a shared secret. A member draws a P-256 key, and signs its own certificate.
  * The subject is the HMAC-SHA256 of a label and the public key, under the secret. The other end
- * recomputes it, and TLS proves possession of the private key. No other field counts. Any thread.
+ * recomputes it, and TLS proves possession of the private key. Any thread.
+ *
+ * <p>The issuer is computed in the same way, and is as good a proof. The two differ if release
+ * 0.5.0 reads another secret from the member's settings: that release checks only the subject, so
+ * the subject is under its secret. No other field counts.
  */
 final class SecretCertificates {
   static final String PROTOCOL = "TLSv1.3";
@@ -53,21 +57,18 @@ final class SecretCertificates {
   private static final int GENERALIZED_TIME = 0x18;
   private static final int SEQUENCE = 0x30;
 
-  private final List<String> secrets;
+  private final AcceptedSecrets secrets;
   private final KeyCertOptions key;
   private final TrustOptions trust;
   private final SSLContext server;
 
-  /**
-   * Draws the key, which takes too long for an event loop.
-   *
-   * @param secrets the first is presented, and all are accepted
-   */
-  SecretCertificates(List<String> secrets) throws GeneralSecurityException {
-    this.secrets = List.copyOf(secrets);
+  /** Draws the key, which takes too long for an event loop. */
+  SecretCertificates(AcceptedSecrets secrets) throws GeneralSecurityException {
+    this.secrets = secrets;
     KeyPair pair = newKey();
-    KeyManagerFactory keys =
-        keys(pair, certificate(pair, subject(secrets.get(0), pair.getPublic())));
+    String subject = subject(secrets.firstFormer(), pair.getPublic());
+    String issuer = subject(secrets.current().get(0), pair.getPublic());
+    KeyManagerFactory keys = keys(pair, certificate(pair, subject, issuer));
     TrustManager verifier = new Verifier();
     this.key = KeyCertOptions.wrap(keys);
     this.trust = TrustOptions.wrap(verifier);
@@ -104,9 +105,19 @@ final class SecretCertificates {
   }
 
   private boolean accepts(X509Certificate certificate) {
-    byte[] shown = certificate.getSubjectX500Principal().getName().getBytes(UTF_8);
+    String subject = certificate.getSubjectX500Principal().getName();
+    String issuer = certificate.getIssuerX500Principal().getName();
+    PublicKey peer = certificate.getPublicKey();
+    boolean provesBoth = !issuer.equals(subject);
+    return proves(subject, secrets.current(), peer)
+        || (provesBoth && proves(issuer, secrets.current(), peer))
+        || proves(subject, secrets.former(provesBoth), peer);
+  }
+
+  private static boolean proves(String name, List<String> secrets, PublicKey key) {
+    byte[] shown = name.getBytes(UTF_8);
     return secrets.stream()
-        .map(secret -> subject(secret, certificate.getPublicKey()).getBytes(UTF_8))
+        .map(secret -> subject(secret, key).getBytes(UTF_8))
         .anyMatch(expected -> MessageDigest.isEqual(expected, shown));
   }
 
@@ -128,19 +139,19 @@ final class SecretCertificates {
   }
 
   /** A self-signed certificate of version 1 that never expires (RFC 5280 §4.1). */
-  static X509Certificate certificate(KeyPair pair, String subject) throws GeneralSecurityException {
-    byte[] name = new X500Principal(subject).getEncoded();
+  static X509Certificate certificate(KeyPair pair, String subject, String issuer)
+      throws GeneralSecurityException {
     byte[] signed =
         der(
             SEQUENCE,
             der(INTEGER, new byte[] {1}),
             ECDSA_WITH_SHA256,
-            name,
+            new X500Principal(issuer).getEncoded(),
             der(
                 SEQUENCE,
                 der(UTC_TIME, "700101000000Z".getBytes(US_ASCII)),
                 der(GENERALIZED_TIME, "99991231235959Z".getBytes(US_ASCII))),
-            name,
+            new X500Principal(subject).getEncoded(),
             pair.getPublic().getEncoded());
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(pair.getPrivate());

@@ -39,12 +39,8 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   private volatile Stage stage = Stage.STRICT;
   private volatile List<String> missing = List.of();
 
-  /**
-   * Refuses plain text unless {@link #begin} allows it. Too slow for an event loop.
-   *
-   * @param secrets the first is presented, and all are accepted
-   */
-  public SecretGuard(List<String> secrets) throws GeneralSecurityException {
+  /** Refuses plain text unless {@link #begin} allows it. Too slow for an event loop. */
+  public SecretGuard(AcceptedSecrets secrets) throws GeneralSecurityException {
     this.certificates = new SecretCertificates(secrets);
   }
 

@@ -47,7 +47,7 @@ class PeerSecretTest {
   @TempVertx private Vertx vertx;
 
   private static SecretGuard guard(Stage stage, String... secrets) throws Exception {
-    SecretGuard guard = new SecretGuard(List.of(secrets));
+    SecretGuard guard = new SecretGuard(new AcceptedSecrets(List.of(secrets), List.of()));
     guard.begin(stage, Future::succeededFuture);
     return guard;
   }
@@ -74,7 +74,7 @@ class PeerSecretTest {
 
   private static KeyCertOptions key(KeyPair pair, String subject) throws Exception {
     return KeyCertOptions.wrap(
-        SecretCertificates.keys(pair, SecretCertificates.certificate(pair, subject)));
+        SecretCertificates.keys(pair, SecretCertificates.certificate(pair, subject, subject)));
   }
 
   private static Map<String, HttpClientOptions> strangers() throws Exception {
@@ -92,7 +92,8 @@ class PeerSecretTest {
         "a member's certificate",
         showing(
             KeyCertOptions.wrap(
-                SecretCertificates.keys(own, SecretCertificates.certificate(member, subject)))));
+                SecretCertificates.keys(
+                    own, SecretCertificates.certificate(member, subject, subject)))));
     all.put(
         "TLS 1.2",
         showing(key(member, subject)).setEnabledSecureTransportProtocols(Set.of("TLSv1.2")));

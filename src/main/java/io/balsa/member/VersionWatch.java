@@ -1,0 +1,57 @@
+package io.balsa.member;
+
+import io.balsa.bus.Addresses;
+import io.balsa.bus.ReplicaClient;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+
+/** Tells {@link MemberTls} the cluster version, until that has ended the former secrets. */
+final class VersionWatch extends VerticleBase {
+  private static final long LOOK_MILLIS = 1_000;
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  private final Addresses addresses;
+  private final MemberTls tls;
+  private ReplicaClient replica;
+  private long timer;
+  private Future<Reply> asked = Future.succeededFuture();
+  private Future<?> kept = Future.succeededFuture(); // Must end before the directory is given back.
+
+  VersionWatch(Addresses addresses, MemberTls tls) {
+    this.addresses = addresses;
+    this.tls = tls;
+  }
+
+  @Override
+  public Future<?> start() {
+    replica = ReplicaClient.trusted(vertx, addresses);
+    timer = vertx.setPeriodic(0, LOOK_MILLIS, id -> look());
+    return Future.succeededFuture();
+  }
+
+  private void look() {
+    if (asked.isComplete()) {
+      asked = replica.call(new Request.Status(), TIMEOUT_MILLIS);
+      asked.onSuccess(this::take);
+    }
+  }
+
+  private void take(Reply reply) {
+    if (reply instanceof Reply.Status answer) {
+      int version = answer.status().agreement().clusterVersion();
+      tls.clusterVersion(version);
+      if (version >= ClusterVersion.LINEAGE) {
+        vertx.cancelTimer(timer);
+        kept = tls.keepEndOfFormerSecrets();
+      }
+    }
+  }
+
+  @Override
+  public Future<?> stop() {
+    return replica.close().eventually(() -> kept);
+  }
+}
