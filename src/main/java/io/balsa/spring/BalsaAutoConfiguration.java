@@ -78,6 +78,7 @@ public final class BalsaAutoConfiguration {
     if (isTemporary) {
       return naming("balsa.member", () -> BalsaMember.startTemporary(settings));
     }
+    properties.warnings().forEach(line -> LOG.warn("{}", line));
     if (properties.discoversByHazelcast()) {
       startHazelcast(beans);
     }

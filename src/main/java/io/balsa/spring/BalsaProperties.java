@@ -4,6 +4,7 @@ import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.MemberSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,8 +66,9 @@ final class BalsaProperties {
           "password");
 
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
-  private static final Pattern DURATION_NAME =
-      Pattern.compile(".*-(interval|timeout|duration|retention|delay)");
+  private static final String SEEDS = "seeds";
+  private static final List<String> LABELS =
+      List.of("name", "zone", "node", "initial-cluster-token");
   // What belongs to one deployment: its place, its cluster, its keys and its size.
   private static final Pattern OF_DEPLOYMENT =
       Pattern.compile(
@@ -130,7 +132,35 @@ final class BalsaProperties {
   /** The settings of a member, without its SSL bundles. */
   MemberSettings member() {
     refuseAny(client, "member");
-    return member(name -> true);
+    MemberSettings settings = member(name -> true);
+    // The member warns of empty seeds, also in its status.
+    return member.isEmpty(SEEDS) || hasStraySeeds() ? settings.set(SEEDS, "") : settings;
+  }
+
+  /** Lines for the log, about member properties that may not say what was meant. */
+  List<String> warnings() {
+    List<String> lines = new ArrayList<>();
+    if (hasStraySeeds()) {
+      lines.add(
+          "balsa.seeds and BALSA_SEEDS have no effect in a Spring application: the seeds are balsa.member.seeds, or BALSA_MEMBER_SEEDS");
+    }
+    for (String name : LABELS) {
+      if (member.isConverted(name)) {
+        lines.add(
+            "balsa.member."
+                + name
+                + " is '"
+                + member.get(name, Function.identity()).orElseThrow()
+                + "', because YAML has read a boolean or a number: put the intended text in quotes");
+      }
+    }
+    return lines;
+  }
+
+  /** The server's variable, or its property. An application may own that name, so it only warns. */
+  private boolean hasStraySeeds() {
+    return !member.given().contains(SEEDS)
+        && Stream.of("balsa.seeds", "balsa.seeds[0]").anyMatch(environment::containsProperty);
   }
 
   /** Adds the SSL bundles. Asks for {@code bundles} only if a property names one. */
@@ -138,13 +168,13 @@ final class BalsaProperties {
     member.get(
         BUNDLE,
         name -> {
-          BundleKeys keys = BundleKeys.of(bundles.get(), name.strip());
+          BundleKeys keys = BundleKeys.of(bundles.get(), unquoted(name));
           return settings.supplyTls(keys.requiredCertificate(), keys.trustStore());
         });
     member.get(
         PEER_BUNDLE,
         name -> {
-          BundleKeys keys = BundleKeys.of(bundles.get(), name.strip());
+          BundleKeys keys = BundleKeys.of(bundles.get(), unquoted(name));
           return settings.supplyPeerTls(keys.requiredCertificate(), keys.trustStore());
         });
     return settings;
@@ -153,7 +183,7 @@ final class BalsaProperties {
   /** The same for a client. */
   ClientSettings withBundle(ClientSettings settings, Supplier<SslBundles> bundles) {
     client
-        .get(BUNDLE, name -> BundleKeys.of(bundles.get(), name.strip()))
+        .get(BUNDLE, name -> BundleKeys.of(bundles.get(), unquoted(name)))
         .ifPresent(keys -> settings.supplyTls(keys.certificate(), keys.trustStore()));
     return settings;
   }
@@ -182,17 +212,28 @@ final class BalsaProperties {
   }
 
   boolean discoversByHazelcast() {
-    return member.get("discovery", way -> way.strip().equalsIgnoreCase("hazelcast")).orElse(false);
+    return member
+        .get("discovery", way -> unquoted(way).equalsIgnoreCase("hazelcast"))
+        .orElse(false);
   }
 
   /** After AOT processing, Balsa's beans may exist though the switch is not set. */
   boolean isManaged() {
     return Stream.of(Role.CLIENT, Role.TEMPORARY)
             .noneMatch(role -> role.isNamed(environment.getProperty(SWITCH)))
-        && member.get("membership", mode -> mode.strip().equalsIgnoreCase("managed")).orElse(false);
+        && member
+            .get("membership", mode -> unquoted(mode).equalsIgnoreCase("managed"))
+            .orElse(false);
   }
 
-  /** Translates Spring's spellings. The member reads or refuses all others. */
+  /**
+   * Properties files and variables keep quotes. The member removes those of its settings itself.
+   */
+  private static String unquoted(String value) {
+    return value.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
+  }
+
+  /** Translates the spellings that only Spring has. The member reads or refuses all others. */
   private static String flagValue(String name, String value) {
     if (value.contains("${")) { // Or every instance would be named ${HOSTNAME}.
       throw new IllegalArgumentException(
@@ -204,15 +245,9 @@ final class BalsaProperties {
       return "off";
     }
     try {
-      if (name.endsWith("-bytes")) {
-        return Long.toString(DataSize.parse(text.toUpperCase(Locale.ROOT)).toBytes());
-      }
-      // The unit of a plain number depends on the flag.
-      if (DURATION_NAME.matcher(name).matches() && !text.matches("[+-]?\\d+")) {
-        long millis = DurationStyle.detectAndParse(text).toMillis();
-        return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
-      }
-      return text;
+      return name.endsWith("-bytes")
+          ? Long.toString(DataSize.parse(unquoted(text).toUpperCase(Locale.ROOT)).toBytes())
+          : text;
     } catch (IllegalArgumentException | ArithmeticException notOfSpring) {
       return text;
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -33,6 +34,8 @@ final class PropertyGroup {
   private final ConfigurationPropertyName prefix;
   private final Map<String, String> namesByLetters = new LinkedHashMap<>();
   private final Map<String, String> values = new TreeMap<>();
+  private final Set<String> empty = new TreeSet<>();
+  private final Set<String> converted = new TreeSet<>();
 
   /** Reads the properties under {@code prefix}: those with these names, and any others. */
   PropertyGroup(Environment environment, String prefix, Collection<String> names) {
@@ -43,7 +46,8 @@ final class PropertyGroup {
     }
     values.replaceAll((name, value) -> environment.resolvePlaceholders(value));
     // So that a profile can take a setting back, and ${VARIABLE:} can leave it out.
-    values.values().removeIf(String::isEmpty);
+    values.keySet().stream().filter(name -> values.get(name).isEmpty()).forEach(empty::add);
+    values.keySet().removeAll(empty);
   }
 
   /** The values of one source. The items of a list are separated by commas. */
@@ -60,6 +64,10 @@ final class PropertyGroup {
       String spelling = String.join("-", words);
       String name = namesByLetters.getOrDefault(letters(spelling), spelling);
       String value = property.getValue().toString();
+      if (!values.containsKey(name)
+          && (property.getValue() instanceof Boolean || property.getValue() instanceof Double)) {
+        converted.add(name);
+      }
       if (!SERVICE_VARIABLE.matcher(name + "=" + value).matches()) {
         items.computeIfAbsent(name, none -> new TreeMap<>()).putIfAbsent(index, value);
       }
@@ -94,6 +102,16 @@ final class PropertyGroup {
   /** The names of the properties that are set, known or not, without the prefix. */
   Set<String> given() {
     return values.keySet();
+  }
+
+  /** Whether the property is set to nothing. It is not among the {@link #given} ones then. */
+  boolean isEmpty(String name) {
+    return empty.contains(name);
+  }
+
+  /** Whether YAML has read it as a boolean or a fraction, and so may have changed its spelling. */
+  boolean isConverted(String name) {
+    return converted.contains(name);
   }
 
   /** Refuses any property that is not among the names. */

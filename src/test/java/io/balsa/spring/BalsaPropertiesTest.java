@@ -48,12 +48,8 @@ class BalsaPropertiesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "election-timeout, PT2S, 2s",
-    "election-timeout, 1500, 1500",
-    "request-timeout, PT1.5S, 1500ms",
-    "request-timeout, 1m30s, 1m30s",
-    "auto-compaction-retention, 30d, 2592000s",
-    "auto-compaction-retention, 24, 24",
+    "election-timeout, PT2S, PT2S",
+    "history-bytes, \"1KB\", 1024",
     "history-bytes, 64MB, 67108864",
     "history-bytes, 1gb, 1073741824",
     "history-bytes, 64MiB, 64MiB",
@@ -65,15 +61,74 @@ class BalsaPropertiesTest {
   }
 
   @Test
-  void everyDurationAndSizeTakesSpringsSpelling() {
-    Map<String, String> spellings = Map.of("MS", "PT1S", "DURATION", "PT1S", "BYTES", "1KB");
+  void everySizeTakesSpringsSpelling() {
     for (Flag flag : Flag.values()) {
-      String given = spellings.get(flag.placeholder());
-      if (given != null) {
-        assertThat(member(properties(Map.of("balsa.member." + flag.key(), given))))
-            .doesNotContainValue(given);
+      if (flag.placeholder().equals("BYTES")) {
+        assertThat(member(properties(Map.of("balsa.member." + flag.key(), "1KB"))))
+            .containsValue("1024");
       }
     }
+  }
+
+  @Test
+  void theMemberReadsQuotesAndSpringsDurations() {
+    PropertySource<?> source =
+        variables(
+            Map.of(
+                "BALSA_MEMBER_MEMBERSHIP", "\"managed\"",
+                "BALSA_MEMBER_UPGRADE_DELAY", "'2d'",
+                "BALSA_MEMBER_ELECTION_TIMEOUT", "PT2S"));
+
+    MemberConfig config = BalsaOptionsAccess.config(options(source));
+
+    assertThat(of(source).isManaged()).isTrue();
+    assertThat(config.managed().orElseThrow().settings().upgradeDelayMillis())
+        .isEqualTo(172_800_000);
+    assertThat(config.timing().electionMillis()).isEqualTo(2_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BALSA_SEEDS, a, 1",
+    "balsa.seeds, a, 1",
+    "balsa.seeds[0], a, 1",
+    "balsa.member.seeds, '', 0",
+    "balsa.member.seeds, ${SEEDS:}, 0"
+  })
+  void seedsThatDoNotArriveAreAWarning(String name, String value, int hints) {
+    Map<String, Object> given = Map.of(name, value);
+    PropertySource<?> seeds = name.startsWith("BALSA") ? variables(given) : properties(given);
+    PropertySource<?> mode =
+        new MapPropertySource("mode", Map.of("balsa.member.membership", "managed"));
+
+    assertThat(BalsaOptionsAccess.config(options(seeds, mode)).review().doubts())
+        .singleElement()
+        .asString()
+        .startsWith("seeds is empty");
+    assertThat(of(seeds, mode).warnings())
+        .hasSize(hints)
+        .allMatch(line -> line.contains("balsa.member.seeds"));
+    assertThat(BalsaOptionsAccess.config(options(seeds)).review().warnings()).isEmpty();
+  }
+
+  @Test
+  void anApplicationMayPassItsOwnVariableOn() {
+    PropertySource<?> own = variables(Map.of("BALSA_SEEDS", "a"));
+    PropertySource<?> passed = properties(Map.of("balsa.member.seeds", "${BALSA_SEEDS}"));
+
+    assertThat(member(own, passed)).isEqualTo(Map.of("seeds", "a"));
+    assertThat(of(own, passed).warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"off, 1", "2.50, 1", "\"off\", 0", "3, 0"})
+  void aZoneThatYamlHasConvertedIsAWarning(String zone, int warnings) throws IOException {
+    byte[] yaml = ("balsa.member.zone: " + zone).getBytes(StandardCharsets.UTF_8);
+
+    assertThat(
+            of(new YamlPropertySourceLoader().load("yaml", new ByteArrayResource(yaml)).get(0))
+                .warnings())
+        .hasSize(warnings);
   }
 
   @Test
