@@ -142,7 +142,12 @@ class LayeringTest {
           entry("engine", List.of("data", "raft.message", "mvcc..", "storage", "engine.request")),
           entry(
               "engine.ReplicaOptions",
-              List.of("data", "mvcc", "engine.machine", "engine.membership.ManagedSettings")),
+              List.of(
+                  "data",
+                  "mvcc",
+                  "engine.machine",
+                  "engine.membership.ManagedSettings",
+                  "engine.membership.Archive")),
           entry("engine.machine", List.of("data", "machine", "mvcc..")),
           entry(
               "engine.legacy",

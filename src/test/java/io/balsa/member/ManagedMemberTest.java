@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.RefusedException;
+import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.ClusterMember;
 import io.balsa.jdk.Hold;
@@ -18,7 +19,9 @@ import io.balsa.kit.Await;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
+import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,6 +36,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -291,27 +295,21 @@ class ManagedMemberTest {
     awaitVoters(List.of(all.get(0), all.get(1), c));
     assertThat(c.status().id()).isNotEqualTo(former);
     assertThat(value(c, "k")).isEqualTo("v");
-    assertThat(c.status().warnings().toString()).doesNotContain("copy-voted");
-  }
+    assertThat(c.status().warnings().toString()).doesNotContain("may be lost");
 
-  @Test
-  void anOldCopyThatHasVotedMakesTheClusterWarn() throws Exception {
-    List<BalsaMember> all = three();
-    all.get(2).close();
-    copy(directory.resolve("c"), directory.resolve("copy"));
-    all.get(0).close();
-    BalsaMember newer = start(settings("c", 2));
-    until("b has met its later run", LIMIT, () -> get(newer, "/readyz").statusCode() == 200);
-    all.get(1).close();
-    newer.close();
-    takeAway("c");
-    Files.move(directory.resolve("copy"), directory.resolve("c"));
-    BalsaMember a = start(List.of(settings("a", 0), settings("c", 2))).get(0);
-    until("a and the copy serve", LIMIT, () -> get(a, "/readyz").statusCode() == 200);
-
-    start(settings("b", 1));
-
-    until("it warns", LIMIT, () -> a.status().warnings().toString().contains("copy-voted"));
+    long cluster =
+        Long.parseUnsignedLong(
+            new JsonObject(get(c, "/v1/status").body()).getString("clusterId"), 16);
+    PeerQuestion voted =
+        new PeerQuestion.Enroll(cluster, "d", peerUrls.subList(3, 4), 77, true, true);
+    PeerDirectory peers = new PeerDirectory(vertx, Optional.empty(), 10_000);
+    until(
+        "the cluster warns of a copy that has voted",
+        LIMIT,
+        () -> {
+          peers.ask(peerUrls.get(0), voted).toCompletionStage().toCompletableFuture().join();
+          return c.status().warnings().toString().contains("may be lost");
+        });
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.request.Reply.Warning;
 import java.util.List;
 
 /** A disk that has lost anything makes a new member. */
@@ -62,6 +63,35 @@ enum DamageScenario implements ManagedScenario {
       world.instancesMin = 1;
 
       assertCloneJoins(world, world.deploy(1).get(0));
+    }
+  },
+
+  /** Only a learner has met the run that the copy lacks, and it returns after the election. */
+  COPY_THAT_HAS_VOTED_RAISES_A_WARNING {
+    @Override
+    public void play(ManagedWorld world) {
+      world.histories.goesOnWithoutWitness = true;
+      world.deploy(4);
+      List<SimHost> voters = world.voterHosts();
+      SimHost witness = world.learnerHosts().get(0);
+      SimHost host = voters.get(0);
+      voters.subList(1, 3).forEach(SimHost::stop);
+      SimDisk copy = world.copyAtRestart(host);
+      world.run(8);
+      witness.stop();
+      world.revert(host, copy);
+      voters.get(1).restart();
+      world.awaitReady(host);
+      voters.get(2).restart();
+      world.awaitReady(voters.get(2));
+
+      witness.restart();
+
+      world.settle();
+      world.hosts.forEach(each -> world.awaitWarning(each, Warning.COPY_VOTED, 1));
+      world.skipDay();
+      world.run(3);
+      assertThat(Statuses.warning(witness.engine().status(), Warning.COPY_VOTED)).isEmpty();
     }
   },
 

@@ -76,6 +76,9 @@ final class Histories {
   private History restored; // Null unless it waits for its first entry.
   private long restoredCluster;
 
+  /** Whether the run goes on beyond {@link Limit#NO_WITNESS}. */
+  boolean goesOnWithoutWitness;
+
   Histories(HostWorld world) {
     this.world = world;
   }
@@ -156,7 +159,10 @@ final class Histories {
           witnessed == caller.disk.copiedUnder ? Limit.SILENT_ORIGINAL : Limit.NO_WITNESS);
     }
     SimProcess last = lastHeard.put(Seat.of(identity), caller);
-    if (last != null && !caller.disk.runs.contains(last) && !areApart(listener, caller, last)) {
+    if (last != null
+        && !goesOnWithoutWitness
+        && !caller.disk.runs.contains(last)
+        && !areApart(listener, caller, last)) {
       throw new Excluded(Limit.NO_WITNESS);
     }
     lastActive.put(caller.disk.runs.get(0), caller);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Who is a member, as the log decides it: the configuration of consensus, and the names and
@@ -104,6 +105,10 @@ public final class Membership {
   public String label(long member) {
     return Text.format(
         "%s (%x)", members.containsKey(member) ? members.get(member).name() : "member", member);
+  }
+
+  public String labels(List<Long> ids) {
+    return ids.stream().map(this::label).collect(Collectors.joining(", "));
   }
 
   public boolean isVoter(long member) {

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 
 /**
  * One decision of the {@link Steward}: the facts that its rules share, the choice of a successor,
@@ -204,7 +203,7 @@ final class Turn {
   }
 
   String labels(List<Long> ids) {
-    return ids.stream().map(this::label).collect(Collectors.joining(", "));
+    return membership.labels(ids);
   }
 
   /** The voter timeout, for messages. */

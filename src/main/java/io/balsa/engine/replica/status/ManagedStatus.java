@@ -10,7 +10,6 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.Warning;
 import io.balsa.raft.message.ConfState;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -88,13 +87,9 @@ final class ManagedStatus {
     return configuration.isJoint()
         ? Text.format(
             "; the voters are being changed, so a quorum needs a majority of %s, and one of %s",
-            labels(membership, configuration.votersOutgoing()),
-            labels(membership, configuration.voters()))
+            membership.labels(configuration.votersOutgoing()),
+            membership.labels(configuration.voters()))
         : "";
-  }
-
-  private static String labels(Membership membership, List<Long> ids) {
-    return ids.stream().map(membership::label).collect(Collectors.joining(", "));
   }
 
   private static String obstacle(ReplicaState state) {
