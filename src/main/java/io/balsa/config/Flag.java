@@ -74,7 +74,7 @@ public enum Flag {
       "24h",
       "DURATION",
       "How long an upgrade of Balsa can be rolled back, before the cluster version rises"),
-  /** {@link ManagedConfig#restoreFrom}. */
+  /** {@link ManagedSettings#restore}. */
   RESTORE_FROM(
       null,
       "PATH[@DATE]",

@@ -2,7 +2,6 @@ package io.balsa.config;
 
 import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.ManagedSettings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,10 +12,8 @@ import java.util.Optional;
  *
  * @param seeds peer URLs, whose host names may each stand for many instances; empty with Hazelcast,
  *     and for an instance that is alone
- * @param restoreFrom a backup, or a directory of scheduled backups
  */
-public record ManagedConfig(
-    ManagedSettings settings, List<Endpoint> seeds, Optional<Path> restoreFrom) {
+public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
   // Without NODE: scripts around a manual member may have a variable of that name for other ends.
   private static final List<Flag> OWN_FLAGS =
       List.of(
@@ -101,8 +98,7 @@ public record ManagedConfig(
             RescueSettings.recovery(settings),
             SecretSetting.source(settings).isPresent(),
             mistakes),
-        seeds,
-        RescueSettings.restoreFrom(settings));
+        seeds);
   }
 
   private static List<Endpoint> seeds(Settings settings, List<String> peerUrls)

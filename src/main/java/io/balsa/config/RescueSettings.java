@@ -60,7 +60,7 @@ final class RescueSettings {
   }
 
   /** The path, which need not exist: the setting may stay in place when the backup is gone. */
-  static Optional<Path> restoreFrom(Settings settings) throws BadSettingException {
+  private static Optional<Path> restoreFrom(Settings settings) throws BadSettingException {
     Optional<Setting> given = settings.given(Flag.RESTORE_FROM);
     return given.isEmpty() ? Optional.empty() : Optional.of(pathOf(given.get()).meantPath());
   }

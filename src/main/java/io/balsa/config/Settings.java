@@ -74,12 +74,9 @@ public final class Settings {
     return settings.keepingQuotedName();
   }
 
-  /**
-   * Unless an earlier source has it. An empty flag or option stays, to be refused, but blank seeds
-   * get the same warning from every source.
-   */
+  /** Unless an earlier source has it. An empty flag or option stays, to be refused. */
   private void take(Flag flag, Setting setting) {
-    if (setting.value().isBlank() && (flag == Flag.SEEDS || isEmptyQuotes(setting))) {
+    if (setting.value().isBlank() && isEmptyQuotes(setting)) {
       blank.add(flag);
     } else {
       given.putIfAbsent(flag, setting);

@@ -133,8 +133,8 @@ final class BalsaProperties {
   MemberSettings member() {
     refuseAny(client, "member");
     MemberSettings settings = member(name -> true);
-    // The member warns of empty seeds, also in its status.
-    return member.isEmpty(SEEDS) || hasStraySeeds() ? settings.set(SEEDS, "") : settings;
+    // The member takes empty quotes for seeds that have not arrived, and warns in its status.
+    return member.isEmpty(SEEDS) || hasStraySeeds() ? settings.set(SEEDS, "\"\"") : settings;
   }
 
   /** Lines for the log, about member properties that may not say what was meant. */

@@ -146,7 +146,7 @@ class ManagedConfigTest {
       throws BadSettingException {
     MemberConfig config = managed("restore-from=" + value);
 
-    assertThat(config.managed().orElseThrow().restoreFrom()).contains(Path.of(path));
+    assertThat(settings(config).restore().orElseThrow().path()).isEqualTo(Path.of(path).toString());
     assertThat(settings(config).restores(NOW.toEpochMilli())).isEqualTo(today);
     assertThat(settings(config).restores(NOW.plusSeconds(3_600).toEpochMilli()))
         .isEqualTo(tomorrow);

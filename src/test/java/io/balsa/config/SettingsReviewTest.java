@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Directories;
 import java.nio.file.Files;
@@ -142,7 +143,8 @@ class SettingsReviewTest {
 
       assertThat(withData.dataDir()).isEqualTo(literal);
       assertThat(withBackups.backups().orElseThrow().directory()).isEqualTo(meant);
-      assertThat(restoring.managed().orElseThrow().restoreFrom()).contains(meant);
+      assertThat(restoring.managed().orElseThrow().settings().restore().orElseThrow().path())
+          .isEqualTo(meant.toString());
       for (MemberConfig config : new MemberConfig[] {withData, withBackups, restoring}) {
         assertThat(config.review().mistakes()).isEmpty();
         assertThat(config.review().doubts())
@@ -165,7 +167,7 @@ class SettingsReviewTest {
 
   @ParameterizedTest
   @CsvSource({
-    "SEEDS, '', seeds is empty",
+    
     "SEEDS, ' ', seeds is empty",
     "SEEDS, \"\", seeds is empty",
     "FOUND, 2027-01-05, seeds is not set despite",
@@ -189,16 +191,32 @@ class SettingsReviewTest {
 
   @ParameterizedTest
   @EnumSource
+  void emptySeedsAreRefusedUnlessTheSourceHasNoOtherWayToLeaveThemOut(Source source)
+      throws Exception {
+    Map<Flag, String> typed = Map.of(Flag.MEMBERSHIP, "managed", Flag.SEEDS, "");
+
+    if (source == Source.FLAGS || source == Source.OPTIONS) {
+      assertThatThrownBy(() -> source.read(typed, directory)).hasMessageContaining("must be 1 to");
+    } else {
+      assertThat(source.read(typed, directory).review().doubts())
+          .singleElement()
+          .asString()
+          .contains("seeds is empty");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void seedsAreNotMissedWhereNoneAreNeeded(Source source) throws Exception {
     Map<Flag, String> listed =
         Map.of(
             Flag.MEMBERSHIP, "managed",
-            Flag.SEEDS, "",
+            Flag.SEEDS, "''",
             Flag.ZONE, "west",
             Flag.INITIAL_CLUSTER, "a=http://127.0.0.1:1");
 
     assertThat(source.read(listed, directory).review().warnings()).isEmpty();
-    assertThat(source.read(Map.of(Flag.SEEDS, ""), directory).review().warnings()).isEmpty();
+    assertThat(source.read(Map.of(Flag.SEEDS, "''"), directory).review().warnings()).isEmpty();
     assertThat(source.read(Map.of(Flag.MEMBERSHIP, "managed"), directory).review().warnings())
         .isEmpty();
   }

@@ -58,6 +58,7 @@ final class ManagedWorld extends HostWorld {
   // The settings of the instances that are added from now on.
   int instancesMin = 3;
   int voters = 3;
+  List<String> mistakes = List.of();
   boolean lacksSeeds;
   boolean hasZones;
   boolean hasNodes;
@@ -114,7 +115,7 @@ final class ManagedWorld extends HostWorld {
         restore,
         recovery,
         true,
-        List.of());
+        mistakes);
   }
 
   /** Gives instances the present settings, for their next start. */

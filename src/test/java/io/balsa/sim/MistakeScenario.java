@@ -58,7 +58,9 @@ enum MistakeScenario implements ManagedScenario {
     public void play(ManagedWorld world) {
       String file = deployAndBackUp(world);
       world.restore = ObedientOperator.orderFor(world, "/typo.db", 0);
+      world.mistakes = List.of("a mistake");
       List<SimHost> stale = loseAll(world);
+      world.mistakes = List.of();
       world.restore = ObedientOperator.orderFor(world, "/other-typo.db", 1);
       SimHost later = world.add();
       world.run(15);

@@ -245,8 +245,9 @@ final class ManagedJoining implements Joining {
     }
     List<ClusterDescription> living =
         clusters.stream().filter(cluster -> cluster.pulse().isLed()).toList();
-    List<String> ids =
-        living.stream().map(cluster -> Long.toHexString(cluster.shownId())).distinct().toList();
+    // Members of release 0.5.0 may show another ID for the same cluster.
+    Map<Long, String> ids = new TreeMap<>();
+    living.forEach(cluster -> ids.put(cluster.clusterId(), Long.toHexString(cluster.shownId())));
     if (ids.size() != 1) {
       return describe(
           PAUSE_MILLIS,
@@ -255,7 +256,7 @@ final class ManagedJoining implements Joining {
               ? whyNotLiving(clusters, answers)
               : Text.format(
                   "waiting, because the clusters %s both answer: choose one, stop all instances of the other, and keep their data directories",
-                  String.join(" and ", ids)));
+                  String.join(" and ", ids.values())));
     }
     List<String> sponsors = survey.urlsOf(living);
     return ask(
@@ -349,16 +350,18 @@ final class ManagedJoining implements Joining {
               .orElse(""));
     }
     boolean isSettled = nowNanos - seenSinceNanos >= SETTLE_NANOS;
-    if (isSettled && !settings.mistakes().isEmpty()) {
+    Optional<Founding> plan = Optional.of(planOf(candidates.values()));
+    long clusterId = plan.get().clusterId();
+    // Beside another instance's restore it only joins, and so lets a rollout correct the mistake.
+    boolean founds = !plan.get().restores() || plan.get().includes(identity(clusterId));
+    if (isSettled && founds && !settings.mistakes().isEmpty()) {
       return refuseMistakes();
     }
-    Optional<Founding> plan = Optional.of(planOf(candidates.values()));
     boolean isAgreed =
         isSettled
             && self.plan().equals(plan)
             && candidates.values().stream().allMatch(each -> each.plan().equals(plan))
             && Set.copyOf(urlsOf(sight)).equals(answers.keySet());
-    long clusterId = plan.get().clusterId();
     // Its own answer shows the backup as it was a round ago.
     boolean isCurrent = candidates.get(self.run()).backup().equals(self.backup());
     if (isAgreed && isCurrent && plan.get().includes(identity(clusterId))) {

@@ -3,12 +3,17 @@ package io.balsa.engine.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.BackupLabel;
+import io.balsa.engine.Lineage;
+import io.balsa.engine.LogSummary;
+import io.balsa.engine.PeerInput;
+import io.balsa.raft.message.EntryId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -126,6 +131,32 @@ class FoundingObstaclesTest implements BackupView {
     assertThat(run(25, any -> IntStream.of(0))).doesNotContain("StatefulSet", "restore-from");
     assertThat(run(15, any -> IntStream.of(0)))
         .contains("podManagementPolicy", "restore-from=PATH@");
+  }
+
+  @Test
+  void membersOfTwoReleasesAreNotTakenForTwoClusters() {
+    start(1, ManagedSettings.FOUNDS_NEVER);
+    Sight seeds = new Sight(List.of(new Sight.Peer("", List.of(url(1), url(2)))), "", false);
+    instances.get(0).next(Map.of(), seeds, 0);
+    LogSummary upgraded = new LogSummary(8, Lineage.NONE, List.of(1L, 2L), List.of(), 1, 0, 0);
+
+    JoinStep step =
+        instances
+            .get(0)
+            .next(
+                Map.of(
+                    url(1), member(1, Optional.empty()), url(2), member(2, Optional.of(upgraded))),
+                seeds,
+                1);
+
+    assertThat(((JoinStep.Ask) step).question()).isInstanceOf(PeerQuestion.Enroll.class);
+  }
+
+  private static PeerAnswer member(long id, Optional<LogSummary> log) {
+    PeerInput.Pulse led =
+        new PeerInput.Pulse(
+            "t", 5, true, true, new EntryId(1, 5), Optional.empty(), log, Optional.empty());
+    return new ClusterDescription(7, id, List.of(), Set.of(), Set.of(), Set.of(), led);
   }
 
   @Test
