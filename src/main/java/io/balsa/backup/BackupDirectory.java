@@ -15,6 +15,7 @@ import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -98,37 +99,74 @@ final class BackupDirectory {
   /** Writes a backup, which gets its name once it is durable and has been read back. */
   BackupName write(Order order, Source source, Progress progress)
       throws IOException, StorageException {
-    create(directory);
-    Path member = dataDir.toRealPath().resolve("member");
-    if (directory.toRealPath().startsWith(member)) {
-      throw new StorageException("a symbolic link leads into " + member);
+    try (Draft draft = new Draft(order)) {
+      BackupName backup = draft.fill(source, progress);
+      draft.name(backup);
+      return backup;
     }
-    String writer = Text.format("balsa-%016x-%016x-", order.clusterId(), order.memberId());
-    for (String name : temporaryFiles()) {
-      if (name.startsWith(writer)) { // One process runs a member, and it writes one at a time.
-        delete(name);
+  }
+
+  /** A temporary file, which is deleted on closing unless it has got its name. */
+  final class Draft implements AutoCloseable {
+    private final Order order;
+    private final String writer;
+    private final String name;
+    private boolean exists;
+
+    Draft(Order order) {
+      this.order = order;
+      this.writer = Text.format("balsa-%016x-%016x-", order.clusterId(), order.memberId());
+      this.name = Text.format("%s%016x.tmp", writer, UUID.randomUUID().getLeastSignificantBits());
+    }
+
+    /** Writes, syncs and verifies the file. Returns the name that fits it. */
+    BackupName fill(Source source, Progress progress) throws IOException, StorageException {
+      create(directory);
+      Path member = dataDir.toRealPath().resolve("member");
+      if (directory.toRealPath().startsWith(member)) {
+        throw new StorageException("a symbolic link leads into " + member);
       }
-    }
-    String name = Text.format("%s%016x.tmp", writer, UUID.randomUUID().getLeastSignificantBits());
-    Path temporary = directory.resolve(name);
-    try {
+      for (String other : temporaryFiles()) {
+        if (other.startsWith(writer)) { // One process runs a member, and it writes one at a time.
+          delete(other);
+        }
+      }
+      Path temporary = directory.resolve(name);
+      exists = true;
       try (StoreFile file = files.create(temporary)) {
         deleteAbandoned(temporary);
-        fill(file, source, order.reserveBytes(), progress);
+        copy(source, file, order.reserveBytes(), progress);
       }
       EtcdBackupCheck.Found found = BackupFile.verify(temporary, progress);
-      BackupName backup = new BackupName(found.clusterId(), order.taken(), found.revision());
       progress.reached(0, 0);
-      files.renameDurably(temporary, directory.resolve(backup.fileName()));
-      return backup;
-    } catch (IOException | StorageException | RuntimeException | Error e) {
-      try {
-        delete(name);
-      } catch (IOException left) {
-        e.addSuppressed(left);
-      }
-      throw e;
+      return new BackupName(found.clusterId(), order.taken(), found.revision());
     }
+
+    void name(BackupName backup) throws StorageException {
+      try {
+        files.renameDurably(directory.resolve(name), directory.resolve(backup.fileName()));
+      } catch (IOException e) {
+        throw cannot("rename", e);
+      }
+      exists = false;
+    }
+
+    @Override
+    public void close() throws StorageException {
+      if (exists) {
+        delete(name);
+      }
+    }
+  }
+
+  /** The system's own reason, such as "Function not implemented", does not name the operation. */
+  private static StorageException cannot(String operation, IOException failure) {
+    String reason =
+        failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
+    return new StorageException(
+        Text.format(
+            "the directory cannot %s a file (%s); backup-dir needs a volume that can sync, rename and delete files",
+            operation, reason == null ? failure.getClass().getSimpleName() : reason));
   }
 
   private void create(Path missing) throws IOException {
@@ -155,13 +193,13 @@ final class BackupDirectory {
         if (nowMillis - writtenMillis > WRITE_MILLIS_MAX) {
           delete(name);
         }
-      } catch (IOException e) {
+      } catch (IOException | StorageException e) {
         // Its writer has finished, or it belongs to another user. Neither may cost this backup.
       }
     }
   }
 
-  private void fill(StoreFile file, Source source, long reserveBytes, Progress progress)
+  private void copy(Source source, StoreFile file, long reserveBytes, Progress progress)
       throws IOException, StorageException {
     boolean isBesideData = sharesSpaceWithData();
     SpaceReserve reserve = new SpaceReserve(files, directory, reserveBytes);
@@ -179,13 +217,21 @@ final class BackupDirectory {
       file.write(data.unsafeBuffer(), written);
       written += data.length();
       if (isBesideData && written - synced >= UNSYNCED_BYTES_MAX) {
-        file.force(false);
+        sync(file, false);
         synced = written;
       }
       progress.reached(written, written + part.remainingBytes());
     } while (!part.last());
     file.write(ByteBuffer.wrap(digest.digest()), written);
-    file.force(true);
+    sync(file, true);
+  }
+
+  private static void sync(StoreFile file, boolean metadata) throws StorageException {
+    try {
+      file.force(metadata);
+    } catch (IOException e) {
+      throw cannot("sync", e);
+    }
   }
 
   /** Deletes the {@link Listing#surplus}, and returns what is left. */
@@ -198,11 +244,13 @@ final class BackupDirectory {
     return list(verified.clusterId());
   }
 
-  private void delete(String name) throws IOException {
+  private void delete(String name) throws StorageException {
     try {
       files.delete(directory.resolve(name));
     } catch (NoSuchFileException e) {
       // Another member was faster.
+    } catch (IOException e) {
+      throw cannot("delete", e);
     }
   }
 

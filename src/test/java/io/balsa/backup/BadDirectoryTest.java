@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real member and real files, with faults in the calls to them, and a clock that can skip. */
 @Tag("extended")
@@ -188,6 +191,30 @@ class BadDirectoryTest {
 
     until(() -> state.overdue().isEmpty() && log.count("INFO", "works again") == 1);
     assertThat(state.last()).endsWith("-r9.db");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"renameDurably, rename", "force, sync", "delete, delete"})
+  void anOperationThatTheVolumeLacksIsNamed(String lacking, String verb) {
+    fault =
+        (method, arguments) -> {
+          if (method.equals(lacking)) {
+            throw new FileSystemException("a.tmp", "a.db", "Function not implemented");
+          }
+          return null;
+        };
+    deploy();
+
+    until(
+        () -> {
+          skippedMillis.addAndGet(1_000);
+          return log.count("WARN") > 0;
+        });
+
+    assertThat(log.find("WARN").get(0))
+        .endsWith(
+            "the directory cannot %s a file (Function not implemented);".formatted(verb)
+                + " backup-dir needs a volume that can sync, rename and delete files");
   }
 
   @Test
