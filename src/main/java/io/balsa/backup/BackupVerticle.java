@@ -38,6 +38,7 @@ final class BackupVerticle extends VerticleBase {
 
   private final BackupConfig config;
   private final BackupDirectory directory;
+  private final boolean expectsPeers;
   private final Addresses addresses;
   private final Supplier<Moment> clock;
   private final Consumer<BackupState> publish;
@@ -54,16 +55,19 @@ final class BackupVerticle extends VerticleBase {
   private DirectoryJob<?> job; // The newest one; null before the first.
   private DirectoryJob<?> stalled; // The last one that was counted as a failure.
   private Moment asked; // When the peers were last asked; null to ask them at once.
+  private long withoutReport; // The leader whose last answer had no backup state; 0 for none.
   private boolean isStopped;
 
   BackupVerticle(
       BackupConfig config,
       BackupDirectory directory,
+      boolean expectsPeers,
       Addresses addresses,
       Supplier<Moment> clock,
       Consumer<BackupState> publish) {
     this.config = config;
     this.directory = directory;
+    this.expectsPeers = expectsPeers;
     this.addresses = addresses;
     this.clock = clock;
     this.publish = publish;
@@ -105,7 +109,8 @@ final class BackupVerticle extends VerticleBase {
   }
 
   private void take(MemberStatus fresh) {
-    if (isStopped || fresh.clusterId() == 0) { // A managed member may wait for its cluster.
+    // A managed member may wait for its cluster, and a new cluster has no revision of its own yet.
+    if (isStopped || fresh.clusterId() == 0 || fresh.awaitsHistory()) {
       return;
     }
     if (status == null || status.clusterId() != fresh.clusterId()) {
@@ -127,7 +132,8 @@ final class BackupVerticle extends VerticleBase {
       askPeers();
     }
     if (leads(status)) {
-      placement.lead(schedule.listing(), followers().isEmpty(), isOnDataDisk, now);
+      boolean isAlone = followers().isEmpty() && !expectsPeers;
+      placement.lead(schedule.listing(), isAlone, isOnDataDisk, now);
     } else {
       placement.follow();
     }
@@ -154,11 +160,15 @@ final class BackupVerticle extends VerticleBase {
     if (status.leader() == null) {
       return "there is no leader to write one";
     }
-    return Text.format(
-        leads(status)
-            ? "%s has not finished writing one"
-            : "the leader %s reports none: check that it has backup-dir",
-        status.leader().name());
+    String leader = status.leader().name();
+    if (leads(status)) {
+      return leader + " has not finished writing one";
+    }
+    return withoutReport == leaderOf(status)
+        ? Text.format("the leader %s reports none: check that it has backup-dir", leader)
+        : Text.format(
+            "no new one has appeared in %s, and the leader %s does not answer in time",
+            directory, leader);
   }
 
   private BackupState state() {
@@ -186,8 +196,15 @@ final class BackupVerticle extends VerticleBase {
           .statusOf(Long.toHexString(member))
           .map(json -> PeerReport.of(json.toJsonObject(), status.clusterId()))
           .onComplete(answered -> unanswered.remove(member))
-          .onSuccess(found -> found.ifPresent(report -> heard(member, report)));
+          .onSuccess(found -> answered(member, found));
     }
+  }
+
+  private void answered(long member, Optional<PeerReport> report) {
+    if (member == leaderOf(status)) {
+      withoutReport = report.isEmpty() ? member : 0;
+    }
+    report.ifPresent(found -> heard(member, found));
   }
 
   private void heard(long member, PeerReport report) {
@@ -232,7 +249,7 @@ final class BackupVerticle extends VerticleBase {
 
   private record Look(Listing listing, boolean isOnDataDisk) {}
 
-  /** Keeps to the cluster that it began with: a restored or new one changes its ID once. */
+  /** Keeps to the cluster that it began with: a member may go on in another. */
   private final class Attempt {
     private final long clusterId = status.clusterId();
     private final Schedule own = schedule;
@@ -265,7 +282,7 @@ final class BackupVerticle extends VerticleBase {
           .transform(
               read -> {
                 // Ordinary during a start or an election, and no fault of the directory.
-                isPostponed = read.failed() || read.result().clusterId() != clusterId;
+                isPostponed = read.failed() || read.result().clusterId() != clusterId || read.result().awaitsHistory();
                 return isPostponed ? Future.succeededFuture() : act(found, read.result());
               });
     }

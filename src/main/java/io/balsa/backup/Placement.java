@@ -31,6 +31,7 @@ final class Placement {
    * This member leads. Without a follower to ask, only the file system can tell.
    *
    * @param own its directory
+   * @param isAlone whether it has no follower, and expects none
    */
   void lead(Listing own, boolean isAlone, boolean isOnDataDisk, Moment now) {
     BackupName newest = own.newest().orElse(null);
@@ -57,7 +58,10 @@ final class Placement {
     if (awaited == null) {
       return;
     }
-    hasWitness = true;
+    if (!hasWitness) { // It may have just started, and not have listed its directory yet.
+      hasWitness = true;
+      awaitedSince = now;
+    }
     Optional<BackupName> shared =
         itsNewest
             .filter(own.backups()::contains)

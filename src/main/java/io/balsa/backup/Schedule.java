@@ -95,6 +95,9 @@ final class Schedule {
     if (last == null || BackupName.OLDEST_FIRST.compare(backup, last) > 0) {
       last = backup;
       learned = now;
+      // Backups keep coming, even if each takes so long that the next is due when it appears.
+      dueSince = null;
+      overdue = age(backup, now.clockMillis()) <= ageMillisMax() ? "" : overdue;
     }
   }
 

@@ -18,16 +18,19 @@ public final class ScheduledBackups {
   private final Vertx vertx;
   private final Optional<BackupConfig> config;
   private final Path dataDir;
+  private final boolean expectsPeers;
   private volatile BackupState state = BackupState.UNKNOWN;
   private volatile String deployment; // Null unless it runs.
 
   /**
    * @param config empty for a member without backups
+   * @param expectsPeers whether others are about to join a cluster that begins with one member
    */
-  public ScheduledBackups(Vertx vertx, Optional<BackupConfig> config, Path dataDir) {
+  public ScheduledBackups(Vertx vertx, Optional<BackupConfig> config, Path dataDir, boolean expectsPeers) {
     this.vertx = vertx;
     this.config = config;
     this.dataDir = dataDir;
+    this.expectsPeers = expectsPeers;
   }
 
   /** Does not wait for the backup directory. */
@@ -40,7 +43,7 @@ public final class ScheduledBackups {
     return vertx
         .deployVerticle(
             new BackupVerticle(
-                config.get(), directory, addresses, ScheduledBackups::now, fresh -> state = fresh))
+                config.get(), directory, expectsPeers, addresses, ScheduledBackups::now, fresh -> state = fresh))
         .andThen(deployed -> deployment = deployed.result())
         .mapEmpty();
   }

@@ -85,7 +85,8 @@ public final class Member {
     this.discovery = discovery;
     this.context = vertx.getOrCreateContext();
     this.trap = new ErrorTrap(vertx, new Ending()::failed);
-    this.backups = new ScheduledBackups(vertx, config.backups(), config.dataDir());
+    boolean expectsPeers = config.managed().filter(it -> !it.settings().isAlone()).isPresent();
+    this.backups = new ScheduledBackups(vertx, config.backups(), config.dataDir(), expectsPeers);
   }
 
   /**

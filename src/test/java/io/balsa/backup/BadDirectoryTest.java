@@ -99,6 +99,7 @@ class BadDirectoryTest {
             new BackupVerticle(
                 new BackupConfig(backups, INTERVAL_MILLIS, 1),
                 new BackupDirectory(files, backups, root.resolve("data")),
+                /* expectsPeers= */ false,
                 member.addresses(),
                 () ->
                     new Moment(

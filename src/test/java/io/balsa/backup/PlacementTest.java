@@ -27,6 +27,7 @@ class PlacementTest {
   @Test
   void followersGetTwoMinutesToSeeABackup() {
     placement.lead(own, false, false, at(0));
+    placement.heardFollower(own, Optional.empty(), at(0));
 
     placement.heardFollower(own, Optional.empty(), at(120));
     assertThat(placement.place()).isEqualTo(Place.UNKNOWN);
@@ -36,10 +37,19 @@ class PlacementTest {
   }
 
   @Test
+  void aFollowerThatComesLateGetsItsTimeToo() {
+    placement.lead(own, false, false, at(0));
+
+    placement.heardFollower(own, Optional.empty(), at(500));
+
+    assertThat(placement.place()).isEqualTo(Place.UNKNOWN);
+  }
+
+  @Test
   void neitherAnOldCopyNorAFollowersOwnBackupCounts() {
     placement.lead(own, false, false, at(0));
 
-    placement.heardFollower(own, Optional.of(backup(0, 1)), at(200));
+    placement.heardFollower(own, Optional.of(backup(0, 1)), at(0));
     placement.heardFollower(own, Optional.of(backup(20, 3)), at(200));
 
     assertThat(placement.place()).isEqualTo(Place.LOCAL);

@@ -155,6 +155,28 @@ class ScheduleTest {
   }
 
   @Test
+  void aFollowerThatHearsNoLeaderIsContentWhileSlowBackupsAppear() {
+    for (long second = 0; second < 20_000; second += 100) { // Each is an interval old by then.
+      long begun = second / 1_500 * 1_500 - 3_600;
+      schedule.looked(listing(backup(begun, 1)), at(second));
+      assertThat(asFollower(at(second))).isEmpty();
+    }
+  }
+
+  @Test
+  void aRecentBackupInTheDirectoryEndsAFollowersWarning() {
+    asFollower(at(0));
+    schedule.looked(listing(backup(-9_000, 1)), at(0));
+    asFollower(at(0));
+    assertThat(asFollower(at(1_801))).isNotEmpty();
+
+    schedule.looked(listing(backup(-8_000, 2)), at(1_802));
+    assertThat(asFollower(at(1_802))).isNotEmpty();
+    schedule.looked(listing(backup(1_800, 3)), at(1_803));
+    assertThat(asFollower(at(1_803))).isEmpty();
+  }
+
+  @Test
   void aNewLeaderCountsABackupOnAFollowersDiskUnlessItIsFromTheFuture() {
     schedule.stalled("hangs", at(100));
 

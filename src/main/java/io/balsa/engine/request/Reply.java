@@ -402,12 +402,20 @@ public sealed interface Reply {
     /** Why a learner is not ready, unless it has a limit on voters. */
     public static final String NO_VOTER = "the member is not a voter";
 
+    /** Ends the reason why a member of a new or restored cluster is not ready at first. */
+    public static final String NO_HISTORY = " cluster has not begun its history yet";
+
     public MemberStatus {
       progress = List.copyOf(progress);
       machines = List.copyOf(machines);
       warnings = List.copyOf(warnings);
       live = List.copyOf(live);
       ready = List.copyOf(ready);
+    }
+
+    /** Whether the cluster is new or restored, and has no revision of its own yet. */
+    public boolean awaitsHistory() {
+      return ready.stream().anyMatch(reason -> reason.endsWith(NO_HISTORY));
     }
 
     /** Whether puts are refused because of the quota or the index's share of memory. */

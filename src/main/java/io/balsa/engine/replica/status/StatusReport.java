@@ -311,9 +311,7 @@ public final class StatusReport {
     }
     if (state.cluster().awaitsHistory()) {
       reasons.add(
-          state.membership().isManaged()
-              ? "the new cluster has not begun its history yet"
-              : "the restored cluster has not begun its history yet");
+          (state.membership().isManaged() ? "the new" : "the restored") + Reply.MemberStatus.NO_HISTORY);
     }
     MemberInfo own = state.options().self;
     MemberInfo listed = state.membership().members().get(own.id());
