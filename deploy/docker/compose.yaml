@@ -21,7 +21,7 @@ x-member: &member
     retries: 3
     start_period: 60s
   restart: unless-stopped
-  stop_grace_period: 30s
+  stop_grace_period: 45s
   mem_limit: 3200m
   read_only: true
   tmpfs:

@@ -44,8 +44,9 @@ spec:
     spec:
       # Service links could add variables that begin with BALSA_, like the settings.
       enableServiceLinks: false
-      # 5 s of preStop, Spring's drain of up to 30 s, during which the member hands over, and its stop.
-      terminationGracePeriodSeconds: 60
+      # 5 s of preStop, and up to 30 s for Spring's drain, 30 s for cancelled work, 15 s for a last
+      # backup and 10 s to stop. The member hands over during the drain.
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

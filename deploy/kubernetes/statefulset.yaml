@@ -25,8 +25,8 @@ spec:
       automountServiceAccountToken: false
       # Service links would add variables that begin with BALSA_, like the settings.
       enableServiceLinks: false
-      # 5 s of preStop, up to 10 s for the handover, and up to 10 s to stop.
-      terminationGracePeriodSeconds: 30
+      # 5 s of preStop, and up to 10 s for the handover, 15 s for a last backup and 10 s to stop.
+      terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

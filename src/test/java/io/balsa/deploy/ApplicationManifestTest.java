@@ -124,9 +124,9 @@ class ApplicationManifestTest {
         .containsExactly("sleep", "5");
     assertThat(container.getResources().getLimits()).containsKey("memory");
     for (String file : List.of(DEPLOYMENT, STATEFUL_SET)) {
-      // The pause, Spring's drain, the handover and the member's stop.
+      // The pause, Spring's drain, the wait for work, a last backup and the member's stop.
       assertThat(template(file).getSpec().getTerminationGracePeriodSeconds())
-          .isGreaterThan(5 + 30 + 10 + 10);
+          .isGreaterThanOrEqualTo(5 + 30 + 30 + 15 + 10);
     }
   }
 

@@ -91,7 +91,7 @@ class ComposeTest {
       assertThat(service.healthcheck().test())
           .containsExactly("CMD", image.healthCheck().get(0), "2379", "/readyz");
       assertThat(service.restart()).isEqualTo("unless-stopped");
-      assertThat(service.stopGracePeriod()).isEqualTo("30s");
+      assertThat(service.stopGracePeriod()).isEqualTo("45s");
       assertThat(service.readOnly()).isTrue();
       assertThat(service.tmpfs()).containsExactly("/tmp");
     }

@@ -182,7 +182,7 @@ class KubernetesTest {
     // The pause counts against the time that the server has to stop.
     assertThat(container.getLifecycle().getPreStop().getExec().getCommand())
         .containsExactly("sleep", "5");
-    assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThanOrEqualTo(30);
+    assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThan(5 + 10 + 15 + 10);
   }
 
   @Test

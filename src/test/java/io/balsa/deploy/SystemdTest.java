@@ -62,7 +62,7 @@ class SystemdTest {
   @Test
   void stopsAndRestartsAsTheServerDoes() {
     assertThat(unit.get("KillSignal")).isEqualTo("SIGTERM");
-    assertThat(Integer.parseInt(unit.get("TimeoutStopSec"))).isGreaterThanOrEqualTo(30);
+    assertThat(Integer.parseInt(unit.get("TimeoutStopSec"))).isGreaterThan(10 + 15 + 10);
     assertThat(unit.get("Restart")).isEqualTo("on-failure");
     assertThat(unit.get("RestartPreventExitStatus")).isEqualTo("2");
     assertThat(unit.get("SuccessExitStatus")).isEqualTo("143");
