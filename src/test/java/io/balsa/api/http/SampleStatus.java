@@ -12,7 +12,8 @@ public final class SampleStatus {
   private static final Reply.Member SELF =
       new Reply.Member(0xa1, "n1", List.of(), List.of(), false);
 
-  volatile List<String> notReady = List.of();
+  public volatile Reply.Member leader = SELF;
+  public volatile List<String> notReady = List.of();
   volatile long quotaBytes = 2L << 30;
   public volatile boolean indexFull;
   public volatile Reply.Agreement agreement = new Reply.Agreement(3, 38, List.of(), false);
@@ -27,7 +28,7 @@ public final class SampleStatus {
             0xc1,
             0xc1,
             SELF,
-            SELF,
+            leader,
             50,
             3,
             41,
