@@ -374,6 +374,7 @@ class LayeringTest {
   /** Who may use the {@code internal} packages of Vert.x: for contexts, close hooks and tracers. */
   private static final List<String> VERTX_INTERNAL_USERS =
       List.of(
+          "backup.LastBackup",
           "api.http.MethodOverride",
           "port.netty",
           "port.LazyApi",

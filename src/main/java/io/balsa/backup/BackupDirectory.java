@@ -1,8 +1,10 @@
 package io.balsa.backup;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
 import io.balsa.data.Sha256;
 import io.balsa.data.Text;
+import io.balsa.engine.backup.AppliedIndex;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.request.Reply;
@@ -34,6 +36,7 @@ final class BackupDirectory {
       Pattern.compile("balsa-[0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]{16}\\.tmp");
   // On the data disk, the log's fsync may have to wait for them.
   private static final long UNSYNCED_BYTES_MAX = 8 << 20;
+  private static final long RESERVE_BYTES_MIN = 256 << 20; // Well above that of the log.
 
   /** Gives the parts of one backup. */
   interface Source {
@@ -46,7 +49,14 @@ final class BackupDirectory {
    * @param taken the time for its name
    * @param reserveBytes must stay free if the directory is on the data disk
    */
-  record Order(long clusterId, long memberId, Instant taken, long reserveBytes) {}
+  record Order(long clusterId, long memberId, Instant taken, long reserveBytes) {
+    static Order of(Reply.MemberStatus writer, Instant taken) {
+      // Room for the next snapshot, and for rewriting the values.
+      long reserveBytes =
+          RESERVE_BYTES_MIN + writer.memory().indexBytes() + writer.store().inUseBytes();
+      return new Order(writer.clusterId(), writer.self().id(), taken, reserveBytes);
+    }
+  }
 
   private final FileSystem files;
   private final Path directory;
@@ -58,11 +68,37 @@ final class BackupDirectory {
     this.dataDir = dataDir;
   }
 
+  /** Why a call has failed, for people. */
+  static String reason(Throwable failure) {
+    return failure instanceof StorageException ? failure.getMessage() : failure.toString();
+  }
+
   Listing list(long clusterId) throws IOException {
+    return Listing.of(names(), clusterId);
+  }
+
+  List<BackupName> strayMarks(long clusterId) throws IOException {
+    return Listing.strayMarks(names(), clusterId);
+  }
+
+  private List<String> names() throws IOException {
     try {
-      return Listing.of(files.list(directory), clusterId);
+      return files.list(directory);
     } catch (NoSuchFileException e) { // The first backup creates it.
-      return Listing.EMPTY;
+      return List.of();
+    }
+  }
+
+  /** The log index of a backup's state; 0 if the file is gone or unreadable. */
+  long appliedIndex(BackupName backup) {
+    return appliedIndex(backup.fileName());
+  }
+
+  private long appliedIndex(String name) {
+    try (StoreFile file = files.openForRead(directory.resolve(name))) {
+      return AppliedIndex.of(file, file.size() - Sha256.BYTES);
+    } catch (IOException | MalformedException e) {
+      return 0;
     }
   }
 
@@ -85,15 +121,32 @@ final class BackupDirectory {
 
   /** The newest comes last: after a crash it still shows that the others must be pinned. */
   void pin(Listing listing, Progress progress) throws IOException, StorageException {
-    for (BackupName backup : listing.backups()) {
+    for (BackupName backup : listing.all()) {
       progress.reached(0, 0);
-      try {
-        files.create(directory.resolve(backup.fileName() + Listing.PIN)).close();
-      } catch (FileAlreadyExistsException e) {
-        // Another member was faster.
-      }
+      createEmpty(backup.fileName() + Listing.PIN);
     }
     files.syncDirectory(directory);
+  }
+
+  /** Marks a name as that of a last backup. False if it is marked already. */
+  boolean mark(BackupName backup) throws IOException {
+    return createEmpty(backup.fileName() + Listing.LAST);
+  }
+
+  /** False if another member was faster. */
+  private boolean createEmpty(String name) throws IOException {
+    try {
+      files.create(directory.resolve(name)).close();
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    }
+  }
+
+  /** Deletes a last backup, and only then its mark. */
+  void deleteMarked(BackupName backup) throws StorageException {
+    delete(backup.fileName());
+    delete(backup.fileName() + Listing.LAST);
   }
 
   /** Writes a backup, which gets its name once it is durable and has been read back. */
@@ -140,6 +193,10 @@ final class BackupDirectory {
       EtcdBackupCheck.Found found = BackupFile.verify(temporary, progress);
       progress.reached(0, 0);
       return new BackupName(found.clusterId(), order.taken(), found.revision());
+    }
+
+    long appliedIndex() {
+      return BackupDirectory.this.appliedIndex(name);
     }
 
     void name(BackupName backup) throws StorageException {

@@ -11,7 +11,6 @@ import io.balsa.engine.request.Reply.BackupState;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Request;
 import io.balsa.restore.BackupName;
-import io.balsa.storage.file.StorageException;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Instant;
@@ -34,7 +33,6 @@ final class BackupVerticle extends VerticleBase {
   private static final long TICK_MILLIS_MAX = 1_000;
   private static final long STALL_MILLIS_MAX = 60_000;
   private static final long STOP_MILLIS_MAX = 1_000; // For a job to delete its temporary file.
-  private static final long RESERVE_BYTES_MIN = 256 << 20; // Well above that of the log.
 
   private final BackupConfig config;
   private final BackupDirectory directory;
@@ -282,7 +280,10 @@ final class BackupVerticle extends VerticleBase {
           .transform(
               read -> {
                 // Ordinary during a start or an election, and no fault of the directory.
-                isPostponed = read.failed() || read.result().clusterId() != clusterId || read.result().awaitsHistory();
+                isPostponed =
+                    read.failed()
+                        || read.result().clusterId() != clusterId
+                        || read.result().awaitsHistory();
                 return isPostponed ? Future.succeededFuture() : act(found, read.result());
               });
     }
@@ -309,20 +310,15 @@ final class BackupVerticle extends VerticleBase {
                       LOG.warn(
                           "pinned the backups of an earlier cluster with this ID directory={} count={} newest={} currentRevision={}",
                           directory,
-                          found.backups().size(),
-                          found.newest().orElseThrow().fileName(),
+                          found.all().size(),
+                          found.all().get(found.all().size() - 1).fileName(),
                           current.revision())));
     }
 
     private Future<Void> write(MemberStatus current) {
       Moment start = clock.get();
       BackupDirectory.Order order =
-          new BackupDirectory.Order(
-              clusterId,
-              current.self().id(),
-              Instant.ofEpochMilli(start.clockMillis()),
-              // Room for the next snapshot, and for rewriting the values.
-              RESERVE_BYTES_MIN + current.memory().indexBytes() + current.store().inUseBytes());
+          BackupDirectory.Order.of(current, Instant.ofEpochMilli(start.clockMillis()));
       return onDirectory(
               running -> {
                 try (ReplicaSource source = new ReplicaSource(context, replica, running)) {
@@ -356,9 +352,7 @@ final class BackupVerticle extends VerticleBase {
         return;
       }
       if (failure != null) {
-        String reason =
-            explain(
-                failure instanceof StorageException ? failure.getMessage() : failure.toString());
+        String reason = explain(BackupDirectory.reason(failure));
         count(reason, own.failed(reason, clock.get()));
       } else if (own.succeeded()) {
         LOG.info("backup directory works again directory={}", directory);

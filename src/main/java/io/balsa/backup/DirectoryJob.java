@@ -26,6 +26,7 @@ final class DirectoryJob<T> implements Progress {
   private final Moment began;
   private final CompletableFuture<T> result = new CompletableFuture<>();
   private volatile Moment progressed;
+  private volatile long doneBytes;
   private volatile CompletableFuture<?> awaited = new CompletableFuture<>();
   private volatile boolean isCancelled;
 
@@ -60,6 +61,15 @@ final class DirectoryJob<T> implements Progress {
     return result.isDone() ? 0 : now.millisSince(progressed);
   }
 
+  /** As of its last progress. */
+  long doneBytes() {
+    return doneBytes;
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
   void cancel() {
     isCancelled = true;
     awaited.cancel(false);
@@ -68,6 +78,7 @@ final class DirectoryJob<T> implements Progress {
   @Override
   public void reached(long doneBytes, long totalBytes) throws StorageException {
     progressed = clock.get();
+    this.doneBytes = doneBytes;
     if (isCancelled) {
       throw new StorageException("the member is stopping");
     }

@@ -2,34 +2,60 @@ package io.balsa.backup;
 
 import io.balsa.restore.BackupName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The backups of one cluster in a directory, without pinned ones. Pure.
  *
- * @param backups {@link BackupName#OLDEST_FIRST}
+ * @param backups the scheduled ones, {@link BackupName#OLDEST_FIRST}
+ * @param last those of stopping voters. They count neither for the schedule nor as history
  */
-record Listing(List<BackupName> backups) {
+record Listing(List<BackupName> backups, List<BackupName> last) {
   /** A backup is pinned while a file has its name with this ending. */
   static final String PIN = ".keep";
 
-  static final Listing EMPTY = new Listing(List.of());
+  /** A file with a backup's name and this ending marks it as a last backup. */
+  static final String LAST = ".last";
+
+  static final Listing EMPTY = new Listing(List.of(), List.of());
 
   Listing {
     backups = backups.stream().sorted(BackupName.OLDEST_FIRST).toList();
+    last = List.copyOf(last);
   }
 
   static Listing of(List<String> fileNames, long clusterId) {
     Set<String> all = Set.copyOf(fileNames);
-    return new Listing(
+    Map<Boolean, List<BackupName>> byMark =
         fileNames.stream()
             .filter(name -> !all.contains(name + PIN))
             .flatMap(name -> BackupName.parse(name).stream())
             .filter(backup -> backup.clusterId() == clusterId)
-            .toList());
+            .collect(Collectors.partitioningBy(backup -> all.contains(backup.fileName() + LAST)));
+    return new Listing(byMark.get(false), byMark.get(true));
   }
 
+  /** The cluster's backups that have a {@link #LAST} mark, but no file. */
+  static List<BackupName> strayMarks(List<String> fileNames, long clusterId) {
+    return fileNames.stream()
+        .filter(name -> name.endsWith(LAST))
+        .map(name -> name.substring(0, name.length() - LAST.length()))
+        .filter(name -> !fileNames.contains(name))
+        .flatMap(name -> BackupName.parse(name).stream())
+        .filter(backup -> backup.clusterId() == clusterId)
+        .toList();
+  }
+
+  /** Both kinds, {@link BackupName#OLDEST_FIRST}. */
+  List<BackupName> all() {
+    return Stream.concat(backups.stream(), last.stream()).sorted(BackupName.OLDEST_FIRST).toList();
+  }
+
+  /** The newest scheduled backup. */
   Optional<BackupName> newest() {
     return newestUntil(Long.MAX_VALUE);
   }
@@ -47,7 +73,7 @@ record Listing(List<BackupName> backups) {
    * that is founded again begins at revision 1. They must be pinned before it overtakes them.
    */
   boolean isAheadOf(long revision) {
-    return newest().filter(backup -> backup.revision() > revision).isPresent();
+    return all().stream().anyMatch(backup -> backup.revision() > revision);
   }
 
   /**

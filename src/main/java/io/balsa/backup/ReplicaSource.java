@@ -44,14 +44,21 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
   public Reply.BackupPart next() throws StorageException {
     Request request =
         previous == null ? new Request.BackupOpen() : new Request.BackupNext(previous.backup());
-    CompletableFuture<Reply.BackupPart> part = new CompletableFuture<>();
+    previous = call(request, Reply.BackupPart.class);
+    return previous;
+  }
+
+  Reply.MemberStatus status() throws StorageException {
+    return call(new Request.Status(), Reply.Status.class).status();
+  }
+
+  private <R extends Reply> R call(Request request, Class<R> type) throws StorageException {
+    CompletableFuture<R> reply = new CompletableFuture<>();
     job.reached(0, 0); // A closed client must not open a backup.
     context.runOnContext(
         none ->
-            ask(replica, request, Reply.BackupPart.class)
-                .onComplete(part::complete, part::completeExceptionally));
-    previous = job.await(part, 2 * TIMEOUT_MILLIS);
-    return previous;
+            ask(replica, request, type).onComplete(reply::complete, reply::completeExceptionally));
+    return job.await(reply, 2 * TIMEOUT_MILLIS);
   }
 
   @Override

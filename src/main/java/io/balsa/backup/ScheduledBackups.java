@@ -5,6 +5,7 @@ import io.balsa.config.BackupConfig;
 import io.balsa.engine.request.Reply.BackupState;
 import io.balsa.engine.request.Reply.Warning;
 import io.balsa.storage.file.LocalFileSystem;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ public final class ScheduledBackups {
    * @param config empty for a member without backups
    * @param expectsPeers whether others are about to join a cluster that begins with one member
    */
-  public ScheduledBackups(Vertx vertx, Optional<BackupConfig> config, Path dataDir, boolean expectsPeers) {
+  public ScheduledBackups(
+      Vertx vertx, Optional<BackupConfig> config, Path dataDir, boolean expectsPeers) {
     this.vertx = vertx;
     this.config = config;
     this.dataDir = dataDir;
@@ -38,14 +40,33 @@ public final class ScheduledBackups {
     if (config.isEmpty()) {
       return Future.succeededFuture();
     }
-    BackupDirectory directory =
-        new BackupDirectory(new LocalFileSystem(), config.get().directory(), dataDir);
+    BackupDirectory directory = directory(config.get());
     return vertx
         .deployVerticle(
             new BackupVerticle(
-                config.get(), directory, expectsPeers, addresses, ScheduledBackups::now, fresh -> state = fresh))
+                config.get(),
+                directory,
+                expectsPeers,
+                addresses,
+                ScheduledBackups::now,
+                fresh -> state = fresh))
         .andThen(deployed -> deployment = deployed.result())
         .mapEmpty();
+  }
+
+  private BackupDirectory directory(BackupConfig given) {
+    return new BackupDirectory(new LocalFileSystem(), given.directory(), dataDir);
+  }
+
+  /**
+   * For a stopping member, after {@link #stop}; empty for a member without backups. Its time runs
+   * from now.
+   *
+   * @param engine the addresses of the replica itself
+   */
+  public Optional<LastBackup> last(Context context, Addresses engine) {
+    return config.map(
+        given -> new LastBackup(context, engine, directory(given), ScheduledBackups::now));
   }
 
   private static Moment now() {

@@ -139,7 +139,7 @@ final class Incarnation {
         () -> gate.foreign(System.nanoTime()),
         member::discoveryTrouble,
         member.warnings(),
-        member.backups());
+        member.backups()::state);
   }
 
   /** Completes when the member knows a leader, or after a short time without one. */
@@ -184,6 +184,11 @@ final class Incarnation {
       isStopping = true;
       verticles.beginStop();
     }
+  }
+
+  /** Hands leadership over and ends the raft loop. May precede {@link #stop}. */
+  Future<Void> leaveConsensus() {
+    return verticles.undeployRaft();
   }
 
   /** Hands leadership over, makes everything durable and gives the data directory back. */

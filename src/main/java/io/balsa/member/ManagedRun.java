@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import static io.balsa.bus.Steps.ifSucceeded;
 
+import io.balsa.backup.LastBackup;
 import io.balsa.bus.Addresses;
 import io.balsa.engine.disk.Healings;
 import io.balsa.engine.disk.ManagedDirectory;
@@ -52,6 +53,7 @@ final class ManagedRun implements Run, Incarnation.Events {
   private ManagedDirectory files; // Null until the directory is taken.
   private MemberData data; // Null but from its reading until the engine starts: it is large.
   private Optional<Discovered> discovered = Optional.empty();
+  private Optional<LastBackup> lastBackup = Optional.empty();
   private volatile Incarnation incarnation; // Null until the engine starts.
 
   private interface FileWork {
@@ -349,6 +351,22 @@ final class ManagedRun implements Run, Incarnation.Events {
   @Override
   public void beginStop() {
     incarnation.beginStop();
+  }
+
+  @Override
+  public void findLastBackupDue(Consumer<Boolean> then) {
+    lastBackup = member.backups().last(context, engine);
+    step(() -> lastBackup.map(LastBackup::isDue).orElse(Future.succeededFuture(false)), then);
+  }
+
+  @Override
+  public void leaveConsensus(Runnable then) {
+    step(incarnation::leaveConsensus, none -> then.run());
+  }
+
+  @Override
+  public void takeLastBackup(Runnable then) {
+    step(lastBackup.orElseThrow()::take, none -> then.run());
   }
 
   @Override

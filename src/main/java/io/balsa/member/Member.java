@@ -3,6 +3,7 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifFailed;
 import static io.balsa.bus.Steps.ifSucceeded;
 
+import io.balsa.backup.LastBackup;
 import io.balsa.backup.ScheduledBackups;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
@@ -52,6 +53,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Member {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+
+  /** The longest that a last backup delays the stop of a managed member. */
+  public static final long LAST_BACKUP_MILLIS_MAX = LastBackup.MILLIS_MAX;
 
   // For a disk that hangs.
   private static final long ABANDON_MILLIS_MAX = 2_000;
@@ -220,7 +224,7 @@ public final class Member {
                       bookings,
                       startDiscovery(),
                       this::warnings,
-                      backups::state);
+                      backups);
               life =
                   config.managed().isPresent()
                       ? new ManagedLife(member, new Ending())
@@ -342,8 +346,8 @@ public final class Member {
   }
 
   /**
-   * Waits for {@link #announceStop}, lets requests under way finish, hands leadership over, makes
-   * everything durable and gives the data directory back.
+   * Waits for {@link #announceStop}, lets requests under way finish, hands leadership over, takes a
+   * last backup if one is due, makes everything durable and gives the data directory back.
    */
   public Future<Void> stop() {
     return announceStop().compose(done -> stopAtOnce());

@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import static io.balsa.bus.Steps.ifFailed;
 
+import io.balsa.backup.ScheduledBackups;
 import io.balsa.bus.Placement;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
@@ -30,7 +31,6 @@ import java.util.function.Supplier;
  * @param config with the ports that were taken
  * @param discovery null if the configuration lists the members, or the member is alone
  * @param warnings of the parts that run beside the engine; any thread
- * @param backups empty if none are scheduled; any thread
  */
 record MemberContext(
     Vertx vertx,
@@ -41,7 +41,7 @@ record MemberContext(
     Bookings bookings,
     Discovery discovery,
     Supplier<List<Reply.Warning>> warnings,
-    Supplier<Optional<Reply.BackupState>> backups) {
+    ScheduledBackups backups) {
   MemberOptions options(Identity identity) {
     return new MemberOptions(config, identity, bookings);
   }

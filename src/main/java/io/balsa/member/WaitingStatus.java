@@ -40,7 +40,7 @@ final class WaitingStatus {
         List.of(),
         new Reply.Tolerance(Reply.Tolerance.NO_QUORUM, List.of()),
         new Reply.Management(
-            true, member.managed().foundsAlways(), false, List.of(), List.of(), Map.of()),
+            true, member.managed().foundsAlways(), false, false, List.of(), List.of(), Map.of()),
         Reply.Wal.NONE,
         new Reply.StoreSize(0, 0, 0, 0, 0, config.limits().quotaBytes(), 0),
         new Reply.Disk(0, 0, 0, false),

@@ -57,6 +57,8 @@ public final class MemberVerticles {
   private final SharedLoop sharedLoop = new SharedLoop();
   private volatile PeerVerticle peers;
   private volatile ReplicaVerticle replicaVerticle; // Null before the engine is deployed.
+  private volatile RaftVerticle raftVerticle; // As above.
+  private volatile Long raftEndedNanos; // Null unless it has ended before the others.
 
   /**
    * The verticles of a member.
@@ -171,14 +173,16 @@ public final class MemberVerticles {
     boolean isSeparate = Runtime.getRuntime().availableProcessors() >= PROCESSORS_OF_SEPARATE_LOOPS;
     return (isSeparate ? deploy(replicaVerticle) : deployShared(replicaVerticle))
         .compose(
-            done ->
-                deployShared(
-                    new RaftVerticle(
-                        new RaftLoop(
-                            raft, recovery.recovered(), recovery.replayed(), random.split(), out),
-                        bus.raft,
-                        tickMillis,
-                        failed)));
+            done -> {
+              raftVerticle =
+                  new RaftVerticle(
+                      new RaftLoop(
+                          raft, recovery.recovered(), recovery.replayed(), random.split(), out),
+                      bus.raft,
+                      tickMillis,
+                      failed);
+              return deployShared(raftVerticle);
+            });
   }
 
   /** Completes when the member knows a leader, or after some time without one. */
@@ -221,8 +225,22 @@ public final class MemberVerticles {
     }
   }
 
+  /** Ends the raft loop, after {@link #beginStop}. The replica still answers from its own state. */
+  public Future<Void> undeployRaft() {
+    return sharedLoop
+        .undeploy(raftVerticle)
+        .andThen(
+            done -> {
+              bus.raft.close(); // It would keep every message that nobody takes.
+              raftEndedNanos = System.nanoTime();
+            });
+  }
+
   /** Undeploys all, one after the other, the last deployed first. */
   public Future<Void> undeploy() {
+    if (raftEndedNanos != null) { // A last backup does not use up the time for the last snapshot.
+      replicaVerticle.prolongStop(System.nanoTime() - raftEndedNanos);
+    }
     Watchdog.remove(mailCheck); // A message to a verticle that has stopped is not lost.
     return deployments.undeploy().andThen(done -> endChecks()).andThen(done -> bus.engineStopped());
   }

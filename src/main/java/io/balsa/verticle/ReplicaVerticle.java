@@ -102,6 +102,14 @@ final class ReplicaVerticle extends VerticleBase {
     stopBegunNanos = System.nanoTime();
   }
 
+  /** Gives a stop in order so much more time. */
+  void prolongStop(long nanos) {
+    Long begunNanos = stopBegunNanos;
+    if (begunNanos != null) {
+      stopBegunNanos = begunNanos + nanos;
+    }
+  }
+
   @Override
   public Future<?> stop() {
     if (stopBegunNanos == null || turns.isOver()) {

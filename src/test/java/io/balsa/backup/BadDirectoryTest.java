@@ -14,6 +14,9 @@ import io.balsa.restore.BackupName;
 import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StoreFile;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -92,19 +95,34 @@ class BadDirectoryTest {
             }));
   }
 
-  private String deploy() {
+  private BackupDirectory directory() {
     FileSystem files = faulty(FileSystem.class, new LocalFileSystem());
+    return new BackupDirectory(files, backups, root.resolve("data"));
+  }
+
+  private Moment now() {
+    return new Moment(
+        System.currentTimeMillis() + skippedMillis.get(),
+        System.nanoTime() / 1_000_000 + skippedMillis.get());
+  }
+
+  private Future<Void> takeLast() {
+    Context context = vertx.getOrCreateContext();
+    Promise<Void> taken = Promise.promise();
+    LastBackup last = new LastBackup(context, member.addresses(), directory(), this::now);
+    context.runOnContext(none -> last.take().onComplete(taken));
+    return taken.future();
+  }
+
+  private String deploy() {
     return await(
         vertx.deployVerticle(
             new BackupVerticle(
                 new BackupConfig(backups, INTERVAL_MILLIS, 1),
-                new BackupDirectory(files, backups, root.resolve("data")),
+                directory(),
                 /* expectsPeers= */ false,
                 member.addresses(),
-                () ->
-                    new Moment(
-                        System.currentTimeMillis() + skippedMillis.get(),
-                        System.nanoTime() / 1_000_000 + skippedMillis.get()),
+                this::now,
                 fresh -> state = fresh)));
   }
 
@@ -245,6 +263,45 @@ class BadDirectoryTest {
     until(() -> bytesOfOpenBackups() == 0);
     server.release(100);
     until("the late job deletes its file, and names none", () -> files().isEmpty());
+  }
+
+  @Test
+  void aLastBackupWithoutProgressIsGivenUpAfterFiveSeconds() {
+    hangInTheFirstWrite();
+    Future<Void> taken = takeLast();
+    until(server::hasQueuedThreads);
+
+    skippedMillis.addAndGet(5_100);
+
+    await(taken);
+    assertThat(log.find("WARN")).singleElement().asString().contains("took no last", "no progress");
+    server.release(100);
+    until("the late job deletes its file, and names none", () -> files().isEmpty());
+  }
+
+  @Test
+  void aSlowLastBackupIsGivenUpAndLeavesThePreviousOne() {
+    await(takeLast());
+    List<String> previous = files();
+    await(member.client().put("k", "v"));
+    fault =
+        (method, arguments) -> {
+          if (method.equals("write")) {
+            skippedMillis.addAndGet(3_000);
+            if (skippedMillis.get() >= 15_000) {
+              server.acquireUninterruptibly();
+            }
+          }
+          return null;
+        };
+
+    Future<Void> taken = takeLast();
+    until(() -> log.count("WARN", "took no last backup", "longer than 15 s") == 1);
+    server.release(100);
+
+    await(taken);
+    until(() -> files().size() == 2);
+    assertThat(files()).containsExactlyInAnyOrderElementsOf(previous);
   }
 
   @Test

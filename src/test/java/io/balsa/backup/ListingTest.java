@@ -13,7 +13,7 @@ class ListingTest {
   }
 
   static Listing listing(BackupName... backups) {
-    return new Listing(List.of(backups));
+    return new Listing(List.of(backups), List.of());
   }
 
   @Test
@@ -25,6 +25,20 @@ class ListingTest {
         Listing.of(List.of(pinned, pinned + ".keep", other, "a.db", backup(2, 2).fileName()), 7);
 
     assertThat(found.backups()).containsExactly(backup(2, 2));
+  }
+
+  @Test
+  void aLastBackupIsNeitherHistoryNorTheNewestScheduledOne() {
+    List<String> names =
+        List.of(
+            backup(1, 1).fileName(), backup(2, 2).fileName(), backup(2, 2).fileName() + ".last");
+
+    Listing found = Listing.of(names, 7);
+
+    assertThat(found.newest()).contains(backup(1, 1));
+    assertThat(found.surplus(backup(3, 3), 2)).isEmpty();
+    assertThat(found.surplus(backup(3, 3), 1)).containsExactly(backup(1, 1));
+    assertThat(found.isAheadOf(1)).isTrue();
   }
 
   @Test

@@ -109,7 +109,9 @@ class ScheduledBackupsTest {
       until(() -> member.status().lastBackup().isPresent());
       assertThat(member.status().lastBackup()).contains(first.taken());
     }
-    assertThat(backups.toFile().list()).containsExactly(first.fileName());
+    BackupName last = list().get(1);
+    assertThat(backups.toFile().list())
+        .containsExactlyInAnyOrder(first.fileName(), last.fileName(), last.fileName() + ".last");
     Path file = backups.resolve(first.fileName());
     assertThat(Restoration.inspect(file).revision()).isEqualTo(first.revision());
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))

@@ -194,7 +194,8 @@ class RescueTest {
         LIMIT,
         () -> Files.exists(backups) && !withRevision(backups, revision).isEmpty());
     member.close();
-    return withRevision(backups, revision).get(0);
+    List<Path> oldestFirst = withRevision(backups, revision);
+    return oldestFirst.get(oldestFirst.size() - 1); // The last backup.
   }
 
   private static List<Path> withRevision(Path backups, long revision) {

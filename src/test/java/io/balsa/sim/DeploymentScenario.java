@@ -7,12 +7,14 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.RosterEntry.Kind;
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -270,6 +272,40 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
+  /** At once or one after another, while writes go on, and perhaps after a voter has failed. */
+  LAST_BACKUP_HAS_EVERY_ACKNOWLEDGED_WRITE {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = world.any(List.of(1, 3));
+      List<SimHost> hosts = world.deploy(world.instancesMin + world.random.nextInt(4));
+      List<Bytes> acknowledged = world.leader().disk.history.acknowledged;
+      List<ManagedProcess> runs =
+          hosts.stream().map(host -> (ManagedProcess) host.process).toList();
+      world.writeGapMillis = 10;
+      world.run(1);
+
+      if (hosts.size() >= 3 && world.random.nextInt(3) == 0) {
+        world.follower().stop();
+      }
+      int spreadMillis = world.any(List.of(1, 300, 3_000, 20_000));
+      world.running().stream()
+          .map(run -> run.host)
+          .forEach(host -> world.timeline.after(world.millis(spreadMillis), host::shutDown));
+      world.await("all exits", 34, () -> world.running().isEmpty());
+
+      EngineInsight.State newest =
+          runs.stream()
+              .filter(run -> run.hasTakenLastBackup)
+              .map(run -> run.engine.state())
+              .max(Comparator.comparingLong(EngineInsight.State::appliedIndex))
+              .orElseThrow();
+      assertThat(acknowledged).isNotEmpty().allMatch(newest.store()::contains);
+      world.writeGapMillis = 600;
+      hosts.forEach(SimHost::restart);
+      world.settle();
+    }
+  },
+
   ALL_RESTART {
     @Override
     public void play(ManagedWorld world) {
@@ -402,6 +438,7 @@ enum DeploymentScenario implements ManagedScenario {
     assertThat(world.failedWrites).isEmpty();
     assertThat(world.longestWriteNanos).as("longest write").isBetween(1L, WRITE_NANOS_MAX);
     assertThat(world.counts).doesNotContainKey("stopped without dismissal");
+    assertThat(world.counts).doesNotContainKey("last backup");
   }
 
   /** Deploys some instances, and stops all at about the same time. */

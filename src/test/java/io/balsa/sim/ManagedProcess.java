@@ -43,6 +43,7 @@ final class ManagedProcess extends SimProcess implements Run {
   private MemberStart start;
   private boolean asks = true;
   private boolean isReleasing;
+  boolean hasTakenLastBackup; // Of the state with which its engine ends.
 
   /** A run that has its port for so long before it answers. */
   ManagedProcess(SimHost host, ManagedInstance instance, ManagedProcess former, long openNanos) {
@@ -387,6 +388,24 @@ final class ManagedProcess extends SimProcess implements Run {
   @Override
   public void beginStop() {
     engine.toRaft(new RaftInput.Stopping());
+  }
+
+  @Override
+  public void findLastBackupDue(Consumer<Boolean> then) {
+    step(0, () -> then.accept(engine.isRunning() && engine.status().management().owesLastBackup()));
+  }
+
+  /** The backup takes no time here, so consensus ends with the release. */
+  @Override
+  public void leaveConsensus(Runnable then) {
+    step(0, then::run);
+  }
+
+  @Override
+  public void takeLastBackup(Runnable then) {
+    hasTakenLastBackup = true;
+    world.count("last backup");
+    step(0, then::run);
   }
 
   @Override

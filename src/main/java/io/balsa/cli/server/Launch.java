@@ -161,9 +161,7 @@ public final class Launch {
    * @throws Failure when one cannot start, or had to stop
    */
   void await(List<MemberConfig> configs, Runnable serving) throws Failure {
-    if (configs.stream().anyMatch(config -> config.managed().isPresent())) {
-      stopMax = STOP_MAX.plusMillis(ManagedSettings.HANDOVER_MILLIS_MAX);
-    }
+    stopMax = configs.stream().map(Launch::stopMax).max(Duration::compareTo).orElse(STOP_MAX);
     try {
       get(
           Future.all(
@@ -175,6 +173,15 @@ public final class Launch {
     } finally {
       stop();
     }
+  }
+
+  /** How long the stop of a member may take. The grace periods in {@code deploy} cover it. */
+  static Duration stopMax(MemberConfig config) {
+    return config.managed().isEmpty()
+        ? STOP_MAX
+        : STOP_MAX
+            .plusMillis(ManagedSettings.HANDOVER_MILLIS_MAX)
+            .plusMillis(config.backups().isPresent() ? Member.LAST_BACKUP_MILLIS_MAX : 0);
   }
 
   /** Stops all members, at the first call; true if that succeeded in time. */

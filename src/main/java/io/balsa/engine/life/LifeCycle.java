@@ -12,7 +12,8 @@ import java.util.Optional;
  * member, for a {@link RestartCause}, or after an {@link Error}, to read the state from disk again.
  *
  * <p>A graceful stop has three calls: {@link #announceStop}; after {@link Host#handedOver}, {@link
- * #beginStop}; and once the clients are drained, {@link #stop}.
+ * #beginStop}; and once the clients are drained, {@link #stop}, in which the last voters take a
+ * last backup.
  */
 public final class LifeCycle {
   // Long enough to join a running cluster, so that such a start ends with a serving member.
@@ -36,6 +37,8 @@ public final class LifeCycle {
     SERVING,
     /** It has announced its stop, and still serves. */
     HANDING_OVER,
+    /** It serves no more, and takes a last backup if one is due. */
+    BACKING_UP,
     /** Its run gives the directory back. */
     RELEASING,
     ENDED;
@@ -47,7 +50,8 @@ public final class LifeCycle {
         case WAITING, HEALING -> next == JOINING || next == RELEASING;
         case JOINING -> next == SERVING || next == RELEASING;
         case SERVING -> next == HANDING_OVER || next == RELEASING;
-        case HANDING_OVER -> next == RELEASING;
+        case HANDING_OVER -> next == BACKING_UP || next == RELEASING;
+        case BACKING_UP -> next == RELEASING;
         case RELEASING ->
             next == IDLE
                 || next == RECOVERING
@@ -232,7 +236,7 @@ public final class LifeCycle {
     }
   }
 
-  /** No further run begins. One that serves goes on, and any other is released. */
+  /** No further run begins. One that serves or backs up goes on, and any other is released. */
   public void forbidRuns() {
     isLastRun = true;
     if (state.serves()) {
@@ -240,7 +244,7 @@ public final class LifeCycle {
       return;
     }
     host.refuseCalls();
-    if (state.hasLiveRun()) {
+    if (state.hasLiveRun() && state != State.BACKING_UP) {
       release(Optional.empty(), this::end);
     } else if (state == State.IDLE) {
       end();
@@ -252,8 +256,26 @@ public final class LifeCycle {
     forbidRuns();
     if (state.serves()) {
       host.refuseCalls();
-      release(Optional.empty(), this::end);
+      Runnable release = () -> release(Optional.empty(), this::end);
+      if (state == State.HANDING_OVER) {
+        backUpIfLast(release);
+      } else { // Not a graceful stop.
+        release.run();
+      }
     }
+  }
+
+  /** Consensus ends first: a write that this voter helped to commit later would be in no backup. */
+  private void backUpIfLast(Runnable then) {
+    become(State.BACKING_UP);
+    run.findLastBackupDue(
+        isDue -> {
+          if (isDue) {
+            run.leaveConsensus(() -> run.takeLastBackup(then));
+          } else {
+            then.run();
+          }
+        });
   }
 
   /** The engine has learnt that the member was removed from its cluster. */
@@ -263,7 +285,11 @@ public final class LifeCycle {
         retire("the member was removed from its cluster");
       }
       completeStart();
-      stop();
+      forbidRuns();
+      if (state.hasLiveRun()) { // Without a last backup.
+        host.refuseCalls();
+        release(Optional.empty(), this::end);
+      }
       host.removed();
     }
   }

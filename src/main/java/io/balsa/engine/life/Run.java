@@ -91,6 +91,15 @@ public interface Run {
   /** Gives up leadership when it can; calls are still served. */
   void beginStop();
 
+  /** Says whether the member has a backup directory, and is one of the last voters to stop. */
+  void findLastBackupDue(Consumer<Boolean> then);
+
+  /** Hands leadership over, and then neither votes nor stores entries. The state stays readable. */
+  void leaveConsensus(Runnable then);
+
+  /** Backs up the member's own state. Goes on within a bounded time, also if that fails. */
+  void takeLastBackup(Runnable then);
+
   /** Refuses the calls under way, which would otherwise wait until they time out. */
   void refuseCalls();
 

@@ -104,11 +104,15 @@ final class ReadDesk implements ReplicaPart {
     return refusal;
   }
 
-  /** Without a majority there is no verdict, and a backup is needed most. */
+  /**
+   * Without a majority there is no verdict, and a backup is needed most. Nor is there one for the
+   * last backup of a stopping member, which has left consensus.
+   */
   private boolean tryBegin(Unchecked backup) {
     boolean mayBegin =
         checks.isTrusted(backup.index())
             || !state.knowsLeader()
+            || state.isLeaving()
             || state.nowNanos() - backup.untilNanos() >= 0;
     if (mayBegin) {
       unanswered.add(backup.asked(), backup.first());

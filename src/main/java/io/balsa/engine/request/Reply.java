@@ -334,6 +334,7 @@ public sealed interface Reply {
    * @param isManagedMember whether this member runs with {@code membership=managed}
    * @param foundsAlways whether it may found an empty cluster after a total loss
    * @param isManaged whether the cluster does: all its voters run in managed mode
+   * @param owesLastBackup whether this member is stopping, and no quorum is known to stay behind
    * @param roster the members that are not {@link MemberState#MANUAL}
    * @param steps the last ones, the oldest first
    * @param stepCounts in the cluster's life, by kind; empty while this member has no cluster
@@ -342,6 +343,7 @@ public sealed interface Reply {
       boolean isManagedMember,
       boolean foundsAlways,
       boolean isManaged,
+      boolean owesLastBackup,
       List<Member> roster,
       List<Step> steps,
       Map<String, Long> stepCounts) {

@@ -44,6 +44,7 @@ public final class SampleStatus {
                 true,
                 true,
                 true,
+                false,
                 List.of(
                     new Reply.Member(
                         0xa3,

@@ -85,6 +85,16 @@ class LaunchTest {
     assertThat(stopped).containsExactly("a");
   }
 
+  @Test
+  void onlyAManagedMemberWithBackupsGetsTimeForALastOne() throws Exception {
+    Map<Flag, String> flags = new HashMap<>(Map.of(Flag.BACKUP_DIR, "backups"));
+    assertThat(Launch.stopMax(MemberConfig.of(Settings.of(flags, Map.of())))).hasSeconds(10);
+    flags.put(Flag.MEMBERSHIP, "managed");
+    assertThat(Launch.stopMax(MemberConfig.of(Settings.of(flags, Map.of())))).hasSeconds(35);
+    flags.remove(Flag.BACKUP_DIR);
+    assertThat(Launch.stopMax(MemberConfig.of(Settings.of(flags, Map.of())))).hasSeconds(20);
+  }
+
   private void starts(String name) {
     Promise<Void> ended = Promise.promise();
     ends.put(name, ended);

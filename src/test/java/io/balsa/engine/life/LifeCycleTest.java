@@ -68,11 +68,44 @@ class LifeCycleTest {
     process.cycle.beginStop();
     assertThat(process.takeCalls()).containsExactly("handedOver", "endQuestions", "beginStop");
     process.cycle.stop();
-    assertThat(process.takeCalls()).containsSubsequence("refuseCalls", "release");
+    process.complete("findLastBackupDue", false);
+    assertThat(process.takeCalls())
+        .containsSubsequence("refuseCalls", "release")
+        .doesNotContain("takeLastBackup");
     process.complete("release", RELEASED);
     process.advance(60_000);
 
     assertThat(process.takeCalls()).containsExactly("ended");
+  }
+
+  @Test
+  void aLastVoterLeavesConsensusBacksUpAndOnlyThenReleases() {
+    serve();
+    process.cycle.announceStop();
+    process.cycle.dismissed(process.run);
+    process.cycle.stop();
+    process.takeCalls();
+
+    process.complete("findLastBackupDue", true);
+    assertThat(process.takeCalls()).containsExactly("leaveConsensus");
+    process.complete("leaveConsensus");
+    process.cycle.forbidRuns(); // As when Vert.x closes.
+    process.cycle.stop();
+    assertThat(process.takeCalls()).contains("takeLastBackup").doesNotContain("release");
+    process.complete("takeLastBackup");
+    process.complete("release", RELEASED);
+
+    assertThat(state()).isEqualTo(State.ENDED);
+  }
+
+  @Test
+  void aRemovedMemberTakesNoLastBackup() {
+    serve();
+    process.cycle.announceStop();
+
+    process.cycle.removed(process.run);
+
+    assertThat(process.takeCalls()).contains("release").doesNotContain("findLastBackupDue");
   }
 
   @Test

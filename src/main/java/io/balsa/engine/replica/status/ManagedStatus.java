@@ -3,6 +3,7 @@ package io.balsa.engine.replica.status;
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.LastVoters;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -35,6 +36,7 @@ final class ManagedStatus {
         settings.isPresent(),
         settings.filter(ManagedSettings::foundsAlways).isPresent(),
         membership.isManaged(),
+        owesLastBackup(state),
         membership.members().values().stream()
             .map(membership::toReply)
             .filter(member -> member.state() != Reply.MemberState.MANUAL)
@@ -43,6 +45,19 @@ final class ManagedStatus {
             .map(step -> new Reply.Step(step.clockMillis(), step.kind().label(), step.reason()))
             .toList(),
         counts);
+  }
+
+  /**
+   * A member that has never caught up in this run has acknowledged no write. It may even belong to
+   * a cluster that was replaced, whose backups must end where the successor began.
+   */
+  private static boolean owesLastBackup(ReplicaState state) {
+    return state.isLeaving()
+        && !state.isStopped()
+        && !state.isCatchingUp()
+        && !state.cluster().awaitsHistory()
+        && !state.cluster().divergedSince().containsKey(state.self())
+        && LastVoters.include(state.self(), state.membership(), state.knowsLeader());
   }
 
   /** Why the cluster of a managed member cannot look after itself; empty in manual mode. */

@@ -311,7 +311,8 @@ public final class StatusReport {
     }
     if (state.cluster().awaitsHistory()) {
       reasons.add(
-          (state.membership().isManaged() ? "the new" : "the restored") + Reply.MemberStatus.NO_HISTORY);
+          (state.membership().isManaged() ? "the new" : "the restored")
+              + Reply.MemberStatus.NO_HISTORY);
     }
     MemberInfo own = state.options().self;
     MemberInfo listed = state.membership().members().get(own.id());
