@@ -123,7 +123,7 @@ final class BackupDirectory {
   void pin(Listing listing, Progress progress) throws IOException, StorageException {
     for (BackupName backup : listing.all()) {
       progress.reached(0, 0);
-      createEmpty(backup.fileName() + Listing.PIN);
+      createEmpty(backup.fileName() + BackupName.PIN);
     }
     files.syncDirectory(directory);
   }

@@ -108,7 +108,7 @@ final class BackupVerticle extends VerticleBase {
 
   private void take(MemberStatus fresh) {
     // A managed member may wait for its cluster, and a new cluster has no revision of its own yet.
-    if (isStopped || fresh.clusterId() == 0 || fresh.awaitsHistory()) {
+    if (isStopped || fresh.clusterId() == 0 || fresh.management().awaitsHistory()) {
       return;
     }
     if (status == null || status.clusterId() != fresh.clusterId()) {
@@ -283,7 +283,7 @@ final class BackupVerticle extends VerticleBase {
                 isPostponed =
                     read.failed()
                         || read.result().clusterId() != clusterId
-                        || read.result().awaitsHistory();
+                        || read.result().management().awaitsHistory();
                 return isPostponed ? Future.succeededFuture() : act(found, read.result());
               });
     }

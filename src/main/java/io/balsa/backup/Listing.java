@@ -15,9 +15,6 @@ import java.util.stream.Stream;
  * @param last those of stopping voters. They count neither for the schedule nor as history
  */
 record Listing(List<BackupName> backups, List<BackupName> last) {
-  /** A backup is pinned while a file has its name with this ending. */
-  static final String PIN = ".keep";
-
   /** A file with a backup's name and this ending marks it as a last backup. */
   static final String LAST = ".last";
 
@@ -32,7 +29,7 @@ record Listing(List<BackupName> backups, List<BackupName> last) {
     Set<String> all = Set.copyOf(fileNames);
     Map<Boolean, List<BackupName>> byMark =
         fileNames.stream()
-            .filter(name -> !all.contains(name + PIN))
+            .filter(name -> !all.contains(name + BackupName.PIN))
             .flatMap(name -> BackupName.parse(name).stream())
             .filter(backup -> backup.clusterId() == clusterId)
             .collect(Collectors.partitioningBy(backup -> all.contains(backup.fileName() + LAST)));

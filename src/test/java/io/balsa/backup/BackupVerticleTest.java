@@ -75,12 +75,12 @@ class BackupVerticleTest {
 
   @Test
   void aLeaderBeginsNoBackupBeforeTheHistory() {
-    status.notReady = List.of("the new" + Reply.MemberStatus.NO_HISTORY);
+    status.awaitsHistory = true;
     deploy();
     until(() -> requests.size() >= 2);
     assertThat(requests).allMatch(Request.Status.class::isInstance);
 
-    status.notReady = List.of();
+    status.awaitsHistory = false;
 
     until(() -> requests.stream().anyMatch(Request.MemberList.class::isInstance));
   }

@@ -107,6 +107,30 @@ class YearTest {
     finish();
   }
 
+  /** With one backup directory, and with each order left in place. */
+  @Test
+  void threeDisastersAndAnOrderlyStop() throws IOException {
+    Map<String, String> settings = new HashMap<>(IS_TIMED ? DEFAULT_TIMERS : SHORT_TIMERS);
+    settings.putAll(Map.of("backup-dir", backups().toString(), "backup-interval", "5s"));
+    begin(false, settings);
+    scaleTo(3);
+    killAllAfterABackup();
+    fleet.configure(Map.of("min-instances", "3", "restore-from", backups() + "@" + tomorrow()));
+    replaceAll("restored the directory");
+    loseMajority();
+    killAllAfterABackup();
+    fleet.configure(Map.of("backup-interval", "1h"));
+    replaceAll("restored the directory by the same order");
+
+    awaitWrites(System.nanoTime());
+    long stopNanos = System.nanoTime();
+    fleet.stop(fleet.running());
+    long stoppedNanos = System.nanoTime();
+    givenUp = givenUp.or(put -> put.endNanos() > stopNanos && put.endNanos() < stoppedNanos);
+    replaceAll("restored the last backup");
+    finish();
+  }
+
   @Test
   void fullDisk() throws IOException {
     begin(false, DEFAULT_TIMERS);
@@ -380,8 +404,9 @@ class YearTest {
   private void loseMajority() throws IOException {
     List<Instance> instances = new ArrayList<>(fleet.running());
     Collections.shuffle(instances, random);
-    List<Instance> survivors = instances.subList(3, 5);
-    fleet.kill(instances.subList(0, 3));
+    int majority = instances.size() / 2 + 1;
+    List<Instance> survivors = instances.subList(majority, instances.size());
+    fleet.kill(instances.subList(0, majority));
     String order =
         Await.value(
             "a warning says how to recover",
@@ -399,31 +424,40 @@ class YearTest {
             .orElseThrow());
     fleet.configure(Map.of("recover", order));
     fleet.stop(survivors);
-    fleet.start(survivors);
-    fleet.add(1);
-    settled("recovered from two of five voters");
+    fleet.launch(survivors);
+    fleet.add(3 - survivors.size());
+    settled("recovered from %d of %d voters".formatted(survivors.size(), instances.size()));
     verify();
   }
 
-  private void loseAll() throws IOException {
-    long recovered =
+  private void replaceAll(String event) throws IOException {
+    fleet.add(3);
+    settled(event);
+    verify();
+  }
+
+  private static LocalDate tomorrow() {
+    return LocalDate.now(ZoneOffset.UTC).plusDays(1);
+  }
+
+  /** Returns the newest backup. */
+  private BackupName killAllAfterABackup() throws IOException {
+    long written =
         journalOf(fleet.running()).of("put").stream()
             .mapToLong(YearJournal.Line::number)
             .max()
             .orElseThrow();
-    until(
-        "the recovered cluster has a backup",
-        Fleet.LIMIT,
-        () -> newestBackup().revision() >= recovered);
+    until("the cluster has a new backup", Fleet.LIMIT, () -> newestBackup().revision() >= written);
     fleet.kill(fleet.running());
     BackupName newest = newestBackup();
     giveUpAfter(newest.revision());
+    return newest;
+  }
+
+  private void loseAll() throws IOException {
+    BackupName newest = killAllAfterABackup();
     fleet.configure(
-        Map.of(
-            "restore-from",
-            backups().resolve(newest.fileName())
-                + "@"
-                + LocalDate.now(ZoneOffset.UTC).plusDays(1)));
+        Map.of("restore-from", backups().resolve(newest.fileName()) + "@" + tomorrow()));
     List<Instance> empty = List.of(fleet.create(), fleet.create(), fleet.create());
     fleet.launch(empty);
     Instance founder =

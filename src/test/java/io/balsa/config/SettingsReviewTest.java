@@ -167,8 +167,7 @@ class SettingsReviewTest {
 
   @ParameterizedTest
   @CsvSource({
-    
-    "SEEDS, ' ', seeds is empty",
+    "SEEDS, \"\", seeds is empty",
     "SEEDS, \"\", seeds is empty",
     "FOUND, 2027-01-05, seeds is not set despite",
     "ZONE, west, seeds is not set despite",

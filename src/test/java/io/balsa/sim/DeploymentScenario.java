@@ -367,6 +367,18 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
+  SOLE_MEMBER_IS_READY_WHILE_IT_MAY_BE_ROLLED_BACK {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+
+      install(world, world.deploy(1), ClusterVersion.LATEST + 1);
+
+      world.skipDay();
+      awaitUpgrade(world);
+    }
+  },
+
   DEAD_LEARNER_HOLDS_BACK_NOTHING {
     @Override
     public void play(ManagedWorld world) {

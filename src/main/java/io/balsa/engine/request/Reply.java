@@ -335,6 +335,7 @@ public sealed interface Reply {
    * @param foundsAlways whether it may found an empty cluster after a total loss
    * @param isManaged whether the cluster does: all its voters run in managed mode
    * @param owesLastBackup whether this member is stopping, and no quorum is known to stay behind
+   * @param awaitsHistory whether the cluster is new or restored, and has no revision of its own yet
    * @param roster the members that are not {@link MemberState#MANUAL}
    * @param steps the last ones, the oldest first
    * @param stepCounts in the cluster's life, by kind; empty while this member has no cluster
@@ -344,6 +345,7 @@ public sealed interface Reply {
       boolean foundsAlways,
       boolean isManaged,
       boolean owesLastBackup,
+      boolean awaitsHistory,
       List<Member> roster,
       List<Step> steps,
       Map<String, Long> stepCounts) {
@@ -404,20 +406,12 @@ public sealed interface Reply {
     /** Why a learner is not ready, unless it has a limit on voters. */
     public static final String NO_VOTER = "the member is not a voter";
 
-    /** Ends the reason why a member of a new or restored cluster is not ready at first. */
-    public static final String NO_HISTORY = " cluster has not begun its history yet";
-
     public MemberStatus {
       progress = List.copyOf(progress);
       machines = List.copyOf(machines);
       warnings = List.copyOf(warnings);
       live = List.copyOf(live);
       ready = List.copyOf(ready);
-    }
-
-    /** Whether the cluster is new or restored, and has no revision of its own yet. */
-    public boolean awaitsHistory() {
-      return ready.stream().anyMatch(reason -> reason.endsWith(NO_HISTORY));
     }
 
     /** Whether puts are refused because of the quota or the index's share of memory. */

@@ -14,6 +14,7 @@ public final class SampleStatus {
 
   public volatile Reply.Member leader = SELF;
   public volatile List<String> notReady = List.of();
+  public volatile boolean awaitsHistory;
   volatile long quotaBytes = 2L << 30;
   public volatile boolean indexFull;
   public volatile Reply.Agreement agreement = new Reply.Agreement(3, 38, List.of(), false);
@@ -45,6 +46,7 @@ public final class SampleStatus {
                 true,
                 true,
                 false,
+                awaitsHistory,
                 List.of(
                     new Reply.Member(
                         0xa3,

@@ -4,7 +4,6 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.Archive;
-import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
@@ -115,12 +114,11 @@ public final class ClusterDuties {
     }
   }
 
-  /** A managed cluster gives its team time to take a release of the application back. */
   private boolean mayBeRolledBack(int version) {
-    long delayMillis = state.options().managed.map(ManagedSettings::upgradeDelayMillis).orElse(0L);
-    if (delayMillis == 0 || !state.membership().isManaged()) {
+    if (!state.delaysUpgrades()) {
       return false;
     }
+    long delayMillis = state.options().managed.orElseThrow().upgradeDelayMillis();
     OptionalLong since = state.membership().roster().upgradedSinceMillis(version);
     return since.isEmpty() || state.clockMillis() - since.getAsLong() < delayMillis;
   }

@@ -210,7 +210,14 @@ public final class ReplicaState {
   public boolean isRaisingVersionAlone() {
     return cluster().version() < options.release
         && view.isLeader()
-        && membership().members().size() == 1;
+        && membership().members().size() == 1
+        && !delaysUpgrades();
+  }
+
+  /** A managed cluster gives its team time to take a release of the application back. */
+  public boolean delaysUpgrades() {
+    return options.managed.filter(settings -> settings.upgradeDelayMillis() > 0).isPresent()
+        && membership().isManaged();
   }
 
   /** The id that clients see. */

@@ -37,6 +37,7 @@ final class ManagedStatus {
         settings.filter(ManagedSettings::foundsAlways).isPresent(),
         membership.isManaged(),
         owesLastBackup(state),
+        state.cluster().awaitsHistory(),
         membership.members().values().stream()
             .map(membership::toReply)
             .filter(member -> member.state() != Reply.MemberState.MANUAL)

@@ -312,7 +312,7 @@ public final class StatusReport {
     if (state.cluster().awaitsHistory()) {
       reasons.add(
           (state.membership().isManaged() ? "the new" : "the restored")
-              + Reply.MemberStatus.NO_HISTORY);
+              + " cluster has not begun its history yet");
     }
     MemberInfo own = state.options().self;
     MemberInfo listed = state.membership().members().get(own.id());
