@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.MachineClients.Call;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.examples.Bank;
 import io.balsa.examples.BankWithFees;
 import io.balsa.kit.Seed;
@@ -97,9 +98,11 @@ class MachineUpgradeTest {
     cluster.members().forEach(member -> restart(member, OLD));
     for (ServerProcess member : cluster.members()) {
       until(
-          member + " is at cluster version 5",
+          member + " has the latest cluster version",
           LIMIT,
-          () -> member.endpoint().get("/v1/status").json().getInteger("clusterVersion") == 5);
+          () ->
+              member.endpoint().get("/v1/status").json().getInteger("clusterVersion")
+                  == ClusterVersion.LATEST);
     }
     clients.awaitProgress(100);
 

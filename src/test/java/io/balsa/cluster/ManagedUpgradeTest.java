@@ -2,6 +2,7 @@ package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.kit.Await;
 import io.balsa.kit.Seed;
 import java.io.IOException;
@@ -55,6 +56,9 @@ class ManagedUpgradeTest {
       }
       assertThat(ids()).as("no member has given up its directory").isEqualTo(ids);
       awaitBackupOf(put("rolled out"));
+      assertThat(clusterVersions())
+          .as("within upgrade-delay")
+          .containsOnly(release.clusterVersion());
     }
 
     writer.finish();
@@ -70,12 +74,17 @@ class ManagedUpgradeTest {
     for (ServerProcess old : cluster.members()) {
       ServerProcess successor = cluster.prepareNewMember(old.name() + "-successor");
       successor.setDiscovery(seeds());
+      successor.addOption("--upgrade-delay=2s");
       successor.start();
       successor.awaitReady(LIMIT);
       assertThat(old.terminate()).as(old.logTail()).isZero();
       cluster.forget(old);
       writer.awaitProgress(50);
     }
+    Await.until(
+        "the cluster version rises after upgrade-delay",
+        LIMIT,
+        () -> clusterVersions().stream().allMatch(version -> version == ClusterVersion.LATEST));
     awaitBackupOf(put("replaced"));
 
     writer.finish();
@@ -104,6 +113,7 @@ class ManagedUpgradeTest {
     for (ClientPort member : cluster.endpoints()) {
       assertThat(member.get("/v1/kv/key").text()).isEqualTo("backed-up");
     }
+    assertThat(clusterVersions()).as("without a delay").containsOnly(ClusterVersion.LATEST);
     long restored = put("restored");
     assertThat(restored).as("fencing tokens go on rising").isGreaterThan(revision);
     awaitBackupOf(restored);
@@ -142,6 +152,12 @@ class ManagedUpgradeTest {
 
   private List<String> ids() {
     return cluster.members().stream().map(member -> member.status().orElseThrow().self()).toList();
+  }
+
+  private List<Integer> clusterVersions() {
+    return cluster.endpoints().stream()
+        .map(member -> member.get("/v1/status").json().getInteger("clusterVersion"))
+        .toList();
   }
 
   private BackgroundWriter startWriter() {

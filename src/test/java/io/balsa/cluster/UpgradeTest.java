@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.kit.Seed;
 import io.balsa.parity.JsonProgram;
 import io.vertx.core.json.JsonObject;
@@ -71,10 +72,11 @@ class UpgradeTest {
       }
     }
     until(
-        "the cluster version is 5",
+        "the cluster version is the latest",
         LIMIT,
         () ->
-            members.stream().allMatch(member -> Integer.valueOf(5).equals(clusterVersion(member))));
+            members.stream()
+                .allMatch(member -> Objects.equals(clusterVersion(member), ClusterVersion.LATEST)));
     callAndCompare("all upgraded");
     restartUnderCalls(members.get(0));
     callAndCompare("one restarted");

@@ -40,7 +40,8 @@ class LegacyMachinesTest {
       cluster.restart(id);
     }
     engines.ticks(50);
-    assertThat(cluster.status(engines.leader()).agreement().clusterVersion()).isEqualTo(5);
+    assertThat(cluster.status(engines.leader()).agreement().clusterVersion())
+        .isEqualTo(ClusterVersion.LATEST);
   }
 
   @Test

@@ -101,7 +101,8 @@ class WriteKindsTest {
     }
     engines.ticks(50);
 
-    assertThat(cluster.status(engines.leader()).agreement().clusterVersion()).isEqualTo(5);
+    assertThat(cluster.status(engines.leader()).agreement().clusterVersion())
+        .isEqualTo(ClusterVersion.LATEST);
     assertThat(cluster.call(addition("n", FIRST))).isEqualTo(added);
     assertThat(cluster.call(command("add", SECOND))).isEqualTo(ran);
   }

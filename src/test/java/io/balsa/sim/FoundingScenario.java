@@ -147,7 +147,8 @@ enum FoundingScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       List<SimHost> hosts = world.addManual(3);
-      int release = ClusterVersion.LATEST - world.random.nextInt(2);
+      int release =
+          world.random.nextInt(2) == 0 ? ClusterVersion.LATEST : ClusterVersion.MANAGED - 1;
       hosts.forEach(host -> host.release = release);
       hosts.forEach(world::awaitReady);
       List<Long> ids = hosts.stream().map(SimHost::memberId).toList();
