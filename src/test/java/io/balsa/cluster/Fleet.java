@@ -55,12 +55,20 @@ final class Fleet implements AutoCloseable {
   private final List<Instance> running = new ArrayList<>();
   private final List<Instance> all = new ArrayList<>();
 
+  private record Start(long launchNanos, long readyNanos) {}
+
   /** A name with its disk. Each start has another address. */
   final class Instance {
     final String name = "app-" + (all.size() + 1);
     final Path home = directory.resolve(name);
     private Place place;
     private Process process;
+    private final List<Start> starts = new ArrayList<>();
+
+    /** Whether it was starting at this time of {@link System#nanoTime}, and not ready yet. */
+    boolean wasStarting(long nanos) {
+      return starts.stream().anyMatch(it -> it.launchNanos() <= nanos && nanos <= it.readyNanos());
+    }
 
     Path disk() {
       return home.resolve("balsa-data");
@@ -175,8 +183,12 @@ final class Fleet implements AutoCloseable {
 
   /** Starts them at once, and waits until they are ready. */
   void start(List<Instance> instances) throws IOException {
+    long launchNanos = System.nanoTime();
     launch(instances);
-    instances.forEach(this::awaitReady);
+    for (Instance instance : instances) {
+      awaitReady(instance);
+      instance.starts.add(new Start(launchNanos, System.nanoTime()));
+    }
   }
 
   /** The same without waiting. */

@@ -381,8 +381,11 @@ class YearTest {
       }
     }
     settled("secured the cluster, and rotated its secret");
-    assertThat(journalOf(fleet.all()).during(sinceNanos, System.nanoTime()).of("failed")).isEmpty();
     for (Instance instance : fleet.all()) {
+      // The application calls as soon as its start returns, which may be before it has joined.
+      assertThat(journalOf(List.of(instance)).during(sinceNanos, System.nanoTime()).of("failed"))
+          .as("failed calls of %s while it was ready", instance)
+          .allMatch(call -> instance.wasStarting(call.beginNanos()));
       assertThat(instance.home.resolve("balsa.log")).content().doesNotContain(first, second);
     }
   }
