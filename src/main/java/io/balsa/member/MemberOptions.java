@@ -57,6 +57,7 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
                 new SplittableRandom(new SecureRandom().nextLong()))
             .withAlsoOn(config.listenPeerUrls().stream().skip(1).toList())
             .withPeerUrls(config.advertisePeerUrls())
+            .withManaged(config.managed().isPresent())
             // Appends in flight, or one read from the disk, and forwarded proposals.
             .withQueueBytes(config.budget().logBytes() / 4);
     return tls.peer().map(options::withTls).orElse(options);

@@ -14,8 +14,10 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -28,6 +30,7 @@ public final class TlsFailure {
   private static final String NO_TLS = "the other end speaks plain text, not TLS";
   private static final String GONE = "Connection closed while SSL/TLS handshake was in progress";
   private static final String CLOSED = "Connection was closed"; // The words of Vert.x.
+  private static final int DEPTH_MAX = 20; // Of causes, which may form a cycle.
 
   private TlsFailure() {}
 
@@ -36,7 +39,7 @@ public final class TlsFailure {
     String reason = null;
     String subject = "";
     int depth = 0;
-    for (Throwable cause = failure; cause != null && depth < 20; cause = cause.getCause()) {
+    for (Throwable cause = failure; cause != null && depth < DEPTH_MAX; cause = cause.getCause()) {
       depth++;
       if (cause instanceof NotSslRecordException) {
         return Optional.of(NO_TLS);
@@ -64,7 +67,7 @@ public final class TlsFailure {
    * @param tls whether the connection was to have it
    */
   public static Throwable ofConnecting(boolean tls, Throwable failure) {
-    if (!(failure instanceof VertxException) || !CLOSED.equals(failure.getMessage())) {
+    if (!isClosedEarly(failure)) {
       return failure;
     }
     return tls
@@ -72,6 +75,23 @@ public final class TlsFailure {
             "closed right after the handshake: the other end may have rejected a missing or"
                 + " untrusted client certificate; see its log")
         : new IOException("closed without a response: does the other end expect https?");
+  }
+
+  /** Whether a failure to connect looks like a refusal, but a port that closes can cause it too. */
+  public static boolean mayBeClosingPort(Throwable failure) {
+    return isClosedEarly(failure)
+        || (failure instanceof SSLException
+            && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(DEPTH_MAX)
+                .noneMatch(
+                    cause ->
+                        cause instanceof CertificateException
+                            || cause instanceof NotSslRecordException
+                            || cause instanceof SslHandshakeTimeoutException));
+  }
+
+  private static boolean isClosedEarly(Throwable failure) {
+    return failure instanceof VertxException && CLOSED.equals(failure.getMessage());
   }
 
   /** Not where the other end just went away, which is how load balancers ask who listens. */

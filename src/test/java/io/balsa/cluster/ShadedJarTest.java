@@ -233,9 +233,7 @@ class ShadedJarTest {
     Output output = runAsModule("static", application());
 
     assertThat(output.ok().lines()).contains("replicated v", "authenticated v");
-    // Vert.x warns, in two lines, if a peer is still starting when a connection to it ends.
-    String errors = output.err().replaceAll(".*HttpClientConnection\\R.*Connection evicted\\R", "");
-    assertThat(errors.lines()).allMatch(line -> line.startsWith("SLF4J"));
+    assertThat(output.err().lines()).allMatch(line -> line.startsWith("SLF4J"));
   }
 
   @Test

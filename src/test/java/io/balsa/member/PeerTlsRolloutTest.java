@@ -5,6 +5,9 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.PeerAnswer.Cause;
+import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.kit.Await;
@@ -15,11 +18,13 @@ import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
 import io.balsa.net.Certificates;
 import io.balsa.verticle.peer.PeerDirectory;
+import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -141,6 +146,23 @@ class PeerTlsRolloutTest {
             .transform(answer -> Future.succeededFuture(answer.succeeded())));
   }
 
+  private static void withoutTransportWarnings(Runnable step) {
+    try (LogLines peers = LogLines.warningsOf(PeerDirectory.class.getPackageName());
+        LogLines http = LogLines.warningsOf("io.vertx.core.http")) {
+      step.run();
+
+      assertThat(peers.find("")).isEmpty();
+      assertThat(http.find("")).isEmpty();
+    }
+  }
+
+  /** Why a process with these secrets gets no answer. */
+  private Cause causeAt(String url, String... secrets) throws GeneralSecurityException {
+    PeerDirectory asker =
+        new PeerDirectory(vertx, Optional.of(new SecretGuard(List.of(secrets)).tls()), 10_000);
+    return ((PeerAnswer.None) Await.await(asker.ask(url, new PeerQuestion.Describe()))).cause();
+  }
+
   private void awaitSeal() {
     whileWriting(
         members.get(0),
@@ -164,14 +186,20 @@ class PeerTlsRolloutTest {
 
       for (List<String> secrets :
           List.of(List.of(FIRST, SECOND), List.of(SECOND, FIRST), List.of(SECOND))) {
-        roll(i -> listed(i).set("cluster-secret", secrets).set("insecure-peers", true));
+        withoutTransportWarnings(
+            () -> roll(i -> listed(i).set("cluster-secret", secrets).set("insecure-peers", true)));
       }
+      assertThat(causeAt(urls.get(0), FIRST)).as("the asker refuses").isEqualTo(Cause.UNTRUSTED);
+      assertThat(causeAt(urls.get(0), FIRST, SECOND))
+          .as("the member refuses")
+          .isEqualTo(Cause.UNTRUSTED);
 
       assertThat(log.find("", "accepting plain text")).hasSize(3);
       assertThat(log.find("", "of enough length")).isEmpty();
     }
     assertThat(status(members.get(0))).doesNotContain("of enough length", "peers-insecure");
-    closeAll();
+    withoutTransportWarnings(this::closeAll);
+    assertThat(causeAt(urls.get(0), FIRST)).isEqualTo(Cause.ABSENT);
     try (Stream<Path> files = Files.walk(directory.resolve("n0"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
@@ -198,13 +226,13 @@ class PeerTlsRolloutTest {
     for (int i = 0; i < 3; i++) {
       MemberSettings fresh =
           managed("new" + i, (i + 3) % 4).set("cluster-secret", FIRST).set("insecure-peers", true);
-      whileWriting(
-          members.get(1),
+      Runnable replace =
           () -> {
             members.add(BalsaMember.start(fresh));
             awaitReady();
             members.remove(0).close();
-          });
+          };
+      withoutTransportWarnings(() -> whileWriting(members.get(1), replace));
     }
     awaitSeal();
 

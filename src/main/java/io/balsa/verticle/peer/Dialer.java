@@ -21,11 +21,13 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.tracing.TracingPolicy;
-import java.io.IOException;
+import java.net.ProtocolException;
+import java.nio.channels.ClosedChannelException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLHandshakeException;
@@ -38,6 +40,9 @@ import javax.net.ssl.SSLSession;
  *
  * <p>With a cluster secret it dials TLS whatever the URL says. While plain text is allowed, it
  * dials again without TLS if the other end has answered in plain text.
+ *
+ * <p>A server that refuses this member's certificate looks like one that is closing its port. So
+ * the dialer tries again at once: only a refusal happens twice.
  */
 final class Dialer {
   // Behind NAT the expected address is wrong, and must not hold up the name for long.
@@ -56,6 +61,8 @@ final class Dialer {
   private final HostLookup hosts;
   private final long connectTimeoutMillis;
   private final AtomicInteger turn = new AtomicInteger(); // Selects one of the addresses of a host.
+  private final Set<Future<HttpClientConnection>> attempts = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosed;
 
   /**
    * @param tls certificates of this member; empty if all URLs are cleartext
@@ -136,12 +143,26 @@ final class Dialer {
 
   private Future<HttpClientConnection> connect(
       HttpConnectOptions target, String address, boolean isTls) {
-    return client
-        .connect(
-            new HttpConnectOptions(target)
-                .setSsl(isTls)
-                .setServer(SocketAddress.inetSocketAddress(target.getPort(), address)))
+    HttpConnectOptions server =
+        new HttpConnectOptions(target)
+            .setSsl(isTls)
+            .setServer(SocketAddress.inetSocketAddress(target.getPort(), address));
+    return attempt(server)
+        .recover(
+            failure ->
+                TlsFailure.mayBeClosingPort(failure)
+                    ? attempt(server)
+                    : Future.failedFuture(failure))
         .recover(failure -> Future.failedFuture(explained(isTls, failure)));
+  }
+
+  private Future<HttpClientConnection> attempt(HttpConnectOptions server) {
+    if (isClosed) {
+      return Future.failedFuture(new ClosedChannelException());
+    }
+    Future<HttpClientConnection> attempt = client.connect(server);
+    attempts.add(attempt);
+    return attempt.andThen(done -> attempts.remove(attempt));
   }
 
   /** Vert.x reports a connection that is lost during the handshake as a failure of TLS. */
@@ -157,7 +178,7 @@ final class Dialer {
     Throwable meaning = TlsFailure.ofConnecting(isTls, failure);
     return isTls || meaning.equals(failure)
         ? meaning
-        : new IOException(
+        : new ProtocolException(
             "closed without a response: does the other end expect https, or a cluster secret?");
   }
 
@@ -222,7 +243,18 @@ final class Dialer {
     return client.updateSSLOptions(TlsMaterial.client(renewed.clientKey(), renewed.trust()));
   }
 
-  Future<Void> close() {
-    return Future.join(client.close(), hosts.close()).mapEmpty();
+  /**
+   * Closes all connections, once no attempt is under way. Vert.x warns "Connection evicted" if it
+   * closes one that still waits for the server's SETTINGS, and offers no handler before them.
+   *
+   * @param graceMillis the longest wait for those attempts
+   */
+  Future<Void> close(long graceMillis) {
+    isClosed = true;
+    return Future.join(
+            attempts.stream()
+                .map(each -> each.timeout(graceMillis, TimeUnit.MILLISECONDS))
+                .toList())
+        .transform(over -> Future.join(client.close(), hosts.close()).mapEmpty());
   }
 }

@@ -50,6 +50,18 @@ final class Handshakes {
     announceIfNot(before);
   }
 
+  /**
+   * Whether a member of this managed cluster looks for another member at this address, or is found
+   * at the address of another. That is usual after an instance was replaced.
+   */
+  boolean isAddressReused(Frame.Hello other, long expected) {
+    return options.isManaged()
+        && other.version() == Wire.VERSION
+        && other.clusterId() == options.clusterId()
+        && other.from() != options.memberId()
+        && (other.to() != options.memberId() || other.from() != expected);
+  }
+
   /** Whether a caller is judged even if its hello does not match. */
   boolean isOutsider(Frame.Hello caller) {
     return caller.version() == Wire.VERSION && gate.isOutsider(caller.greeting());

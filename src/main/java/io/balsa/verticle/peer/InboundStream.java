@@ -3,6 +3,7 @@ package io.balsa.verticle.peer;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.PeerGate.Verdict;
+import io.balsa.net.ForeignText;
 import io.balsa.wire.Frame;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -154,6 +155,10 @@ final class InboundStream {
       return;
     }
     warnings.warn(name(), "refused peer " + name() + ": " + refusal.reason());
+    endWith(refusal, status);
+  }
+
+  private void endWith(Frame.Refusal refusal, GrpcStatus status) {
     write(refusal);
     if (!over) {
       response.status(status).statusMessage(refusal.reason());
@@ -201,7 +206,13 @@ final class InboundStream {
     Optional<String> mismatch = handshakes.helloTo(hello.from()).mismatch(hello);
     if (mismatch.isPresent() && !handshakes.isOutsider(hello)) {
       write(handshakes.helloTo(hello.from()));
-      refuse(mismatch.get() + " (" + hello.name() + ")");
+      String reason = mismatch.get() + " (" + hello.name() + ")";
+      if (handshakes.isAddressReused(hello, hello.from())) {
+        LOG.debug("refused peer {}: {}", name(), ForeignText.of(reason));
+        endWith(new Frame.Refusal(reason), GrpcStatus.FAILED_PRECONDITION);
+      } else {
+        refuse(reason);
+      }
       return;
     }
     handshakes

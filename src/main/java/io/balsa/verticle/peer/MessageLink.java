@@ -32,6 +32,8 @@ final class MessageLink implements OutboundStream.Listener {
   private static final long REMOVED_WAIT_MILLIS = 60_000;
   // After some seconds, because the members of a cluster start at the same time.
   private static final int FAILURES_TOLD = 10;
+  // In units of the stall time: a minute, which is enough for a restart.
+  private static final int SILENCE_STALLS_MAX = 12;
 
   /** A message and its {@link Wire#sizeBytes}, which is expensive for many entries. */
   private record Queued(Message message, long bytes) {}
@@ -70,6 +72,10 @@ final class MessageLink implements OutboundStream.Listener {
   private long timer = -1;
   private long reportedNanos;
   private String lostUrl; // Of an open stream that failed, while it is unknown why; else null.
+  private boolean hasShutDown; // Whether the member ended the last open stream in order.
+  private boolean isAddressReused; // Whether another member has answered the current attempt.
+  private long silentSinceNanos = System.nanoTime();
+  private boolean hasWarnedOfSilence;
   private boolean isResting;
   private boolean isExcused;
   private boolean closed;
@@ -150,6 +156,9 @@ final class MessageLink implements OutboundStream.Listener {
 
   /** Sets whether the member is known to be gone or going, so that its silence is no news. */
   void excuse(boolean now) {
+    if (isExcused != now) {
+      silentSinceNanos = System.nanoTime();
+    }
     isExcused = now;
     resume();
   }
@@ -332,6 +341,7 @@ final class MessageLink implements OutboundStream.Listener {
   public void opened() {
     openedNanos = System.nanoTime();
     hasGivenUpAttempt = false;
+    hasWarnedOfSilence = false;
     lostUrl = null;
     lastEnd = Cause.FAILURE;
     counters.connected = true;
@@ -345,6 +355,7 @@ final class MessageLink implements OutboundStream.Listener {
 
   @Override
   public boolean accepts(Frame.Hello callee) {
+    isAddressReused = handshakes.isAddressReused(callee, member);
     return handshakes.answered(callee);
   }
 
@@ -371,29 +382,19 @@ final class MessageLink implements OutboundStream.Listener {
   @Override
   public void ended(Cause cause, String reason) {
     boolean wasOpen = counters.connected;
-    String url = ForeignText.of(streamUrl);
-    String text = ForeignText.of(reason);
     if (streamUrl.equals(counters.url)) {
-      counters.trouble = text;
+      counters.trouble = ForeignText.of(reason);
     }
     lastEnd = cause;
     if (wasOpen) {
+      hasShutDown = stream.isShutDown();
+      silentSinceNanos = System.nanoTime();
       report(); // Messages in transit may be lost.
     } else {
       dialer.doubt(streamUrl);
     }
     dropStream();
-    if (isExcused && cause != Cause.REMOVAL) {
-      LOG.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
-    } else if (!cause.isSilence()) {
-      warnings.warn(name(), "peer " + name() + " at " + streamUrl + ": " + reason);
-    } else if (wasOpen) {
-      LOG.warn("lost peer={} url={} reason=\"{}\"", name(), url, text);
-    } else if (failuresInRow == FAILURES_TOLD) {
-      LOG.warn("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
-    } else {
-      LOG.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
-    }
+    log(cause, wasOpen, reason);
     boolean lost = wasOpen && cause == Cause.FAILURE;
     if (lost) {
       lostUrl = streamUrl;
@@ -418,6 +419,31 @@ final class MessageLink implements OutboundStream.Listener {
     }
   }
 
+  /** An orderly stop, a restart and a replacement of the member cause no warning. */
+  private void log(Cause cause, boolean wasOpen, String reason) {
+    String url = ForeignText.of(streamUrl);
+    String text = ForeignText.of(reason);
+    boolean isOverdue =
+        System.nanoTime() - silentSinceNanos > SILENCE_STALLS_MAX * millis(options.stallMillis())
+            || (cause == Cause.HANG_UP && failuresInRow >= FAILURES_TOLD);
+    if (isExcused && cause != Cause.REMOVAL) {
+      LOG.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
+    } else if (!cause.isSilence() && !isAddressReused) {
+      warnings.warn(name(), "peer " + name() + " at " + streamUrl + ": " + reason);
+    } else if (wasOpen && hasShutDown) {
+      LOG.info("disconnected by peer={} url={}", name(), url);
+    } else if (wasOpen) {
+      LOG.warn("lost peer={} url={} reason=\"{}\"", name(), url, text);
+    } else if (isOverdue && !hasWarnedOfSilence) {
+      hasWarnedOfSilence = true;
+      LOG.warn("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
+    } else if (failuresInRow == FAILURES_TOLD) {
+      LOG.info("waiting for peer={} url={} reason=\"{}\"", name(), url, text);
+    } else {
+      LOG.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
+    }
+  }
+
   /**
    * A process has ended if the port that it served is closed. While it ends, the port may still
    * take a connection, which then fails.
@@ -425,7 +451,7 @@ final class MessageLink implements OutboundStream.Listener {
   private void checkGone(Cause cause) {
     if (cause == Cause.ABSENCE && streamUrl.equals(lostUrl)) {
       lostUrl = null;
-      if (!isExcused) {
+      if (!isExcused && !hasShutDown) {
         LOG.warn("process exited peer={} url={}", name(), ForeignText.of(streamUrl));
       }
       gone.run();
@@ -443,6 +469,7 @@ final class MessageLink implements OutboundStream.Listener {
       counters.url = streamUrl;
     }
     dialledNanos = System.nanoTime();
+    isAddressReused = false;
     hello = handshakes.helloTo(member);
     stream =
         new OutboundStream(
@@ -454,7 +481,7 @@ final class MessageLink implements OutboundStream.Listener {
     int rounds = Math.min(30, failuresInRow / Math.max(1, urls.size()));
     long wait =
         switch (lastEnd) {
-          case FAILURE, ABSENCE ->
+          case FAILURE, ABSENCE, HANG_UP ->
               Math.min(options.reconnectMaxMillis(), options.reconnectMinMillis() << rounds);
           case REFUSAL -> options.reconnectMaxMillis();
           case REMOVAL -> Math.max(REMOVED_WAIT_MILLIS, options.reconnectMaxMillis());

@@ -8,6 +8,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.GoAway;
 import io.vertx.core.http.HttpClientConnection;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
@@ -15,6 +16,7 @@ import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -60,6 +62,8 @@ final class OutboundStream {
     FAILURE,
     /** The connection was refused: no process listens at this address. */
     ABSENCE,
+    /** The other end has closed a connection in plain text at once: it may expect TLS. */
+    HANG_UP,
     /** The peer and this member are incompatible: a new attempt will hardly succeed. */
     REFUSAL,
     /** The cluster has removed this member: no new attempt will succeed. */
@@ -67,7 +71,7 @@ final class OutboundStream {
 
     /** Whether the peer did not answer, and may do so at any time. */
     boolean isSilence() {
-      return this == FAILURE || this == ABSENCE;
+      return this == FAILURE || this == ABSENCE || this == HANG_UP;
     }
   }
 
@@ -82,6 +86,7 @@ final class OutboundStream {
   private GrpcClientRequest<Buffer, Buffer> request;
   private boolean answered; // Since the last run of the timer.
   private Frame.Hello peer; // Null until the handshake.
+  private boolean isShutDown;
   private boolean over;
 
   /** Starts to connect. The listener is never called from within the constructor. */
@@ -110,6 +115,11 @@ final class OutboundStream {
   /** The hello of the peer; null before {@link Listener#opened}. */
   Frame.Hello peer() {
     return peer;
+  }
+
+  /** Whether the peer has ended the open stream in order, as it does when it stops. */
+  boolean isShutDown() {
+    return isShutDown;
   }
 
   /** Whether the owner should wait for {@link Listener#drained} before it writes more. */
@@ -155,12 +165,21 @@ final class OutboundStream {
       return;
     }
     connection.closeHandler(none -> end(Cause.FAILURE, "connection closed"));
+    connection.goAwayHandler(this::goAway);
     connection.exceptionHandler(
         failure -> end(Cause.FAILURE, "connection failed: " + text(failure)));
     GrpcClient.client(vertx, connection)
         .request(clientSide(method))
         .onFailure(failure -> end(Cause.FAILURE, "request failed: " + text(failure)))
         .onSuccess(this::greet);
+  }
+
+  /** Hangs up at once, because the peer's stop waits for that. */
+  private void goAway(GoAway frame) {
+    if (isOpen() && frame.getErrorCode() == 0) {
+      isShutDown = true;
+      end(Cause.FAILURE, "the peer has closed the connection");
+    }
   }
 
   private void greet(GrpcClientRequest<Buffer, Buffer> stream) {
@@ -264,6 +283,9 @@ final class OutboundStream {
   private static Cause cause(Throwable failure) {
     if (TlsFailure.reason(failure).isPresent()) {
       return Cause.REFUSAL;
+    }
+    if (failure instanceof ProtocolException) {
+      return Cause.HANG_UP;
     }
     return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException)
         ? Cause.ABSENCE

@@ -8,6 +8,8 @@ import io.balsa.net.ForeignText;
 import io.balsa.net.TlsFailure;
 import io.balsa.port.netty.ConnectedGrpcClient;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -31,6 +33,8 @@ final class PeerCall<Q, R, T> {
   }
 
   private static final long CONNECT_MILLIS_MIN = 1_000;
+  // After a timeout, for a connection to a busy peer to open, so that it can be closed in order.
+  private static final long CLOSE_GRACE_MILLIS = 10_000;
 
   private final Vertx vertx;
   private final String peerUrl;
@@ -38,6 +42,7 @@ final class PeerCall<Q, R, T> {
   private final Q question;
   private final Reader<R, T> reader;
   private final Promise<T> answer = Promise.promise();
+  private boolean isDialling = true;
 
   private PeerCall(
       Vertx vertx, String peerUrl, ServiceMethod<R, Q> method, Q question, Reader<R, T> reader) {
@@ -90,7 +95,13 @@ final class PeerCall<Q, R, T> {
     long connectMillis = Math.max(Math.min(timeoutMillis, CONNECT_MILLIS_MIN), timeoutMillis / 3);
     Dialer dialer = new Dialer(vertx, tls, connectMillis, false);
     vertx.runOnContext(none -> call.ask(dialer, timeoutMillis, answerBytesMax));
-    return call.answer.future().eventually(dialer::close);
+    return call.answer.future().eventually(() -> call.close(dialer));
+  }
+
+  /** The caller does not wait for a connection that is still opening. */
+  private Future<Void> close(Dialer dialer) {
+    Future<Void> closed = dialer.close(CLOSE_GRACE_MILLIS);
+    return isDialling ? Future.succeededFuture() : closed;
   }
 
   private void ask(Dialer dialer, long timeoutMillis, long answerBytesMax) {
@@ -100,11 +111,15 @@ final class PeerCall<Q, R, T> {
     answer.future().onComplete(done -> vertx.cancelTimer(timer));
     dialer
         .dial(peerUrl)
+        .andThen(done -> isDialling = false)
         .onFailure(this::failed)
         .onSuccess(connection -> request(dialer, connection, answerBytesMax));
   }
 
   private void request(Dialer dialer, HttpClientConnection connection, long answerBytesMax) {
+    if (answer.future().isComplete()) {
+      return;
+    }
     connection.closeHandler(none -> fail(Cause.ABSENT, "connection closed"));
     connection.exceptionHandler(this::failed);
     ConnectedGrpcClient.of(vertx, connection, answerBytesMax)
@@ -156,7 +171,9 @@ final class PeerCall<Q, R, T> {
             || failure instanceof UnknownHostException
             || failure instanceof ConnectTimeoutException
             || failure instanceof ClosedChannelException
-            || failure instanceof HttpClosedException;
+            || failure instanceof HttpClosedException
+            || (failure instanceof Http2Exception http2
+                && http2.error() == Http2Error.STREAM_CLOSED);
     if (gone) {
       fail(Cause.ABSENT, "cannot be reached: " + OutboundStream.text(failure));
     } else if (failure instanceof TimeoutException) { // Of the name server.

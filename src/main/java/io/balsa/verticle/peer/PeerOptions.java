@@ -19,6 +19,7 @@ import javax.net.ssl.SSLSession;
  * @param port port to listen on; 0 selects a free one, and a negative number opens none
  * @param alsoOn further addresses to listen on
  * @param peerUrls URLs of this member, sent to the others; may be empty
+ * @param isManaged whether {@code membership=managed}, where members take over addresses of others
  * @param tls empty for cleartext
  * @param queueBytesMax limit of the queue for one member; messages beyond it are dropped
  * @param batchBytesMax limit for several messages in one frame; a larger message gets its own frame
@@ -44,6 +45,7 @@ public record PeerOptions(
     int port,
     List<Endpoint> alsoOn,
     List<String> peerUrls,
+    boolean isManaged,
     Optional<Tls> tls,
     long queueBytesMax,
     int batchBytesMax,
@@ -104,6 +106,7 @@ public record PeerOptions(
         port,
         List.of(),
         List.of(),
+        false,
         Optional.empty(),
         Math.max(64L * MEBIBYTE, 4L * messageBytesMax),
         Math.min(MEBIBYTE / 8, messageBytesMax),
@@ -118,22 +121,27 @@ public record PeerOptions(
 
   /** A copy that listens on further addresses. */
   public PeerOptions withAlsoOn(List<Endpoint> more) {
-    return with(more, peerUrls, tls, queueBytesMax);
+    return with(more, peerUrls, isManaged, tls, queueBytesMax);
   }
 
   /** A copy with TLS. */
   public PeerOptions withTls(Tls own) {
-    return with(alsoOn, peerUrls, Optional.of(own), queueBytesMax);
+    return with(alsoOn, peerUrls, isManaged, Optional.of(own), queueBytesMax);
   }
 
   /** A copy with URLs of this member for the others. */
   public PeerOptions withPeerUrls(List<String> own) {
-    return with(alsoOn, own, tls, queueBytesMax);
+    return with(alsoOn, own, isManaged, tls, queueBytesMax);
+  }
+
+  /** A copy for a member with managed or manual membership. */
+  public PeerOptions withManaged(boolean managed) {
+    return with(alsoOn, peerUrls, managed, tls, queueBytesMax);
   }
 
   /** A copy whose queues hold so many bytes beside two of the largest messages. */
   public PeerOptions withQueueBytes(long bytes) {
-    return with(alsoOn, peerUrls, tls, bytes + 2L * messageBytesMax);
+    return with(alsoOn, peerUrls, isManaged, tls, bytes + 2L * messageBytesMax);
   }
 
   /** Whether this member's own URL is https. */
@@ -146,7 +154,11 @@ public record PeerOptions(
   }
 
   private PeerOptions with(
-      List<Endpoint> more, List<String> ownUrls, Optional<Tls> ownTls, long queueBytes) {
+      List<Endpoint> more,
+      List<String> ownUrls,
+      boolean managed,
+      Optional<Tls> ownTls,
+      long queueBytes) {
     return new PeerOptions(
         memberId,
         name,
@@ -155,6 +167,7 @@ public record PeerOptions(
         port,
         more,
         ownUrls,
+        managed,
         ownTls,
         queueBytes,
         batchBytesMax,

@@ -36,6 +36,7 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -252,7 +253,12 @@ public final class PeerPort {
 
   /** Closes the port and its calls. The data directory may be given back afterwards. */
   public Future<Void> close() {
-    return Future.join(servers.stream().map(HttpServer::close).toList())
+    return close(Duration.ZERO);
+  }
+
+  /** The same, but open calls get a GOAWAY and this time to end. */
+  Future<Void> close(Duration grace) {
+    return Future.join(servers.stream().map(server -> server.shutdown(grace)).toList())
         .<Void>mapEmpty()
         .eventually(
             () -> options.secret().map(SecretGuard::kept).orElseGet(Future::succeededFuture));

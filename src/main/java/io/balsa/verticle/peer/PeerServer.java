@@ -30,6 +30,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerResponse;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -237,8 +238,13 @@ final class PeerServer {
     return port.number();
   }
 
-  Future<Void> close() {
-    return replica == null ? port.close() : port.close().eventually(replica::close);
+  /**
+   * @param graceMillis for peers to read the GOAWAY and hang up. A reset could overtake it, and
+   *     would look like a crash
+   */
+  Future<Void> close(long graceMillis) {
+    return port.close(Duration.ofMillis(graceMillis))
+        .eventually(() -> replica == null ? Future.succeededFuture() : replica.close());
   }
 
   private final class MessageStreams implements InboundStream.Listener {

@@ -39,6 +39,7 @@ public final class PeerTransport {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
   private static final long STATUS_MILLIS = 1_000;
   private static final long VALUES_MILLIS = 2_500;
+  private static final long CLOSE_GRACE_MILLIS = 250;
   private static final int GUESTS_MAX = 64; // All members may be new to it, the leader among them.
 
   private final Traces traces;
@@ -160,7 +161,7 @@ public final class PeerTransport {
     transition.ifPresent(TransitionWatch::close);
     links.values().forEach(MessageLink::close);
     senders.values().forEach(SnapshotSender::cancel);
-    return Future.join(server.close(), dialer.close());
+    return Future.join(server.close(CLOSE_GRACE_MILLIS), dialer.close(CLOSE_GRACE_MILLIS));
   }
 
   /** Handles a message to {@link Addresses#peer}. */

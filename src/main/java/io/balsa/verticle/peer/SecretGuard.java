@@ -194,8 +194,6 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
     if (!reason.contains("the other end")) {
       return "it does not prove the cluster secret: " + reason;
     }
-    // With TLS 1.3, a refusal of the client may look like a port that is being closed.
-    return (reason.startsWith("closed") ? "it has just closed its port, or " : "")
-        + "it does not accept this member's cluster secret";
+    return "it does not accept this member's cluster secret";
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TimeLimits;
 import io.vertx.core.Future;
@@ -74,6 +75,21 @@ class PeerDirectoryTest {
                 describe(vertx, url, 200),
                 Cause.SLOW,
                 "peer " + url + ": no response within 200 ms"));
+  }
+
+  @Test
+  void closesAConnectionThatOpensAfterTheTimeoutWithoutAWarning() {
+    FaultyProxy proxy = FaultyProxy.start(vertx, TestPeer.start(vertx, 1).port());
+    proxy.freeze();
+    try (LogLines log = LogLines.warningsOf("io.vertx.core.http")) {
+      assertFails(
+          describe(vertx, proxy.url(), 500), Cause.SLOW, "peer " + proxy.url() + ": no response");
+
+      proxy.thaw();
+
+      until("closed", () -> proxy.ends() == 0);
+      assertThat(log.find("")).isEmpty();
+    }
   }
 
   @Test

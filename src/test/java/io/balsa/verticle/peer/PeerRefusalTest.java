@@ -134,6 +134,19 @@ class PeerRefusalTest {
   }
 
   @Test
+  void managedMembersWarnOfAReusedAddressOnlyAfterALongSilence() {
+    TestPeer one =
+        TestPeer.start(vertx, TestPeer.stallAfter(250, TestPeer.options(1)).withManaged(true));
+    TestPeer two = TestPeer.start(vertx, TestPeer.options(2).withManaged(true));
+
+    one.knows(Map.of(3L, List.of(two.url())));
+
+    until(() -> log.count("WARN", "cannot reach peer=3") == 1);
+    assertThat(log.find("DEBUG", "this member is 2, the peer expects 3")).isNotEmpty();
+    assertThat(log.find("WARN")).hasSize(1);
+  }
+
+  @Test
   void refusesItsOwnDouble() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);

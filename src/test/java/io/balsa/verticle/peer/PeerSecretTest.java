@@ -24,6 +24,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.spec.X509EncodedKeySpec;
@@ -186,6 +187,44 @@ class PeerSecretTest {
     PeerAnswer answer =
         await(
             new PeerDirectory(vertx, Optional.of(guard(Stage.MIXED, OURS).tls()), 20_000)
+                .ask("http://127.0.0.1:" + ending.actualPort(), new PeerQuestion.Describe()));
+
+    assertThat(((PeerAnswer.None) answer).cause())
+        .as("%s", answer)
+        .isEqualTo(PeerAnswer.Cause.ABSENT);
+  }
+
+  /** With TLS 1.3, the caller learns of a refusal only by the end of the connection. */
+  @Test
+  void aPeerThatRefusesTheSecretIsUntrustedEveryTime() throws Exception {
+    TestPeer behind = peer(1, guard(Stage.SEALED, OURS));
+    SecretGuard ahead = guard(Stage.SEALED, OTHER, OURS);
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(describe(ahead, behind))
+          .isEqualTo(
+              new PeerAnswer.None(
+                  PeerAnswer.Cause.UNTRUSTED,
+                  "peer " + behind.url() + ": it does not accept this member's cluster secret"));
+    }
+  }
+
+  @Test
+  void aPortThatClosesAfterTheHandshakeIsAbsentAndNotUntrusted() throws Exception {
+    PeerOptions.Tls tls = guard(Stage.SEALED, OURS).tls();
+    NetServerOptions options =
+        new NetServerOptions()
+            .setHost("127.0.0.1")
+            .setSsl(true)
+            .setUseAlpn(true)
+            .setKeyCertOptions(tls.key());
+    options.getSslOptions().setApplicationLayerProtocols(List.of("h2"));
+    NetServer ending = vertx.createNetServer(options);
+    await(ending.connectHandler(socket -> socket.handler(preface -> ending.close())).listen());
+
+    PeerAnswer answer =
+        await(
+            new PeerDirectory(vertx, Optional.of(tls), 20_000)
                 .ask("http://127.0.0.1:" + ending.actualPort(), new PeerQuestion.Describe()));
 
     assertThat(((PeerAnswer.None) answer).cause())

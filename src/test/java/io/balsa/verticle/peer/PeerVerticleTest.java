@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.engine.RaftInput;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TimeLimits;
@@ -327,6 +328,27 @@ class PeerVerticleTest {
     proxy.stop();
 
     until("reported", () -> one.count(new RaftInput.Gone(2)) == 1);
+  }
+
+  @Test
+  void warnsOfAPeerThatCrashesButNotOfOneThatStops() {
+    TestPeer one = TestPeer.start(vertx, 1);
+    TestPeer stopping = TestPeer.start(vertx, 2);
+    TestPeer crashing = TestPeer.start(vertx, 3);
+    FaultyProxy proxy = FaultyProxy.start(vertx, crashing.port());
+    one.knows(Map.of(2L, List.of(stopping.url()), 3L, List.of(proxy.url())));
+    one.awaitConnected(stopping);
+    one.awaitConnected(crashing);
+
+    try (LogLines log = LogLines.of(PeerOptions.class.getPackage())) {
+      stopping.stop();
+      proxy.stop();
+
+      until(() -> log.count("INFO", "waiting for peer") == 2);
+      assertThat(log.find("WARN", "peer=2")).isEmpty();
+      assertThat(log.find("WARN", "lost peer=3")).hasSize(1);
+      assertThat(log.find("WARN", "process exited peer=3")).hasSize(1);
+    }
   }
 
   @Test
