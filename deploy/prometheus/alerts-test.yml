@@ -812,3 +812,19 @@ tests:
             exp_annotations:
               summary: the loss of one node would end the quorum
               description: Run instances on at least three nodes. The warning in /v1/status names the node.
+
+  - name: a copy has voted
+    interval: 1m
+    input_series:
+      - series: balsa_warning{job="balsa",instance="n1",warning="copy-voted"}
+        values: 0 0 1 1
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BalsaCopyVoted
+      - eval_time: 2m
+        alertname: BalsaCopyVoted
+        exp_alerts:
+          - exp_labels: {job: balsa, severity: critical}
+            exp_annotations:
+              summary: a copy of a data directory has voted, so acknowledged writes may be lost
+              description: Compare the data with a backup. The warning in /v1/status has the time.

@@ -89,6 +89,13 @@ groups:
           summary: members of another cluster are in contact with this one
           description: >-
             The two share neither data nor locks, and clients may use both. Diagnose the cluster for the steps.
+      - alert: BalsaCopyVoted
+        expr: max by (job) (balsa_warning{warning="copy-voted"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: a copy of a data directory has voted, so acknowledged writes may be lost
+          description: Compare the data with a backup. The warning in /v1/status has the time.
       - alert: BalsaMemberSilent
         expr: balsa_answers == 0
         for: 1m
