@@ -17,6 +17,7 @@ import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
 import io.balsa.net.Certificates;
+import io.balsa.verticle.peer.AcceptedSecrets;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
@@ -158,8 +159,8 @@ class PeerTlsRolloutTest {
 
   /** Why a process with these secrets gets no answer. */
   private Cause causeAt(String url, String... secrets) throws GeneralSecurityException {
-    PeerDirectory asker =
-        new PeerDirectory(vertx, Optional.of(new SecretGuard(List.of(secrets)).tls()), 10_000);
+    SecretGuard guard = new SecretGuard(new AcceptedSecrets(List.of(secrets), List.of()));
+    PeerDirectory asker = new PeerDirectory(vertx, Optional.of(guard.tls()), 10_000);
     return ((PeerAnswer.None) Await.await(asker.ask(url, new PeerQuestion.Describe()))).cause();
   }
 
