@@ -65,12 +65,21 @@ record FoundingObstacles(
   }
 
   private Optional<String> silent(PeerAnswer.None none) {
-    return none.cause() == PeerAnswer.Cause.EMPTY
-        ? Optional.of(
-            Text.format("an instance runs without membership=managed (%s)", none.detail()))
-        : because(
-            Text.format("an instance that may have data does not answer (%s)", none.detail()),
-            "repair it, and do not delete it or its disk, which may have the last copy; take it out of the seeds only if it is gone for good");
+    return switch (none.cause()) {
+      case EMPTY ->
+          Optional.of(
+              Text.format("an instance runs without membership=managed (%s)", none.detail()));
+      case UNTRUSTED ->
+          because(
+              Text.format(
+                  "an instance that may have data refuses this one, or is refused (%s)",
+                  none.detail()),
+              "give this instance the settings of the running ones");
+      case ABSENT, SLOW, NOT_A_PEER ->
+          because(
+              Text.format("an instance that may have data does not answer (%s)", none.detail()),
+              "repair it, and do not delete it or its disk, which may have the last copy; take it out of the seeds only if it is gone for good");
+    };
   }
 
   private List<String> ofSettings() {

@@ -88,13 +88,17 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
     }
     List<String> refusals =
         of(PeerAnswer.None.class).stream()
-            .filter(none -> none.cause() == PeerAnswer.Cause.UNTRUSTED)
+            // To an instance that lacks the secret, a member that requires it seems to be no peer.
+            .filter(
+                none ->
+                    none.cause() == PeerAnswer.Cause.UNTRUSTED
+                        || none.cause() == PeerAnswer.Cause.NOT_A_PEER)
             .map(PeerAnswer.None::detail)
             .toList();
     if (!refusals.isEmpty() && mayElect(refusals.size())) {
       return Optional.of(
           Text.format(
-              "a majority of the voters may be running, but some do not agree with this instance on the cluster secret or on TLS; give this instance their settings (%s)",
+              "a majority of the voters may be running, but some do not agree with this instance on the cluster secret or on TLS; give this instance their settings, or stop what answers there if it is no instance (%s)",
               refusals.stream().limit(2).collect(Collectors.joining("; "))));
     }
     return members.stream()

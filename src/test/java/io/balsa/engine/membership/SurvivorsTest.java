@@ -83,7 +83,7 @@ class SurvivorsTest {
     silent(PeerAnswer.Cause.UNTRUSTED);
     assertRecovers(true);
 
-    silent(PeerAnswer.Cause.UNTRUSTED);
+    silent(PeerAnswer.Cause.NOT_A_PEER);
 
     assertRecovers(false);
     assertThat(survivors().advice(List.of())).contains("cluster secret", "peer 2", "peer 3");
