@@ -4,6 +4,7 @@ import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Roster;
 import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.Message;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,6 +64,11 @@ final class Conditions {
 
     Member(long id) {
       this.id = id;
+    }
+
+    /** A hung disk may keep it from ever following a leader, which then takes it for silent. */
+    boolean knowsLeader() {
+      return engine != null && engine.raft().leader() != Message.NOBODY;
     }
 
     boolean is(Condition expected, long forNanos) {

@@ -210,6 +210,7 @@ enum MistakeScenario implements ManagedScenario {
       alone.restart();
       world.run(35);
       assertThat(world.counts).containsEntry("recovered", 1);
+      world.hosts.forEach(host -> world.awaitWarning(host, Warning.FOREIGN_CLUSTER, 15));
 
       for (SimHost host : others) {
         host.restartInOrder(10 * Timeline.SECONDS);

@@ -382,6 +382,11 @@ final class SimStreams {
         dial(hello.from(), back);
       }
     }
+    if (ruling.verdict() == Verdict.REPLACED) {
+      caller.later(
+          world.latency(),
+          () -> stream.from.gate.wasReplacedBy(engine.identity.clusterId(), world.timeline.now()));
+    }
     boolean isGone = ruling.verdict() == Verdict.REMOVED || ruling.verdict() == Verdict.REPLACED;
     reply(stream, isGone ? null : helloTo(hello.from()), ruling);
   }

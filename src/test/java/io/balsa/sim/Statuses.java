@@ -81,6 +81,7 @@ final class Statuses {
     for (Member member : members) {
       Violation.unless(
           (member.condition != Condition.FULL && member.condition != Condition.HUNG)
+              || !member.knowsLeader()
               || warning(status, Warning.MEMBER_IMPAIRED).orElse("").contains(member.name),
           "%s does not warn that the disk of %s is %s",
           name,

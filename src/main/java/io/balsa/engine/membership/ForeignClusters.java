@@ -14,11 +14,14 @@ final class ForeignClusters {
 
   private final Map<Reply.Foreign, Long> seenNanos = new LinkedHashMap<>();
 
-  synchronized void seen(Greeting process, long nowNanos) {
-    forgetOld(nowNanos);
+  void seen(Greeting process, long nowNanos) {
     String name =
         Names.isName(process.name()) ? process.name() : Long.toHexString(process.member());
-    Reply.Foreign foreign = new Reply.Foreign(process.clusterId(), name);
+    seen(new Reply.Foreign(process.clusterId(), name), nowNanos);
+  }
+
+  synchronized void seen(Reply.Foreign foreign, long nowNanos) {
+    forgetOld(nowNanos);
     if (seenNanos.containsKey(foreign) || seenNanos.size() < PROCESSES_MAX) {
       seenNanos.put(foreign, nowNanos);
     }

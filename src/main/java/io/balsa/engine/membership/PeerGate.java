@@ -141,6 +141,11 @@ public final class PeerGate {
         new Greeting(cluster.clusterId(), cluster.memberId(), name, Provenance.UNKNOWN), nowNanos);
   }
 
+  /** A process at a peer's address has ruled {@link Verdict#REPLACED}, without telling its name. */
+  public void wasReplacedBy(long cluster, long nowNanos) {
+    foreign.seen(new Reply.Foreign(cluster, ""), nowNanos);
+  }
+
   /**
    * Whether a caller is judged even if it has called another member. No such caller is heard. One
    * that was removed may reach only the successors of the members that it knows.

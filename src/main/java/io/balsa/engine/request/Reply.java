@@ -742,7 +742,7 @@ public sealed interface Reply {
    *
    * @param clusterId by which its members know each other. It equals this member's if the same
    *     founders have founded twice
-   * @param name of its member, as it says
+   * @param name of its member, as it says; empty if it has not
    */
   record Foreign(long clusterId, String name) {}
 

@@ -384,6 +384,7 @@ public final class PeerTransport {
 
   /** The lookout of a managed member finds that out too, and the member then rejoins. */
   private void replaced(long cluster) {
+    gate.wasReplacedBy(cluster, System.nanoTime());
     if (!gate.reception().isManaged()) {
       raft(new RaftInput.Replaced(cluster));
     }
