@@ -133,6 +133,9 @@ enum MistakeScenario implements ManagedScenario {
 
       assertThat(old)
           .allMatch(host -> ObedientOperator.says(host).contains("newer writes than that backup"));
+      List<SimHost> restored = world.wanted().stream().filter(host -> !old.contains(host)).toList();
+      restored.forEach(host -> host.restart(20 * Timeline.SECONDS, 0));
+      runWithoutTheOldCluster(world, 30);
       old.forEach(new ObedientOperator(world)::obey);
       world.settle();
     }

@@ -120,8 +120,34 @@ record FoundingObstacles(
             : waysToBegin(archive, clockMillis));
   }
 
+  /** An instance whose seeds did not arrive must not become an empty cluster of its own. */
+  static Optional<String> withoutSeeds(
+      ManagedSettings settings, BackupView backups, long clockMillis) {
+    if (settings.foundsUntilMillis() == ManagedSettings.FOUNDS_NEVER
+        || settings.mayFound(clockMillis)) {
+      return Optional.empty();
+    }
+    String facts =
+        "waiting, because this instance is empty and has no seeds, the date of found has passed, and ";
+    if (backups.archive().isEmpty()) {
+      return Optional.of(facts + "backup-dir, which may have backups, has not answered yet");
+    }
+    Archive archive = backups.archive().get();
+    String evidence =
+        settings.hasSecret()
+            ? "it has a cluster secret"
+            : archive.backups().isEmpty() ? archive.failure() : "backup-dir has backups";
+    return evidence.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            facts
+                + evidence
+                + "; to join a cluster, set seeds; "
+                + waysToBegin(archive, clockMillis));
+  }
+
   /** The settings that permit a new cluster. */
-  static String waysToBegin(Archive archive, long clockMillis) {
+  private static String waysToBegin(Archive archive, long clockMillis) {
     return Text.format(
         "to restore a backup, set restore-from=%s@%s%s; to begin a new, empty one, set found=%2$s",
         archive.backups().isEmpty() ? "PATH" : archive.directory(),

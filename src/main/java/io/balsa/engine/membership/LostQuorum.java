@@ -21,7 +21,6 @@ final class LostQuorum {
   private final Lasting ordered = new Lasting();
   private final Lasting doubted = new Lasting();
   private String advice = "";
-  private boolean hadLeader;
 
   /**
    * @param replica gets the advice for the status
@@ -50,7 +49,6 @@ final class LostQuorum {
       Sight sight,
       long nowNanos) {
     leaderless.note(true, nowNanos);
-    hadLeader = self.pulse().hadLeader();
     List<ClusterDescription> ofSeeds = survey.answers(ClusterDescription.class);
     Optional<Successor> successor = successor(self, ofSeeds);
     if (successor.isPresent()) {
@@ -58,7 +56,10 @@ final class LostQuorum {
       advise(successor.get().advice());
       // Lost voters that return must not get the time to elect a leader of their own.
       return successor
-          .filter(it -> it.verdict() == Successor.Verdict.FOLLOW && (isLost() || !hadLeader))
+          .filter(
+              it ->
+                  it.verdict() == Successor.Verdict.FOLLOW
+                      && (isLost() || !self.pulse().hadLeader()))
           .map(it -> new JoinStep.Replaced(it.cluster().clusterId()));
     }
     Survivors survivors =
@@ -91,8 +92,8 @@ final class LostQuorum {
 
   /** For the log: with users and without a quorum, nobody can log in to read the status. */
   String line() {
-    // When all instances restart, one is the first.
-    boolean isDue = hadLeader ? isLost() : leaderless.hasLasted(settings.voterTimeoutMillis());
+    // When all instances restart, one is the last to stop, and one the first to start.
+    boolean isDue = leaderless.hasLasted(settings.voterTimeoutMillis());
     return isDue && !advice.isEmpty() ? "no leader is known: " + advice : "";
   }
 

@@ -142,7 +142,10 @@ final class ManagedJoining implements Joining {
           ? ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), choice.obstacle().get())
           : new JoinStep.Refused(choice.obstacle().get());
     }
-    Optional<String> doubt = choice.holder().isPresent() ? Optional.empty() : doubtAlone();
+    Optional<String> doubt =
+        choice.holder().isPresent()
+            ? Optional.empty()
+            : FoundingObstacles.withoutSeeds(settings, backups, clockMillis.getAsLong());
     if (doubt.isPresent()) {
       return ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), doubt.get());
     }
@@ -155,36 +158,6 @@ final class ManagedJoining implements Joining {
     }
     self = self.with(true, Optional.of(plan));
     return ask(0, Survey.DESCRIBE, List.of(), ""); // So that the plan is stored.
-  }
-
-  /** An instance whose seeds did not arrive must not become a cluster of its own. */
-  private Optional<String> doubtAlone() {
-    long nowMillis = clockMillis.getAsLong();
-    if (settings.foundsUntilMillis() == ManagedSettings.FOUNDS_NEVER
-        || settings.mayFound(nowMillis)) {
-      return Optional.empty();
-    }
-    Optional<Archive> archive = backups.archive();
-    String evidence =
-        settings.hasSecret()
-            ? "it has a cluster secret"
-            : archive.isEmpty()
-                ? "backup-dir, which may have backups, has not answered yet"
-                : archive.get().backups().isEmpty()
-                    ? archive.get().failure()
-                    : "backup-dir has backups";
-    return evidence.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Text.format(
-                "waiting, because this instance is empty and has no seeds, the date of found has passed, and %s%s",
-                evidence,
-                archive
-                    .map(
-                        it ->
-                            "; to join a cluster, set seeds; "
-                                + FoundingObstacles.waysToBegin(it, nowMillis))
-                    .orElse("")));
   }
 
   // ---- Joining

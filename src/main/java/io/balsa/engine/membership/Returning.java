@@ -24,6 +24,7 @@ final class Returning implements Joining {
   private final Survey survey;
   private final List<String> formerUrls; // The original of a copy may still run there.
   private List<String> sought = List.of(); // What discovery showed when the round began.
+  private String conflict = ""; // With a restored cluster. It stays while that one is out of sight.
   private boolean hasSeenAll; // Whether discovery worked when the round began.
 
   Returning(
@@ -58,8 +59,11 @@ final class Returning implements Joining {
         return new JoinStep.Replaced(successor.get().cluster().clusterId());
       }
       if (!successor.get().isRecovered()) {
-        return ask(answers, sight, "waiting for a person: " + successor.get().whyNotFollowed());
+        conflict = successor.get().whyNotFollowed();
       }
+    }
+    if (!conflict.isEmpty()) {
+      return ask(answers, sight, "waiting for a person: " + conflict);
     }
     boolean hasOrder = order.isPresent() || settings.restore().isPresent();
     if (!holdings.knowsMembers()) {

@@ -115,7 +115,7 @@ record Successor(ClusterDescription cluster, boolean isRecovered, Verdict verdic
       boolean isRecovered,
       Optional<RestoreOrder> order) {
     return Text.format(
-        "cluster %x was %s from this member's cluster, %s; to go on with this member's data, stop all instances of cluster %1$x, and keep their data directories; to go on with that cluster, %s",
+        "cluster %x was %s from this member's cluster, %s; to go on with this member's data, stop all instances of cluster %1$x, keep their data directories, and restart this instance; to go on with that cluster, %s",
         cluster.shownId(),
         isRecovered ? "recovered" : "restored",
         conflict,
