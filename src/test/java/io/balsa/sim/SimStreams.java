@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -69,6 +70,7 @@ final class SimStreams {
   private final long self;
   private final boolean hasProvenance;
   private final Map<Long, Link> links = new TreeMap<>();
+  private final Map<Long, Long> transfers = new TreeMap<>(); // How many have begun, by member.
   private final Map<Long, Stream> inbound = new TreeMap<>();
   private final Map<Long, Runnable> imports = new TreeMap<>(); // By ticket.
   private List<MemberInfo> members = List.of();
@@ -297,8 +299,18 @@ final class SimStreams {
   }
 
   private void sendSnapshot(Stream stream, Message.InstallSnapshot install) {
+    long transfer = transfers.merge(install.to(), 1L, Long::sum);
+    BiConsumer<Long, Runnable> unlessCancelled = // By a later transfer to the same member.
+        (nanos, action) ->
+            process.later(
+                nanos,
+                () -> {
+                  if (transfers.get(install.to()) == transfer) {
+                    action.run();
+                  }
+                });
     // The transfer is over by then, one way or the other.
-    process.later(
+    unlessCancelled.accept(
         world.snapshotNanos + Timeline.SECONDS,
         () -> engine.toRaft(new RaftInput.SnapshotSent(install.to(), false)));
     if (stream == null) {
@@ -307,7 +319,7 @@ final class SimStreams {
     try {
       Bytes content = SnapshotCopy.content(engine.store, install.snapshot());
       Histories.History history = process.disk.history;
-      process.later(
+      unlessCancelled.accept(
           world.snapshotNanos,
           () -> carry(stream, () -> stream.to.received(install, content, history)));
     } catch (StorageException e) {
