@@ -42,9 +42,11 @@ import javax.net.ssl.SSLSession;
  * dials again without TLS if the other end has answered in plain text.
  *
  * <p>A server that refuses this member's certificate looks like one that is closing its port. So
- * the dialer tries again at once: only a refusal happens twice.
+ * the dialer tries again shortly: only a refusal happens twice.
  */
 final class Dialer {
+  // A server may close its connections a moment before its port.
+  private static final long CLOSING_MILLIS = 100;
   // Behind NAT the expected address is wrong, and must not hold up the name for long.
   private static final long EXPECTED_MILLIS = 1_000;
   private static final int EXPECTED_MAX = 256;
@@ -58,6 +60,7 @@ final class Dialer {
   private final Optional<PeerOptions.Tls> tls;
   private final SecretGuard guard; // Null without a secret.
   private final boolean areUrlsOfMembers;
+  private final Vertx vertx;
   private final HostLookup hosts;
   private final long connectTimeoutMillis;
   private final AtomicInteger turn = new AtomicInteger(); // Selects one of the addresses of a host.
@@ -92,6 +95,7 @@ final class Dialer {
     }
     PoolOptions unused = new PoolOptions().setCleanerPeriod(CLEANER_MILLIS);
     this.client = HeapSockets.clientBuilder(vertx).with(http).with(unused).build();
+    this.vertx = vertx;
     this.hosts = new HostLookup(vertx);
     this.connectTimeoutMillis = connectTimeoutMillis;
   }
@@ -151,7 +155,7 @@ final class Dialer {
         .recover(
             failure ->
                 TlsFailure.mayBeClosingPort(failure)
-                    ? attempt(server)
+                    ? vertx.timer(CLOSING_MILLIS).compose(closed -> attempt(server))
                     : Future.failedFuture(failure))
         .recover(failure -> Future.failedFuture(explained(isTls, failure)));
   }

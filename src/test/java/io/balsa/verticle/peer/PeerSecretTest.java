@@ -24,7 +24,8 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetServer;
-import io.vertx.core.net.NetServerOptions;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.spec.X509EncodedKeySpec;
@@ -34,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,21 +215,26 @@ class PeerSecretTest {
   @Test
   void aPortThatClosesAfterTheHandshakeIsAbsentAndNotUntrusted() throws Exception {
     PeerOptions.Tls tls = guard(Stage.SEALED, OURS).tls();
-    NetServerOptions options =
-        new NetServerOptions()
-            .setHost("127.0.0.1")
-            .setSsl(true)
-            .setUseAlpn(true)
-            .setKeyCertOptions(tls.key());
-    options.getSslOptions().setApplicationLayerProtocols(List.of("h2"));
-    NetServer ending = vertx.createNetServer(options);
-    await(ending.connectHandler(socket -> socket.handler(preface -> ending.close())).listen());
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(tls.key().getKeyManagerFactory(vertx).getKeyManagers(), null, null);
+    Future<PeerAnswer> asked;
+    SSLSocket accepted;
+    try (ServerSocket port =
+        context
+            .getServerSocketFactory()
+            .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      asked =
+          new PeerDirectory(vertx, Optional.of(tls), 20_000)
+              .ask("http://127.0.0.1:" + port.getLocalPort(), new PeerQuestion.Describe());
+      accepted = (SSLSocket) port.accept();
+    }
 
-    PeerAnswer answer =
-        await(
-            new PeerDirectory(vertx, Optional.of(tls), 20_000)
-                .ask("http://127.0.0.1:" + ending.actualPort(), new PeerQuestion.Describe()));
+    try (accepted) {
+      accepted.setHandshakeApplicationProtocolSelector((socket, offered) -> "h2");
+      assertThat(accepted.getInputStream().read()).as("the preface").isPositive();
+    }
 
+    PeerAnswer answer = await(asked);
     assertThat(((PeerAnswer.None) answer).cause())
         .as("%s", answer)
         .isEqualTo(PeerAnswer.Cause.ABSENT);
