@@ -207,6 +207,9 @@ tests:
         alertname: BalsaForeignCluster
         exp_alerts: []
       - eval_time: 20m
+        alertname: BalsaCopyVoted
+        exp_alerts: []
+      - eval_time: 20m
         alertname: BalsaMemberImpaired
         exp_alerts: []
       - eval_time: 20m
@@ -813,14 +816,15 @@ tests:
               summary: the loss of one node would end the quorum
               description: Run instances on at least three nodes. The warning in /v1/status names the node.
 
-  - name: a copy has voted
-    interval: 1m
+  # A copy has voted.
+  - interval: 1m
     input_series:
       - series: balsa_warning{job="balsa",instance="n1",warning="copy-voted"}
         values: 0 0 1 1
     alert_rule_test:
       - eval_time: 1m
         alertname: BalsaCopyVoted
+        exp_alerts: []
       - eval_time: 2m
         alertname: BalsaCopyVoted
         exp_alerts:

@@ -463,12 +463,14 @@ class LostTaskTest {
     Balsa balsa = await(Balsa.start(application, Stores.settings(directory).options()));
     CompletableFuture<Context> raft = contextOf(application, ".raft");
     throwOn(application.getOrCreateContext(), new OutOfMemoryError("foreign"));
+    until(() -> !seen.isEmpty());
     await(balsa.client().put("k", "v"));
 
     throwOn(done(raft), new InternalError("planted"));
 
     assertThat(Await.failure(balsa.ended())).hasMessage("planted");
     assertThat(Await.failure(balsa.client().get("k"))).hasMessageContaining("planted");
+    until(() -> seen.size() > 1);
     assertThat(seen).extracting(Throwable::getMessage).containsExactly("foreign", "planted");
     await(balsa.stop());
   }
