@@ -140,6 +140,7 @@ public final class LastBackup {
   }
 
   /** Unlike a timer of Vert.x, it also works while Vert.x closes. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The context reports what the action throws.
   private void after(long millis, Runnable action) {
     context
         .nettyEventLoop()

@@ -101,6 +101,12 @@ final class ConditionChecks {
               warning,
               names,
               "Start an instance on a node that has none, until three nodes have one. On Kubernetes, check that three nodes can take the pods");
+      case "copy-voted" ->
+          finding(
+              CRITICAL,
+              warning,
+              names,
+              "Compare the keys with the last backup from before that time, and repeat the writes that are missing. Never start an instance from a snapshot of its volume");
       case ForeignChecks.NAME -> Optional.empty();
       case PeerChecks.VOTER_SILENT -> Optional.empty(); // Each voter has a finding with the cause.
       case MachineChecks.NAME -> Optional.empty();

@@ -140,9 +140,10 @@ final class EmbeddedApplication {
   }
 
   private Future<Void> run(JobRun run) {
-    if (((Expiring) run).remainingMillis() > 0) {
-      seen.jobBegins(holder.name(), run.periodStartMillis());
+    if (((Expiring) run).remainingMillis() <= 0) { // The process has paused since the grant.
+      return Future.failedFuture("expired");
     }
+    seen.jobBegins(holder.name(), run.periodStartMillis());
     Future<Void> told = run.cancelled().compose(none -> Future.failedFuture("cancelled"));
     String key = run.held().key().toString();
     return work(seen.holds.granted("job", 1, holder, key, run.fencingToken(), told));

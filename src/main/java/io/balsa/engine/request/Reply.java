@@ -808,6 +808,7 @@ public sealed interface Reply {
         List.of(
             DIVERGED,
             FOREIGN_CLUSTER,
+            COPY_VOTED,
             VOTER_SILENT,
             MEMBER_IMPAIRED,
             VOTERS_SHARE_NODE,
