@@ -2,7 +2,6 @@ package io.balsa.config;
 
 import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.RestoreOrder;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -57,12 +56,6 @@ final class RescueSettings {
   /** The setting without its date. */
   static Setting pathOf(Setting restoreFrom) throws BadSettingException {
     return parts(restoreFrom).path();
-  }
-
-  /** The path, which need not exist: the setting may stay in place when the backup is gone. */
-  private static Optional<Path> restoreFrom(Settings settings) throws BadSettingException {
-    Optional<Setting> given = settings.given(Flag.RESTORE_FROM);
-    return given.isEmpty() ? Optional.empty() : Optional.of(pathOf(given.get()).meantPath());
   }
 
   /**
