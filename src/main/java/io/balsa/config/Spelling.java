@@ -100,7 +100,7 @@ final class Spelling {
       }
     }
     BigDecimal millis = BigDecimal.ZERO;
-    for (String each : text.split("(?<=[a-z])(?=[0-9])")) {
+    for (String each : text.split("(?<=[a-z])(?=[0-9])", -1)) {
       Matcher part = DURATION_PART.matcher(each);
       if (!part.matches()) {
         return -1;
