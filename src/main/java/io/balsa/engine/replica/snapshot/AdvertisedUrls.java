@@ -4,7 +4,10 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.StorageException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,11 +16,16 @@ import org.slf4j.LoggerFactory;
  * or by {@code member update}; if the two differ, this tells which came later.
  *
  * <p>The first line of the note has the URLs of the settings. While the log has not taken them, a
- * second line has those of the log.
+ * second line has those of the log. Further lines have former settings that were replaced before
+ * the log showed them: their entry may still commit, and must not pass for an update.
  */
 public final class AdvertisedUrls {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedUrls.class);
   private static final String NOTE = "advertised";
+  private static final String SETTINGS = "settings ";
+  private static final String LOGGED = "log ";
+  private static final String FORMER = "former ";
+  private static final int FORMER_MAX = 8;
 
   private AdvertisedUrls() {}
 
@@ -33,12 +41,28 @@ public final class AdvertisedUrls {
   }
 
   static boolean haveChanged(NoteFile note, List<String> configured, List<String> listed) {
-    String settings = "settings " + String.join(",", configured);
-    String log = "log " + String.join(",", listed);
+    String own = String.join(",", configured);
+    String logged = String.join(",", listed);
     List<String> before = read(note);
-    boolean haveChanged = !before.contains(settings) || before.contains(log);
-    List<String> now =
-        haveChanged && !listed.equals(configured) ? List.of(settings, log) : List.of(settings);
+    boolean isMoved = !before.contains(SETTINGS + own);
+    Set<String> former = new LinkedHashSet<>();
+    if (isMoved && !lines(before, LOGGED).isEmpty()) {
+      former.addAll(lines(before, SETTINGS));
+    }
+    former.addAll(lines(before, FORMER));
+    boolean haveChanged =
+        isMoved
+            || before.contains(LOGGED + logged)
+            || former.contains(logged)
+            || (!former.isEmpty() && logged.equals(own));
+    List<String> now = new ArrayList<>(List.of(SETTINGS + own));
+    if (haveChanged) {
+      if (!logged.equals(own)) {
+        now.add(LOGGED + logged);
+      }
+      former.removeAll(List.of(own, logged));
+      former.stream().limit(FORMER_MAX).forEach(urls -> now.add(FORMER + urls));
+    }
     if (!now.equals(before)) {
       try {
         note.write(now);
@@ -47,6 +71,13 @@ public final class AdvertisedUrls {
       }
     }
     return haveChanged;
+  }
+
+  private static List<String> lines(List<String> note, String kind) {
+    return note.stream()
+        .filter(line -> line.startsWith(kind))
+        .map(line -> line.substring(kind.length()))
+        .toList();
   }
 
   private static List<String> read(NoteFile note) {

@@ -40,6 +40,18 @@ class AdvertisedUrlsTest {
   }
 
   @Test
+  void formerSettingsThatCommitLateAreNoUpdate() throws Exception {
+    start("a", "a");
+    start("b", "a");
+    start("a", "a");
+
+    assertThat(start("a", "a")).as("the entry with b may commit in this run").isTrue();
+    assertThat(start("a", "b")).as("it has").isTrue();
+    assertThat(start("a", "a")).isFalse();
+    assertThat(start("a", "b")).as("a real update").isFalse();
+  }
+
+  @Test
   void withoutAReadableNoteTheSettingsCount() throws Exception {
     assertThat(start("a", "b")).isTrue();
     start("a", "a");
