@@ -38,6 +38,8 @@ final class Rescues {
   private record Begun(
       long nanos, History from, long clusterId, Optional<RestoreOrder> order, String file) {}
 
+  private static final long ASKED_NANOS = 2 * Timeline.SECONDS;
+
   /** Whether a recovery fails, as for lack of disk space. */
   boolean failsToRecover;
 
@@ -148,9 +150,12 @@ final class Rescues {
   SimDisk recover(SimProcess survivor, JoinStep.Recover step) throws StorageException {
     judgeRecovery(survivor);
     History history = survivor.disk.history;
+    // The survivor has decided on the answers to its last rounds.
+    long askedNanos = world.timeline.now() - ASKED_NANOS;
     List<SimProcess> reached =
         Stream.concat(Stream.of(survivor), world.running().stream())
             .filter(each -> each.disk.history == history && !world.isCut(survivor.url, each.url))
+            .filter(each -> !world.wasLinkCutSince(askedNanos, survivor.url, each.url))
             .toList();
     List<Bytes> writes =
         history.acknowledged.stream()
