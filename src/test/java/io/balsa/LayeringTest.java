@@ -92,6 +92,7 @@ class LayeringTest {
                   "machine",
                   "client",
                   "client.core",
+                  "client.job.JobRecord",
                   "client.recipe.KeyLatch",
                   "client.recipe.TypedMachine",
                   "client.scope.HeldScope",
@@ -260,11 +261,12 @@ class LayeringTest {
           entry("client.watch", client("core", "link")),
           entry("client.lock", client("core", "link", "lease", "watch")),
           entry("client.recipe", client("core", "link", "lease", "watch")),
-          entry("client.scope", client("core", "link", "lock")),
+          entry("client.job", client("core", "link", "watch", "recipe.RecipeKeys")),
+          entry("client.scope", client("core", "link", "lock", "watch", "job")),
           entry(
               "client.spi",
               Stream.concat(
-                      client("core", "link..", "lease", "watch", "lock", "scope", "recipe")
+                      client("core", "link..", "lease", "watch", "lock", "scope", "recipe", "job")
                           .stream(),
                       Stream.of("doctor.ClusterFacts", "watchdog.ErrorTrap"))
                   .toList()),

@@ -13,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -317,6 +318,17 @@ public interface BalsaClient {
    */
   default Job job(String name, JobOptions options) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement job()");
+  }
+
+  /**
+   * Lists all jobs that have keys in the store, sorted by name. A user must be allowed to read the
+   * prefix {@code balsa/job/}.
+   *
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  default Future<List<JobInfo>> jobs() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement jobs()");
   }
 
   /**

@@ -20,6 +20,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -450,6 +453,51 @@ public class BalsaStore implements AutoCloseable {
   public Job job(String name, Duration period) {
     JobOptions options = new JobOptions().setPeriodMillis(TimeUnit.MILLISECONDS.convert(period));
     return new Job(loop, client, name, options);
+  }
+
+  /**
+   * Returns the job with this name, which runs once a day at this time, in UTC unless you set a
+   * {@link Job#zone}. It is a short form of {@link #job(String, UnaryOperator)}.
+   */
+  public Job job(String name, LocalTime timeOfDay) {
+    return new Job(loop, client, name, new JobOptions().setTimeOfDay(timeOfDay.toString()));
+  }
+
+  /**
+   * Returns the job with this name, which runs once at each time of a calendar, in UTC unless you
+   * set a {@link Job#zone}. With Spring:
+   *
+   * <pre>{@code
+   * balsa.job("invoices", CronExpression.parse("0 0 3 1 * *")::next)
+   * }</pre>
+   *
+   * <p>Each scheduled time starts a period. A new job waits for its first time, and after an outage
+   * only the latest time runs. A time that daylight saving skips comes when the clocks change. One
+   * that it repeats comes once, unless the calendar has a time in every hour of that day.
+   *
+   * @param calendar gives the first scheduled time after a local time, or null if there is none. It
+   *     must not block, and must depend on its argument alone
+   */
+  public Job job(String name, UnaryOperator<LocalDateTime> calendar) {
+    Objects.requireNonNull(calendar, "calendar");
+    return new Job(loop, client, name, new JobOptions().setCalendar(calendar));
+  }
+
+  /**
+   * Lists all jobs that have keys in the store, sorted by name. A user must be allowed to read the
+   * prefix {@code balsa/job/}.
+   */
+  public List<JobInfo> jobs() {
+    return jobsCall().get();
+  }
+
+  /** Asynchronous variant of {@link #jobs}. */
+  public CompletionStage<List<JobInfo>> jobsAsync() {
+    return jobsCall().stage();
+  }
+
+  private Call<List<JobInfo>> jobsCall() {
+    return loop.read(() -> client.jobs().map(all -> all.stream().map(JobInfo::new).toList()));
   }
 
   /** Returns the counter with this name, which is 0 until it is changed. */

@@ -66,6 +66,11 @@ final class CallbackThreads {
     execute(listeners, task);
   }
 
+  /** Runs a routine's work on a new thread, which has no thread-local values of any other. */
+  void work(Runnable task) {
+    prepared(new Thread(null, task, "", 0, false), "balsa-work-").start();
+  }
+
   private static void execute(Executor executor, Runnable task) {
     try {
       executor.execute(task);

@@ -1,31 +1,35 @@
 package io.balsa.jdk;
 
 import io.balsa.client.JobOptions;
+import io.balsa.client.job.JobRecord;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A job that succeeds at most once per period in the whole cluster, and runs on one instance at a
  * time. A period is done once a run has returned while it held the job's lock. A run that throws,
- * crashes or loses the lock leaves its period open, so the work must be safe to repeat. Periods in
- * which no instance tried are not made up for.
+ * crashes or loses the lock leaves its period open, so the work must be safe to repeat. A period
+ * that ends without a success is missed: it is logged and counted, and the next run can catch up
+ * from {@link JobRun#lastDone}.
  *
  * <pre>{@code
  * balsa.job("billing", Duration.ofDays(1)).schedule(run -> bill(run.periodStart(), run.fencingToken()));
  * }</pre>
  *
- * <p>Periods are counted from midnight on Monday, 5 January 1970, in UTC unless you set a {@link
- * #zone}. So a period of one hour starts on the hour, one of a day at midnight, and one of seven
- * days on Monday. All instances should use the same period and zone.
+ * <p>Periods of one length are counted from midnight on Monday, 5 January 1970, in UTC unless you
+ * set a {@link #zone}. So a period of one hour starts on the hour, one of a day at midnight, and
+ * one of seven days on Monday. All instances should use the same period and zone.
  *
  * <p>Each instance finds the period by its own clock, and one that is ahead starts a period early.
  * The start of the last period that is done is in the key {@code balsa/job/NAME/done}: if a wrong
  * clock has put it into the future, the job waits until then and logs a warning. Delete the key to
- * go on.
+ * go on; routines notice that within a minute.
  */
 public class Job {
   private final Loop loop;
@@ -58,6 +62,48 @@ public class Job {
   }
 
   /**
+   * Returns the same job with a limit on the attempts of all instances in one period. A run that
+   * throws, crashes, loses its lock or times out counts; one that a shutdown cancels does not. All
+   * routines then wait after a failure, for a time that doubles from 1 to 32 s.
+   *
+   * @throws IllegalArgumentException if the limit is less than 1
+   */
+  public Job maxAttempts(int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("maxAttempts: found " + limit + ", expected 1 or more");
+    }
+    return new Job(loop, client, name, new JobOptions(options).setMaxAttempts(limit));
+  }
+
+  /**
+   * Returns the same job with a limit on the length of a run, which is then {@linkplain
+   * Scope#isCancelled cancelled}. It keeps the lock until it has ended.
+   *
+   * @throws IllegalArgumentException if the limit is less than 1 ms
+   */
+  public Job timeout(Duration limit) {
+    long millis = TimeUnit.MILLISECONDS.convert(limit);
+    if (millis < 1) {
+      throw new IllegalArgumentException("timeout: found " + limit + ", expected 1 ms or more");
+    }
+    return new Job(loop, client, name, new JobOptions(options).setTimeoutMillis(millis));
+  }
+
+  /** Reads what the store knows of the job, whichever instances have run it. */
+  public JobInfo info() {
+    return infoCall().get();
+  }
+
+  /** Asynchronous variant of {@link #info}. */
+  public CompletionStage<JobInfo> infoAsync() {
+    return infoCall().stage();
+  }
+
+  private Call<JobInfo> infoCall() {
+    return loop.read(() -> job.info().map(JobInfo::new));
+  }
+
+  /**
    * Runs the work at the start of each period, and at once if the current one is open, unless
    * another instance does. An instance takes over from one whose run ends without success. What the
    * work throws is logged, and it runs again after a delay that grows from 1 to 32 s.
@@ -75,7 +121,8 @@ public class Job {
   /**
    * Runs the work on this thread, unless the current period is done or another instance is running
    * the job. This suits a scheduler of your own, such as Spring's. Call it more often than once per
-   * period, and a run that has failed is repeated. The thread is not interrupted by a loss.
+   * period, and a run that has failed is repeated. The thread is not interrupted by a loss or a
+   * timeout. The first call for a job with a calendar starts that calendar, and returns false.
    *
    * @return whether the work ran
    * @throws E what the work throws
@@ -107,7 +154,8 @@ public class Job {
         Scope.run(run, work);
       } catch (Throwable failure) {
         // Not what it threw: an error that comes out of the loop counts as the client's own.
-        loop.run(() -> done.fail("the work has thrown"));
+        String message = JobRecord.describe(failure);
+        loop.run(() -> done.fail(message));
         Call.join(outcome.exceptionally(same -> false)); // Until the lock is released.
         throw failure;
       }

@@ -1,15 +1,20 @@
 package io.balsa.jdk;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /** One run of a {@link Job}. */
 public class JobRun extends Scope {
   private final Instant periodStart;
+  private final Long lastDoneMillis;
+  private final int attempt;
 
   /** Must be called on the loop. */
   JobRun(Loop loop, io.balsa.client.JobRun run) {
     super(loop, run);
     this.periodStart = Instant.ofEpochMilli(run.periodStartMillis());
+    this.lastDoneMillis = run.lastDoneMillis();
+    this.attempt = run.attempt();
   }
 
   /**
@@ -18,5 +23,18 @@ public class JobRun extends Scope {
    */
   public Instant periodStart() {
     return periodStart;
+  }
+
+  /**
+   * Returns the start of the last period that was done before this run. The periods between the two
+   * were missed, and the work may catch up on them.
+   */
+  public Optional<Instant> lastDone() {
+    return Optional.ofNullable(lastDoneMillis).map(Instant::ofEpochMilli);
+  }
+
+  /** Returns the number of this attempt in its period, from 1. */
+  public int attempt() {
+    return attempt;
   }
 }

@@ -3,7 +3,9 @@ package io.balsa.jdk;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
-/** Lends a thread to each run of a routine's work, and interrupts it when the run is cancelled. */
+/**
+ * Gives a new thread to each run of a routine's work, and interrupts it when the run is cancelled.
+ */
 final class WorkThread {
   private final Loop loop;
   private Thread thread; // Guarded by this. Null outside of the work.
@@ -18,7 +20,7 @@ final class WorkThread {
   <S extends Scope> Future<Void> run(S scope, Work<S, ?> work) {
     Promise<Void> done = Promise.promise();
     loop.threads()
-        .deliver(
+        .work(
             () -> {
               Throwable failure = execute(scope, work);
               loop.run(() -> done.complete(null, failure));
@@ -41,7 +43,7 @@ final class WorkThread {
   }
 
   private synchronized void leave() {
-    boolean isPending = Thread.interrupted(); // It must not hit the thread's next task.
+    boolean isPending = Thread.interrupted();
     if (isInterrupted && !isPending) {
       running.noteInterrupt();
     }

@@ -187,9 +187,12 @@ public final class ClientErrors {
 
   /** A denial that names the keys for which a lock needs permission. */
   public static BalsaException deniedOn(Throwable denial, String prefix) {
+    String advice = ": the user must be allowed to read and write the prefix ";
+    String message = denial.getMessage();
+    int earlier = message.indexOf(advice); // That of a job's lock names too little.
     return copy(
         (BalsaException) denial,
-        denial.getMessage() + ": the user must be allowed to read and write the prefix " + prefix);
+        (earlier < 0 ? message : message.substring(0, earlier)) + advice + prefix);
   }
 
   /** Not a refusal: the work has run. */

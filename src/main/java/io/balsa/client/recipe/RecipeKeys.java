@@ -17,6 +17,9 @@ public final class RecipeKeys {
   /** The prefix of all elections. */
   public static final String ELECTIONS = "balsa/election/";
 
+  /** The prefix of all jobs. */
+  public static final String JOBS = "balsa/job/";
+
   private RecipeKeys() {}
 
   /** The prefix of the keys of all holders and waiters of a lock. */
@@ -36,7 +39,7 @@ public final class RecipeKeys {
 
   /** The prefix of a job's record and of its lock's keys. */
   public static String job(String name) {
-    return "balsa/job/" + checked("job", name) + "/";
+    return JOBS + checked("job", name) + "/";
   }
 
   public static String counter(String name) {

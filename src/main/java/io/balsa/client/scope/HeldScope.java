@@ -85,6 +85,11 @@ public class HeldScope implements Scope, Expiring {
     return ((Expiring) hold).expiry();
   }
 
+  /** Asks the work to stop, although the hold lasts. */
+  final void cancel() {
+    cancelled.tryComplete();
+  }
+
   final boolean hasEnded() {
     return ended.isComplete();
   }
@@ -94,7 +99,7 @@ public class HeldScope implements Scope, Expiring {
    * WorkFailure} if the work has begun.
    */
   final <T> Future<T> run(Scheduler caller, Supplier<Future<T>> work) {
-    if (hasEnded() || !call.beginWork()) {
+    if (hasEnded() || remainingMillis() <= 0 || !call.beginWork()) {
       return Future.failedFuture(loss());
     }
     Promise<T> outcome = Promise.promise();

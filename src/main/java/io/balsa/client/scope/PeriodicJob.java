@@ -1,234 +1,276 @@
 package io.balsa.client.scope;
 
-import io.balsa.client.BalsaException;
-import io.balsa.client.BalsaLock;
+import io.balsa.client.Change;
 import io.balsa.client.ErrorKinds;
-import io.balsa.client.GetOptions;
 import io.balsa.client.Job;
+import io.balsa.client.JobInfo;
 import io.balsa.client.JobRun;
-import io.balsa.client.KeyValue;
 import io.balsa.client.LockOptions;
-import io.balsa.client.Operation;
 import io.balsa.client.Routine;
-import io.balsa.client.Txn;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.ProcessName;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.link.Channel;
-import io.balsa.client.link.Effect;
-import io.balsa.client.link.LinkCalls;
+import io.balsa.client.job.Agenda;
+import io.balsa.client.job.JobKeys;
+import io.balsa.client.job.JobState;
 import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.lock.Locks;
+import io.balsa.client.watch.DeletionWatch;
+import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
+import io.vertx.core.Promise;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A job as a lock and a key, which has the start of the last period that is done. The key is read
- * under the lock, and written on the condition that the lock is still held.
+ * Gets a job's lock when a run is due, and leaves the run to a {@link JobTurn}. Clients do not
+ * queue for the lock: they try it when it is free, and else watch it. So only the runner writes.
  */
 final class PeriodicJob implements Job {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicJob.class);
-  private static final long SLEEP_MILLIS_MAX = 60_000; // The wall clock may jump.
+  // The wall clock may jump, and an operator may change the keys.
+  private static final long SLEEP_MILLIS_MAX = 50_000;
   private static final long EARLY_MILLIS_MAX = 200;
-  private static final long SKEW_MILLIS_MAX = 60_000; // Beyond it, a clock is reported as wrong.
+  private static final long HEAD_START_MILLIS_MAX = 500;
 
   private final Scopes scopes;
-  private final Channel channel;
+  private final Watches watches;
   private final ClientContext clientContext;
   private final Scheduler scheduler;
   private final Locks locks;
-  private final String name;
-  private final String lockPrefix;
-  private final String doneKey;
-  private final Periods periods;
+  private final JobKeys keys;
+  private final Agenda agenda;
   private final LockOptions options;
-
-  private static final class Run extends HeldScope implements JobRun {
-    private final long periodStartMillis;
-
-    Run(ClientContext clientContext, ScopedCall call, BalsaLock lock, long periodStartMillis) {
-      super(clientContext, call, lock);
-      this.periodStartMillis = periodStartMillis;
-    }
-
-    @Override
-    public long periodStartMillis() {
-      return periodStartMillis;
-    }
-  }
+  private final JobTurn.Shared shared;
+  private Long reportedDone; // The last future time that the log has named.
 
   PeriodicJob(
       Scopes scopes,
-      Channel channel,
+      Watches watches,
       Locks locks,
-      String name,
-      String prefix,
-      Periods periods,
+      JobKeys keys,
+      Agenda agenda,
       LockOptions options) {
     this.scopes = scopes;
-    this.channel = channel;
-    this.clientContext = channel.context();
-    this.scheduler = channel.scheduler();
+    this.watches = watches;
+    this.clientContext = watches.channel().context();
+    this.scheduler = clientContext.scheduler();
     this.locks = locks;
-    this.name = name;
-    this.lockPrefix = prefix + "lock/";
-    this.doneKey = prefix + "done";
-    this.periods = periods;
+    this.keys = keys;
+    this.agenda = agenda;
     this.options = options;
+    this.shared = new JobTurn.Shared(clientContext, keys, agenda);
+  }
+
+  @Override
+  public Future<JobInfo> info() {
+    return clientContext.call(() -> keys.info().recover(this::explained));
   }
 
   @Override
   public <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work) {
     Scheduler caller = scheduler.ofCaller();
-    Attempt attempt = new Attempt(caller, work);
+    Runner runner = new Runner(caller, work, false);
     return scopes.once(
-        "job=" + name,
+        "job=" + keys.name(),
         caller,
         options.getTtlSeconds(),
         call ->
-            awaitNearPeriod()
-                .compose(none -> attempt.run(call, Future.succeededFuture()))
-                .recover(PeriodicJob::outcomeOfTrigger));
-  }
-
-  private static Future<Boolean> outcomeOfTrigger(Throwable failure) {
-    if (ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)) {
-      return Future.succeededFuture(false);
-    }
-    return Future.failedFuture(failure instanceof WorkFailure ? failure.getCause() : failure);
+            Future.succeededFuture()
+                .compose(none -> awaitNearPeriod())
+                .compose(none -> runner.tryOnce(call))
+                .map(outcome -> outcome.step() instanceof Agenda.Run)
+                .recover(
+                    failure ->
+                        Future.failedFuture(
+                            failure instanceof WorkFailure ? failure.getCause() : failure)));
   }
 
   /** A trigger that is set for the start of a period may fire a little before it. */
   private Future<Void> awaitNearPeriod() {
-    long millis = periods.remaining(scheduler.wallMillis());
-    return millis <= Math.min(EARLY_MILLIS_MAX, periods.lengthMillis() / 10)
-        ? scheduler.delay(millis + 1)
+    long now = scheduler.wallMillis();
+    long next = agenda.next(now);
+    return next - now <= EARLY_MILLIS_MAX && next - now <= tenthOfPeriod(next)
+        ? scheduler.delay(next - now + 1)
         : Future.succeededFuture();
+  }
+
+  private long tenthOfPeriod(long start) {
+    return (agenda.next(start) - start) / 10;
   }
 
   @Override
   public <T> Routine schedule(Function<JobRun, Future<T>> work) {
     Scheduler caller = clientContext.schedulerOfCaller();
-    Attempt attempt = new Attempt(caller, work);
-    return scopes.repeat("job=" + name, caller, options.getTtlSeconds(), attempt::runOncePerPeriod);
+    Runner runner = new Runner(caller, work, true);
+    return scopes.repeat("job=" + keys.name(), caller, options.getTtlSeconds(), runner::round);
   }
 
-  private long period() {
-    return periods.startOf(scheduler.wallMillis());
+  private <T> Future<T> explained(Throwable failure) {
+    return Future.failedFuture(
+        ClientErrors.isDenied(failure) ? ClientErrors.deniedOn(failure, keys.prefix()) : failure);
   }
 
-  private Future<Boolean> isDone(long period) {
-    return channel
-        .send(LinkCalls.get(Buffer.buffer(doneKey), new GetOptions()))
-        .map(record -> record != null && startIn(record) >= period);
+  private Future<JobState> read() {
+    return keys.read(agenda.needsRecord()).map(this::checked);
   }
 
-  private long startIn(KeyValue record) {
-    Instant start;
-    try {
-      start = Instant.parse(record.text().strip());
-    } catch (DateTimeParseException e) {
-      throw ClientErrors.invalid(
-          doneKey
-              + ": expected an instant such as 2030-01-31T00:00:00Z; correct or delete the key");
-    }
-    if (start.toEpochMilli() - scheduler.wallMillis() > SKEW_MILLIS_MAX) {
+  private JobState checked(JobState state) {
+    Long done = state.done();
+    if (done != null
+        && done - scheduler.wallMillis() > Agenda.SKEW_MILLIS_MAX
+        && !done.equals(reportedDone)) {
+      reportedDone = done;
       LOG.warn(
           "job is done until a future time: check the clocks, and delete the key if one was ahead key={} done={}",
-          doneKey,
-          start);
+          keys.doneKey(),
+          Instant.ofEpochMilli(done));
     }
-    return start.toEpochMilli();
+    return state;
   }
 
+  /** Completes when a key of the lock is deleted, the call is cancelled, or a TTL has passed. */
+  private Future<Void> awaitRelease(ScopedCall call, long revision) {
+    Promise<Void> over = Promise.promise();
+    DeletionWatch watch =
+        DeletionWatch.following(
+            watches,
+            keys.lockPrefix(),
+            revision + 1,
+            event -> {
+              if (event.changes().stream().anyMatch(Change::isDelete)) {
+                over.tryComplete();
+              }
+            });
+    // If it is refused, the timer remains.
+    watch.deleted().onSuccess(compacted -> over.tryComplete());
+    long millis = Math.min(SLEEP_MILLIS_MAX, TimeUnit.SECONDS.toMillis(options.getTtlSeconds()));
+    return call.pause(scheduler, millis, over).andThen(none -> watch.cancel());
+  }
+
+  /** What one try has found, and in which state; a {@code Run} has succeeded. */
+  private record Outcome(Agenda.Step step, JobState state) {}
+
   /** The runs of one piece of work. */
-  private final class Attempt {
+  private final class Runner {
     private final Scheduler caller;
     private final Function<JobRun, ? extends Future<?>> work;
-    private long tried = Long.MIN_VALUE; // The period that the last run was for.
-    private long done = Long.MIN_VALUE; // The last period that is known to be done.
+    private final boolean isRoutine;
+    private Long ownDone; // The last period that it has done itself.
 
-    Attempt(Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+    Runner(Scheduler caller, Function<JobRun, ? extends Future<?>> work, boolean isRoutine) {
       this.caller = caller;
       this.work = Objects.requireNonNull(work, "work");
+      this.isRoutine = isRoutine;
     }
 
     /** Gives the time until it should be called again. */
-    Future<Long> runOncePerPeriod(ScopedCall call) {
-      Future<?> ran =
-          period() == done
-              ? Future.succeededFuture()
-              : run(call, call.cancelled()).onSuccess(either -> done = tried);
-      return ran.map(
-          none ->
-              period() == done
-                  ? Math.min(SLEEP_MILLIS_MAX, periods.remaining(scheduler.wallMillis()))
-                  : 1);
+    Future<Long> round(ScopedCall call) {
+      Promise<Long> sleep = Promise.promise();
+      standBy(call, sleep);
+      return sleep.future();
     }
 
-    /**
-     * Gives false if the period is done.
-     *
-     * @param stopWaiting as the {@code stop} of a lock
-     */
-    Future<Boolean> run(ScopedCall call, Future<?> stopWaiting) {
-      tried = period();
-      return isDone(tried)
-          .compose(
-              isDone ->
-                  isDone
-                      ? Future.succeededFuture(false)
-                      : locks
-                          .lock(() -> lockPrefix, HolderLimit.EXCLUSIVE, options, stopWaiting)
-                          .map(lock -> new Run(clientContext, call, lock, period()))
-                          .compose(run -> runUnder(run).eventually(() -> run.release())));
-    }
-
-    private Future<Boolean> runUnder(Run run) {
-      tried = run.periodStartMillis();
-      return isDone(tried)
-          .compose(
-              isDone -> {
-                if (isDone) {
-                  return Future.succeededFuture(false);
+    private void standBy(ScopedCall call, Promise<Long> sleep) {
+      tryOnce(call)
+          .onComplete(
+              outcome -> {
+                if (outcome.step() instanceof Agenda.Busy && call.cancellation() == null) {
+                  awaitRelease(call, outcome.state().revision())
+                      .onComplete(
+                          none -> {
+                            if (call.cancellation() == null) {
+                              standBy(call, sleep);
+                            } else {
+                              sleep.complete(1L);
+                            }
+                          });
+                } else {
+                  Future.succeededFuture(outcome).map(this::sleepMillis).onComplete(sleep);
                 }
-                return run.run(caller, () -> work.apply(run).<Void>mapEmpty())
-                    .compose(
-                        none -> record(run),
-                        failure -> Future.failedFuture(withCause(failure, run)));
-              });
+              },
+              sleep::fail);
     }
 
-    /** A run that returns after it has learnt of its cancellation leaves its period open. */
-    private Throwable withCause(Throwable failure, Run run) {
-      return failure instanceof WorkFailure && failure.getCause() == null
-          ? WorkFailure.cancelled(ClientErrors.notRecorded(name, run.loss()))
-          : failure;
+    private long sleepMillis(Outcome outcome) {
+      long until = 0;
+      if (outcome.step() instanceof Agenda.Run run) {
+        ownDone = run.start();
+        until = run.end();
+      } else if (outcome.step() instanceof Agenda.Wait wait) {
+        until = wait.until();
+      }
+      long millis = until - scheduler.wallMillis();
+      if (millis <= 0 || millis >= SLEEP_MILLIS_MAX) {
+        return millis <= 0 ? 1 : SLEEP_MILLIS_MAX;
+      }
+      boolean hasRunLast =
+          outcome.step() instanceof Agenda.Run
+              || (ownDone != null && ownDone.equals(outcome.state().done()));
+      return hasRunLast ? millis : millis + headStartMillis(until);
     }
 
-    private Future<Boolean> record(Run run) {
-      String start = Instant.ofEpochMilli(run.periodStartMillis()).toString();
-      Txn txn = new Txn().when(run.held()).then(Operation.put(doneKey, start));
-      return clientContext
-          .retry(
-              () -> channel.sendPlain(LinkCalls.txn(txn).as(Effect.LEASE)), () -> !run.hasEnded())
-          .transform(
-              written -> {
-                if (written.succeeded() && written.result().succeeded()) {
-                  return Future.succeededFuture(true);
-                }
-                BalsaException why =
-                    written.cause() instanceof BalsaException known && !run.hasEnded()
-                        ? known
-                        : run.loss();
-                return Future.failedFuture(ClientErrors.notRecorded(name, why));
-              });
+    /** The last runner tries first, so that the others find the lock taken and send no write. */
+    private long headStartMillis(long start) {
+      long most = Math.min(HEAD_START_MILLIS_MAX, tenthOfPeriod(start));
+      return most / 5 + scheduler.random().nextLong(most - most / 5 + 1);
+    }
+
+    Future<Outcome> tryOnce(ScopedCall call) {
+      return read().compose(state -> follow(call, state)).recover(PeriodicJob.this::explained);
+    }
+
+    private Future<Outcome> follow(ScopedCall call, JobState state) {
+      Agenda.Step step = step(state);
+      if (step instanceof Agenda.Register register) {
+        return keys.replace(state, register.record())
+            .recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "job: ")))
+            .compose(either -> read())
+            .compose(registered -> follow(call, registered));
+      }
+      if (!(step instanceof Agenda.Run)) {
+        return Future.succeededFuture(new Outcome(step, state));
+      }
+      return locks
+          .lock(keys::lockPrefix, HolderLimit.EXCLUSIVE, options, Future.succeededFuture())
+          .compose(
+              lock -> {
+                JobTurn turn = new JobTurn(shared, call, lock);
+                return runUnder(turn).eventually(() -> turn.release());
+              },
+              failure ->
+                  ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
+                      ? Future.succeededFuture(new Outcome(new Agenda.Busy(), state))
+                      : Future.failedFuture(failure));
+    }
+
+    private Agenda.Step step(JobState state) {
+      long now = scheduler.wallMillis();
+      Agenda.Step step = agenda.step(state, now);
+      return isRoutine && step instanceof Agenda.Run run && run.retryAt() > now
+          ? new Agenda.Wait(Math.min(run.retryAt(), run.end()))
+          : step;
+    }
+
+    /** Another client may have run since the keys were read. */
+    private Future<Outcome> runUnder(JobTurn turn) {
+      return ProcessName.get(scheduler)
+          .compose(
+              instance ->
+                  read()
+                      .compose(
+                          state -> {
+                            Outcome outcome = new Outcome(step(state.unlocked()), state);
+                            return outcome.step() instanceof Agenda.Run run
+                                ? turn.attempt(state, run, instance, isRoutine, caller, work)
+                                    .map(outcome)
+                                : Future.succeededFuture(outcome);
+                          }));
     }
   }
 }

@@ -96,10 +96,8 @@ final class Rounds implements Routine {
       if (thrown != null && !(thrown instanceof InterruptedException)) {
         LOG.info("work stopped after its cancellation {} reason=\"{}\"", name, thrown.toString());
       }
-    } else if (isEnding()) {
-      LOG.warn("work failed {}", name, thrown);
     } else {
-      LOG.warn("work failed, and will run again {}", name, thrown);
+      LOG.warn("work failed {}", (name + " " + failure.getMessage()).strip(), thrown);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.RefusedException;
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ public final class ScopedCall {
   private final Promise<Void> abandoned = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private final AtomicReference<Thread> worker = new AtomicReference<>(); // Null for none.
+  private volatile Runnable wake = () -> {}; // Ends the last pause.
   private boolean hasBegun; // This and the next two are guarded by this.
   private RefusedException cancellation;
   private boolean isOverdue;
@@ -34,6 +36,19 @@ public final class ScopedCall {
   /** Gives the reason when the call should stop waiting for its hold, or its work should stop. */
   public Future<RefusedException> cancelled() {
     return cancelled.future();
+  }
+
+  /**
+   * Completes {@code over} after this time, or when the call is cancelled, unless something else
+   * does so first. On the scheduler; one pause at a time.
+   */
+  Future<Void> pause(Scheduler scheduler, long millis, Promise<Void> over) {
+    Scheduler.Pending timer = scheduler.after(millis, over::tryComplete);
+    wake = () -> scheduler.run(over::tryComplete);
+    if (cancellation() != null) {
+      wake.run();
+    }
+    return over.future().andThen(none -> timer.cancel());
   }
 
   /** Why it is cancelled; null if it is not. */
@@ -83,6 +98,7 @@ public final class ScopedCall {
       isAwaited = hasBegun && !isOverdue;
     }
     cancelled.tryComplete(why);
+    wake.run();
     if (isExiting(worker.get())) {
       endWork();
     }

@@ -10,8 +10,10 @@ import io.balsa.client.Routine;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.link.Channel;
+import io.balsa.client.job.Agenda;
+import io.balsa.client.job.JobKeys;
 import io.balsa.client.lock.Locks;
+import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
@@ -22,15 +24,15 @@ import java.util.function.Function;
 
 /** The scoped calls of one client. Any thread. */
 public final class Scopes {
-  private final Channel channel;
+  private final Watches watches;
   private final ClientContext clientContext;
   private final Locks locks;
   private final ScopedCalls calls;
   private final Set<Rounds> routines = new LinkedHashSet<>(); // On the scheduler.
 
-  public Scopes(Channel channel, Locks locks, ScopedCalls calls) {
-    this.channel = channel;
-    this.clientContext = channel.context();
+  public Scopes(Watches watches, Locks locks, ScopedCalls calls) {
+    this.watches = watches;
+    this.clientContext = watches.channel().context();
     this.locks = locks;
     this.calls = calls;
   }
@@ -95,11 +97,11 @@ public final class Scopes {
     return new QueueElection(this, clientContext, locks, name, prefix);
   }
 
-  /** The job whose keys have this prefix. */
-  public Job job(String name, String prefix, JobOptions options) {
-    Periods periods = Periods.of(options.getPeriodMillis(), options.getZone());
+  /** As {@link io.balsa.client.BalsaClient#job}. */
+  public Job job(String name, JobOptions options) {
+    JobKeys keys = new JobKeys(watches.channel(), name);
     return new PeriodicJob(
-        this, channel, locks, name, prefix, periods, ttl(options.getTtlSeconds()));
+        this, watches, locks, keys, new Agenda(options), ttl(options.getTtlSeconds()));
   }
 
   /** A routine would repeat an invalid request for ever. */

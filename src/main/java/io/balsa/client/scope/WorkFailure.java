@@ -6,13 +6,18 @@ final class WorkFailure extends Exception {
 
   private final boolean isCancellation;
 
-  private WorkFailure(Throwable thrown, boolean isCancellation) {
-    super(null, thrown, false, false);
+  private WorkFailure(Throwable thrown, String detail, boolean isCancellation) {
+    super(detail, thrown, false, false);
     this.isCancellation = isCancellation;
   }
 
   static WorkFailure failed(Throwable thrown) {
-    return new WorkFailure(thrown, false);
+    return failed(thrown, "");
+  }
+
+  /** The detail is for the log, such as {@code attempt=2}, and becomes the message. */
+  static WorkFailure failed(Throwable thrown, String detail) {
+    return new WorkFailure(thrown, detail, false);
   }
 
   /**
@@ -21,7 +26,7 @@ final class WorkFailure extends Exception {
    * @param thrown null if it has returned, or has not ended at all
    */
   static WorkFailure cancelled(Throwable thrown) {
-    return new WorkFailure(thrown, true);
+    return new WorkFailure(thrown, "", true);
   }
 
   boolean isCancellation() {

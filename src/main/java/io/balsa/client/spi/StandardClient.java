@@ -10,6 +10,7 @@ import io.balsa.client.Election;
 import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
 import io.balsa.client.Job;
+import io.balsa.client.JobInfo;
 import io.balsa.client.JobOptions;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
@@ -31,6 +32,7 @@ import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.job.JobKeys;
 import io.balsa.client.lease.CommandSession;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
@@ -100,7 +102,7 @@ final class StandardClient implements InternalClient {
     this.watches = new Watches(channel);
     this.locks = new Locks(watches, leases);
     this.calls = calls;
-    this.scopes = new Scopes(channel, locks, calls);
+    this.scopes = new Scopes(watches, locks, calls);
     this.numbers = new Numbers(watches);
     this.release = release;
   }
@@ -295,7 +297,12 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Job job(String name, JobOptions options) {
-    return scopes.job(name, RecipeKeys.job(name), options);
+    return scopes.job(name, options);
+  }
+
+  @Override
+  public Future<List<JobInfo>> jobs() {
+    return clientContext.call(() -> JobKeys.list(channel));
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.balsa.client.scope;
+package io.balsa.client.job;
 
 import io.balsa.client.core.ClientErrors;
 import java.time.DateTimeException;
@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 
 /** Divides the time of day as {@link io.balsa.client.JobOptions} says. Times are epoch millis. */
-record Periods(long lengthMillis, ZoneId zone) {
+record Periods(long lengthMillis, ZoneId zone) implements Timetable {
   private static final long MILLIS_MAX = Duration.ofDays(366).toMillis();
   private static final long MONDAY_MILLIS = Duration.ofDays(4).toMillis();
 
@@ -21,11 +21,14 @@ record Periods(long lengthMillis, ZoneId zone) {
       throw ClientErrors.invalid(
           "period: found " + lengthMillis + " ms, expected 1 ms to 366 days");
     }
+    return new Periods(lengthMillis, zone(zone));
+  }
+
+  static ZoneId zone(String id) {
     try {
-      return new Periods(lengthMillis, ZoneId.of(String.valueOf(zone)));
+      return ZoneId.of(String.valueOf(id));
     } catch (DateTimeException e) {
-      throw ClientErrors.invalid(
-          "zone: found '" + zone + "', expected an ID such as Europe/Madrid");
+      throw ClientErrors.invalid("zone: found '" + id + "', expected an ID such as Europe/Madrid");
     }
   }
 
@@ -46,6 +49,19 @@ record Periods(long lengthMillis, ZoneId zone) {
   private long gapEnd(LocalDateTime local) {
     ZoneOffsetTransition change = zone.getRules().getTransition(local);
     return change != null && change.isGap() ? change.getInstant().toEpochMilli() : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long next(long millis) {
+    long later = millis;
+    do {
+      later += remaining(later);
+    } while (startOf(later) <= millis);
+    long start = startOf(later);
+    while (startOf(start - 1) > millis) { // The clocks have gone forward.
+      start = startOf(start - 1);
+    }
+    return Math.min(start, NEVER);
   }
 
   /** The time until the next period, unless the zone's offset changes first. */

@@ -1,4 +1,4 @@
-package io.balsa.client.scope;
+package io.balsa.client.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

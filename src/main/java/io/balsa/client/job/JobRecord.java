@@ -1,0 +1,186 @@
+package io.balsa.client.job;
+
+import io.balsa.client.JobAttempt;
+import io.vertx.core.json.JsonObject;
+import java.util.Objects;
+
+/**
+ * The value of a job's key {@code record}. Its size is bounded. Fields without a value are null.
+ *
+ * @param since when a client first scheduled the job by a calendar
+ * @param outlook what its writer expected
+ * @param open the latest attempt, unless it has succeeded; its number is that of the attempts that
+ *     count. All earlier periods are done or missed
+ * @param token the fencing token of that attempt until it reports its end, and then 0
+ * @param failures the failed attempts since the last success
+ */
+public record JobRecord(
+    Long since,
+    Outlook outlook,
+    JobAttempt open,
+    long token,
+    Success success,
+    JobAttempt failure,
+    int failures,
+    Missed missed) {
+  static final JobRecord EMPTY = new JobRecord(null, null, null, 0, null, null, 0, null);
+
+  private static final String UNREPORTED =
+      "the run has not reported its end: its instance died, or lost the lock";
+  private static final int MESSAGE_MAX = 500;
+  private static final int CAUSES_MAX = 20;
+
+  /**
+   * For readers, which know neither the timetable nor the limits.
+   *
+   * @param done the key {@code done} at the time; if that has changed, the times are outdated
+   * @param next the start of the next period
+   * @param dueBy the end of the first period that is not done
+   */
+  record Outlook(Long done, long next, long dueBy, int maxAttempts, long timeoutMillis) {}
+
+  record Success(JobAttempt attempt, boolean byCalendar) {}
+
+  /** All missed periods, the start of the last one, and when that was found. */
+  record Missed(long count, long last, long foundAt) {}
+
+  /** Whether the key {@code done} is as the record's last writer left it. */
+  boolean knows(Long done) {
+    return outlook != null && Objects.equals(outlook.done(), done);
+  }
+
+  /** What the record means once the lock of its last writer is gone. */
+  JobRecord settled(Long done) {
+    if (open != null && done != null && done >= open.periodStartMillis()) {
+      // By a client of 0.5.0, or by an operator.
+      return new JobRecord(since, outlook, null, 0, success, failure, 0, missed);
+    }
+    return token == 0 ? this : failed(0, UNREPORTED);
+  }
+
+  JobRecord registered(long now, Outlook expected) {
+    return new JobRecord(now, expected, open, token, success, failure, failures, missed);
+  }
+
+  JobRecord begun(JobAttempt attempt, long fencingToken, PeriodRange found, Outlook expected) {
+    Missed all =
+        found.count() == 0
+            ? missed
+            : new Missed(
+                (missed == null ? 0 : missed.count()) + found.count(),
+                found.last(),
+                attempt.startedMillis());
+    return new JobRecord(since, expected, attempt, fencingToken, success, failure, failures, all);
+  }
+
+  JobRecord succeeded(long durationMillis, boolean byCalendar, Outlook expected) {
+    Success last = new Success(with(open.number(), durationMillis, ""), byCalendar);
+    return new JobRecord(since, expected, null, 0, last, failure, 0, missed);
+  }
+
+  /** Ends the open attempt. */
+  public JobRecord failed(long durationMillis, String message) {
+    JobAttempt last = with(open.number(), durationMillis, shortened(message));
+    int count = failures == Integer.MAX_VALUE ? failures : failures + 1;
+    return new JobRecord(since, outlook, open, 0, success, last, count, missed);
+  }
+
+  /** Ends the open attempt as if it had not been made. */
+  public JobRecord withdrawn() {
+    JobAttempt before = with(open.number() - 1, 0, "");
+    return new JobRecord(since, outlook, before, 0, success, failure, failures, missed);
+  }
+
+  private JobAttempt with(int number, long durationMillis, String message) {
+    return new JobAttempt(
+        open.periodStartMillis(),
+        open.periodEndMillis(),
+        number,
+        open.instance(),
+        open.startedMillis(),
+        durationMillis,
+        message);
+  }
+
+  private static String shortened(String text) {
+    StringBuilder kept = new StringBuilder();
+    text.codePoints()
+        .limit(MESSAGE_MAX)
+        .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
+        .forEach(kept::appendCodePoint);
+    return kept.length() < text.length() ? kept + "..." : kept.toString();
+  }
+
+  /** The message for what a run has thrown, with its root cause. */
+  public static String describe(Throwable thrown) {
+    try {
+      // A future that is failed with a text gets an exception without a stack trace.
+      boolean isText = thrown.getStackTrace().length == 0 && thrown.getMessage() != null;
+      String text = isText ? thrown.getMessage() : thrown.toString();
+      Throwable root = thrown;
+      for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
+        root = root.getCause();
+      }
+      return root.getMessage() == null || text.contains(root.getMessage())
+          ? text
+          : text + "; caused by " + root;
+    } catch (RuntimeException brokenException) {
+      return thrown.getClass().getName();
+    }
+  }
+
+  // ---- The stored form. Readers ignore unknown fields.
+
+  JsonObject toJson() {
+    JsonObject json = new JsonObject().put("since", since).put("failures", failures);
+    if (outlook != null) {
+      json.put("done", outlook.done())
+          .put("next", outlook.next())
+          .put("dueBy", outlook.dueBy())
+          .put("maxAttempts", outlook.maxAttempts())
+          .put("timeoutMillis", outlook.timeoutMillis());
+    }
+    if (open != null) {
+      json.put("open", open.toJson()).put("token", token);
+    }
+    if (success != null) {
+      json.put("success", success.attempt().toJson()).put("byCalendar", success.byCalendar());
+    }
+    if (failure != null) {
+      json.put("failure", failure.toJson());
+    }
+    if (missed != null) {
+      json.put("missed", missed.count())
+          .put("lastMissed", missed.last())
+          .put("missedFoundAt", missed.foundAt());
+    }
+    return json;
+  }
+
+  /** Throws a runtime exception if it is not of this form. */
+  static JobRecord of(JsonObject json) {
+    JobAttempt open = attempt(json, "open");
+    JobAttempt success = attempt(json, "success");
+    return new JobRecord(
+        json.getLong("since"),
+        new Outlook(
+            json.getLong("done"),
+            json.getLong("next"),
+            json.getLong("dueBy"),
+            json.getInteger("maxAttempts"),
+            json.getLong("timeoutMillis")),
+        open,
+        open == null ? 0 : json.getLong("token"),
+        success == null ? null : new Success(success, json.getBoolean("byCalendar")),
+        attempt(json, "failure"),
+        json.getInteger("failures"),
+        json.containsKey("missed")
+            ? new Missed(
+                json.getLong("missed"), json.getLong("lastMissed"), json.getLong("missedFoundAt"))
+            : null);
+  }
+
+  private static JobAttempt attempt(JsonObject json, String name) {
+    return json.containsKey(name) ? new JobAttempt(json.getJsonObject(name)) : null;
+  }
+}

@@ -1,0 +1,199 @@
+package io.balsa.client.job;
+
+import io.balsa.client.JobAttempt;
+import io.balsa.client.JobInfo;
+import io.balsa.client.KeyValue;
+import io.balsa.client.RefusedException;
+import io.balsa.client.job.JobRecord.Missed;
+import io.balsa.client.job.JobRecord.Outlook;
+import io.balsa.client.recipe.RecipeKeys;
+import io.balsa.data.Text;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Tells people what the keys of jobs mean. */
+public final class JobReport {
+  private static final int FAILURES_MIN = 3;
+  private static final long MISSED_MILLIS = Duration.ofDays(1).toMillis();
+
+  private final String name;
+  private final long now;
+  private final Long done;
+  private final KeyValue holder;
+  private final JobRecord record;
+  private final Map<String, String> warnings = new LinkedHashMap<>();
+
+  private JobReport(String name, JobState state, long now) {
+    this.name = name;
+    this.now = now;
+    this.done = readDone(state);
+    this.holder = state.lockKey();
+    JobRecord stored = state.record();
+    boolean isRunning = holder != null && holder.createRevision() == stored.token();
+    this.record = isRunning ? stored : stored.settled(done);
+  }
+
+  /** The jobs that have any of these keys, by name. Other keys are ignored. */
+  public static List<JobInfo> of(List<KeyValue> keys, long now) {
+    Map<String, List<KeyValue>> byJob = new TreeMap<>();
+    for (KeyValue key : keys) {
+      String text = key.keyText();
+      int slash = text.indexOf('/', RecipeKeys.JOBS.length());
+      if (text.startsWith(RecipeKeys.JOBS) && slash > RecipeKeys.JOBS.length()) {
+        String name = text.substring(RecipeKeys.JOBS.length(), slash);
+        byJob.computeIfAbsent(name, absent -> new ArrayList<>()).add(key);
+      }
+    }
+    return byJob.entrySet().stream().map(job -> of(job.getKey(), job.getValue(), now)).toList();
+  }
+
+  /** From all keys of one job. */
+  static JobInfo of(String name, List<KeyValue> keys, long now) {
+    String prefix = RecipeKeys.JOBS + name + "/";
+    KeyValue holder =
+        keys.stream()
+            .filter(key -> key.keyText().startsWith(prefix + JobKeys.LOCK))
+            .min(Comparator.comparingLong(KeyValue::createRevision))
+            .orElse(null);
+    JobState state =
+        new JobState(
+            0, find(keys, prefix + JobKeys.DONE), find(keys, prefix + JobKeys.RECORD), holder);
+    return new JobReport(name, state, now).info();
+  }
+
+  private static KeyValue find(List<KeyValue> keys, String name) {
+    return keys.stream().filter(key -> key.keyText().equals(name)).findAny().orElse(null);
+  }
+
+  private Long readDone(JobState state) {
+    try {
+      return state.done();
+    } catch (RefusedException invalid) {
+      warnings.put(JobInfo.BLOCKED, invalid.getMessage());
+      return null;
+    }
+  }
+
+  private JobInfo info() {
+    warnIfAhead();
+    warnIfFailing();
+    warnIfMissed();
+    warnIfOverdue();
+    Outlook outlook = record.outlook();
+    Missed missed = record.missed();
+    return new JobInfo(
+        name,
+        done,
+        record.knows(done) && outlook.next() != Timetable.NEVER ? outlook.next() : null,
+        holder == null ? null : holder.text(),
+        running(),
+        record.success() == null ? null : record.success().attempt(),
+        record.failure(),
+        record.failures(),
+        missed == null ? 0 : missed.count(),
+        missed == null ? null : missed.last(),
+        warnings);
+  }
+
+  private JobAttempt running() {
+    JobAttempt open = record.open();
+    return record.token() == 0
+        ? null
+        : new JobAttempt(
+            open.periodStartMillis(),
+            open.periodEndMillis(),
+            open.number(),
+            open.instance(),
+            open.startedMillis(),
+            Math.max(0, now - open.startedMillis()),
+            "");
+  }
+
+  private void warnIfAhead() {
+    if (done != null && done > now + Agenda.SKEW_MILLIS_MAX) {
+      warn(
+          JobInfo.BLOCKED,
+          "it counts as done until %s: check the clocks, and delete the key %s%s/%s if one was ahead",
+          time(done),
+          RecipeKeys.JOBS,
+          name,
+          JobKeys.DONE);
+    }
+  }
+
+  private void warnIfFailing() {
+    JobAttempt open = record.open();
+    if (open == null || record.failure() == null) {
+      return;
+    }
+    int limit = record.outlook().maxAttempts();
+    if (record.token() == 0 && limit > 0 && open.number() >= limit && record.knows(done)) {
+      warn(
+          JobInfo.FAILING,
+          "the period of %s has no attempt left of %d; the last failure: %s",
+          time(open.periodStartMillis()),
+          limit,
+          record.failure().message());
+    } else if (record.failures() >= FAILURES_MIN) {
+      warn(
+          JobInfo.FAILING,
+          "%d attempts in a row have failed; the last failure: %s",
+          record.failures(),
+          record.failure().message());
+    }
+  }
+
+  /**
+   * The run that finds a missed period often succeeds at once, and nobody would see the warning.
+   */
+  private void warnIfMissed() {
+    Missed missed = record.missed();
+    if (missed != null
+        && (now - missed.foundAt() < MISSED_MILLIS || done == null || done < missed.last())) {
+      warn(
+          JobInfo.MISSED,
+          "the period of %s has ended without a success (%d missed in all)",
+          time(missed.last()),
+          missed.count());
+    }
+  }
+
+  /** A hung run, or a job without clients, leaves nobody to find a missed period. */
+  private void warnIfOverdue() {
+    Outlook outlook = record.outlook();
+    JobAttempt running = running();
+    if (running != null) {
+      long limit = outlook.timeoutMillis();
+      boolean isOverLimit = limit > 0 && running.durationMillis() > limit + Agenda.SKEW_MILLIS_MAX;
+      if (isOverLimit || now > outlook.dueBy() + Agenda.SKEW_MILLIS_MAX) {
+        warn(
+            JobInfo.OVERDUE,
+            "the run that %s began at %s has outlasted its %s",
+            running.instance(),
+            time(running.startedMillis()),
+            isOverLimit ? "timeout" : "period");
+      }
+    } else if (record.knows(done) && now > outlook.dueBy() + Agenda.SKEW_MILLIS_MAX) {
+      warn(
+          JobInfo.OVERDUE,
+          "a period ended without a success at %s, and no run has begun since; if the job is retired, delete the prefix %s%s/",
+          time(outlook.dueBy()),
+          RecipeKeys.JOBS,
+          name);
+    }
+  }
+
+  private void warn(String kind, String format, Object... values) {
+    warnings.put(kind, Text.format(format, values));
+  }
+
+  private static Instant time(long millis) {
+    return Instant.ofEpochMilli(millis);
+  }
+}

@@ -1,0 +1,264 @@
+package io.balsa.client.scope;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.JobRun;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Retry;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.job.Agenda;
+import io.balsa.client.job.JobKeys;
+import io.balsa.client.job.JobRecord;
+import io.balsa.client.job.JobState;
+import io.balsa.client.job.PeriodRange;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt at a job, under its lock: records the start, runs the work, and records the end. Each
+ * write has the condition that the lock is still held.
+ */
+final class JobTurn extends HeldScope implements JobRun {
+  private static final Logger LOG = LoggerFactory.getLogger(JobTurn.class);
+
+  /** What all turns of a job have in common. */
+  static final class Shared {
+    private final ClientContext clientContext;
+    private final JobKeys keys;
+    private final Agenda agenda;
+    private boolean hasReportedDenial;
+
+    Shared(ClientContext clientContext, JobKeys keys, Agenda agenda) {
+      this.clientContext = clientContext;
+      this.keys = keys;
+      this.agenda = agenda;
+    }
+  }
+
+  private final Shared job;
+  private final Scheduler scheduler;
+  // These two are set before the work begins, which may read them on any thread.
+  private volatile Agenda.Run run;
+  private volatile Long lastDone;
+  private JobRecord begun; // Null if the user may not write the record.
+  private long startNanos;
+  private long durationMillis;
+  private RefusedException timeout; // Null unless the work has outlasted its limit.
+
+  JobTurn(Shared job, ScopedCall call, BalsaLock lock) {
+    super(job.clientContext, call, lock);
+    this.job = job;
+    this.scheduler = job.clientContext.scheduler();
+  }
+
+  @Override
+  public long periodStartMillis() {
+    return run.start();
+  }
+
+  @Override
+  public Long lastDoneMillis() {
+    return lastDone;
+  }
+
+  @Override
+  public int attempt() {
+    return run.attempt();
+  }
+
+  /**
+   * Succeeds once the period is recorded as done.
+   *
+   * @param isRoutine whether it may keep the lock while the cluster refuses to record the success
+   */
+  Future<Void> attempt(
+      JobState state,
+      Agenda.Run due,
+      String instance,
+      boolean isRoutine,
+      Scheduler caller,
+      Function<JobRun, ? extends Future<?>> work) {
+    run = due;
+    lastDone = state.done();
+    if (call().cancellation() != null) {
+      return Future.failedFuture(call().cancellation());
+    }
+    begun = job.agenda.begun(state, due, fencingToken(), instance, scheduler.wallMillis());
+    return recordStart()
+        .compose(
+            started ->
+                work(caller, work)
+                    .compose(
+                        none -> recordSuccess(isRoutine, Backoff.ofWork(), true),
+                        this::recordFailure));
+  }
+
+  // ---- The start
+
+  private Future<Void> recordStart() {
+    return Retry.until(
+            scheduler,
+            Deadline.NEVER,
+            failure -> failure instanceof OutcomeUnknownException && isWanted(),
+            () -> job.keys.write(held(), null, begun))
+        .recover(this::withoutRecord)
+        .compose(
+            isHeld -> {
+              if (!isHeld) {
+                return Future.failedFuture(ClientErrors.beforeSending(loss(), "job: "));
+              }
+              logMissed(run.missed());
+              return Future.succeededFuture();
+            });
+  }
+
+  private boolean isWanted() {
+    return !hasEnded() && call().cancellation() == null && !job.clientContext.isClosed();
+  }
+
+  /** A user of 0.5.0 may be allowed the lock and the key {@code done}, and nothing else. */
+  private Future<Boolean> withoutRecord(Throwable failure) {
+    if (!ClientErrors.isDenied(failure) || job.agenda.needsRecord()) {
+      return Future.failedFuture(ClientErrors.beforeSending(failure, "job: "));
+    }
+    begun = null;
+    if (!job.hasReportedDenial) {
+      job.hasReportedDenial = true;
+      LOG.warn(
+          "job runs without its record job={} reason=\"{}\"",
+          job.keys.name(),
+          ClientErrors.deniedOn(failure, job.keys.prefix()).getMessage());
+    }
+    return Future.succeededFuture(true);
+  }
+
+  private void logMissed(PeriodRange missed) {
+    if (missed.count() == 1) {
+      LOG.warn(
+          "a period has ended without a success job={} periodStart={}",
+          job.keys.name(),
+          Instant.ofEpochMilli(missed.first()));
+    } else if (missed.count() > 1) {
+      LOG.warn(
+          "periods have ended without a success job={} count={} firstPeriodStart={} lastPeriodStart={}",
+          job.keys.name(),
+          missed.count(),
+          Instant.ofEpochMilli(missed.first()),
+          Instant.ofEpochMilli(missed.last()));
+    }
+  }
+
+  // ---- The work
+
+  private Future<Void> work(Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+    long limit = job.agenda.timeoutMillis();
+    Scheduler.Pending timer =
+        limit == 0 ? Scheduler.Pending.NONE : scheduler.after(limit, () -> timeOut(limit));
+    startNanos = scheduler.nanos();
+    return run(caller, () -> work.apply(this).<Void>mapEmpty())
+        .andThen(
+            ended -> {
+              timer.cancel();
+              durationMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - startNanos);
+            });
+  }
+
+  private void timeOut(long limit) {
+    if (isWanted()) {
+      timeout = ClientErrors.timeout("the run was cancelled at its timeout of " + limit + " ms");
+      LOG.warn("cancelling a run at its timeout job={} {}", job.keys.name(), place());
+      cancel();
+    }
+  }
+
+  private String place() {
+    return "periodStart=" + Instant.ofEpochMilli(run.start()) + " attempt=" + run.attempt();
+  }
+
+  // ---- The end
+
+  private Future<Void> recordFailure(Throwable failure) {
+    if (!(failure instanceof WorkFailure ofWork)) { // The work has not begun.
+      return report(begun == null ? null : begun.withdrawn(), failure);
+    }
+    Throwable thrown = ofWork.getCause();
+    if (thrown == null) {
+      thrown = ClientErrors.notRecorded(job.keys.name(), timeout != null ? timeout : loss());
+    }
+    if (ofWork.isCancellation() && timeout == null) {
+      // If it was not a shutdown, the lock is lost, and the next holder counts the attempt.
+      boolean isShutdown = call().cancellation() != null && begun != null;
+      return report(isShutdown ? begun.withdrawn() : null, WorkFailure.cancelled(thrown));
+    }
+    if (job.agenda.isLast(run.attempt())) {
+      LOG.warn("a period has no attempt left job={} {}", job.keys.name(), place());
+    }
+    String message = timeout != null ? timeout.getMessage() : JobRecord.describe(thrown);
+    return report(
+        begun == null ? null : begun.failed(durationMillis, message),
+        WorkFailure.failed(thrown, place()));
+  }
+
+  /** If the write fails, the next holder of the lock finds an attempt without an end. */
+  private Future<Void> report(JobRecord record, Throwable outcome) {
+    Future<?> written =
+        record == null || hasEnded()
+            ? Future.succeededFuture()
+            : job.keys.write(held(), null, record);
+    return written.transform(either -> Future.failedFuture(outcome));
+  }
+
+  /** Keeps the lock while it tries, so that nobody repeats the work. */
+  private Future<Void> recordSuccess(boolean isRoutine, Backoff backoff, boolean isFirstTry) {
+    return job.clientContext
+        .retry(this::writeSuccess, () -> !hasEnded())
+        .transform(
+            written -> {
+              if (written.succeeded() && written.result()) {
+                return Future.succeededFuture();
+              }
+              if (!(written.cause() instanceof BalsaException refusal) || hasEnded()) {
+                return Future.failedFuture(ClientErrors.notRecorded(job.keys.name(), loss()));
+              }
+              BalsaException why =
+                  ClientErrors.isDenied(refusal)
+                      ? ClientErrors.deniedOn(refusal, job.keys.prefix())
+                      : refusal;
+              long remaining = run.end() - scheduler.wallMillis();
+              if (!isRoutine || !isWanted() || remaining <= 0) {
+                return Future.failedFuture(ClientErrors.notRecorded(job.keys.name(), why));
+              }
+              if (isFirstTry) {
+                LOG.warn(
+                    "cannot record a success, and keeps the lock while it tries job={} {} reason=\"{}\"",
+                    job.keys.name(),
+                    place(),
+                    why.getMessage());
+              }
+              long millis = Math.min(remaining, backoff.nextMillis(scheduler.random()));
+              return call()
+                  .pause(scheduler, millis, Promise.promise())
+                  .compose(none -> recordSuccess(true, backoff, false));
+            });
+  }
+
+  /** An operator may have moved the key {@code done} further ahead during the run. */
+  private Future<Boolean> writeSuccess() {
+    JobRecord record = begun == null ? null : job.agenda.succeeded(begun, durationMillis);
+    return job.keys
+        .read(false)
+        .compose(
+            state ->
+                job.keys.write(held(), state.isDone(run.start()) ? null : run.start(), record));
+  }
+}

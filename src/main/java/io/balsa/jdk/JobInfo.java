@@ -1,0 +1,92 @@
+package io.balsa.jdk;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the store knows of a {@link Job}. Runs by instances of 0.5.0 show only in {@link #lastDone}
+ * and {@link #holder}.
+ */
+public class JobInfo {
+  private final io.balsa.client.JobInfo info;
+
+  JobInfo(io.balsa.client.JobInfo info) {
+    this.info = info;
+  }
+
+  /** Returns the job's name. */
+  public String name() {
+    return info.name();
+  }
+
+  /** Returns the start of the last period that is done. */
+  public Optional<Instant> lastDone() {
+    return time(info.lastDoneMillis());
+  }
+
+  /** Returns the start of the next period, as the last run expected it. */
+  public Optional<Instant> next() {
+    return time(info.nextMillis());
+  }
+
+  /** Returns who holds the job's lock now. */
+  public Optional<String> holder() {
+    return Optional.ofNullable(info.holder());
+  }
+
+  /** Returns the attempt under way. */
+  public Optional<JobAttempt> running() {
+    return Optional.ofNullable(info.running()).map(JobAttempt::of);
+  }
+
+  /** Returns the last attempt that has succeeded. */
+  public Optional<JobAttempt> lastSuccess() {
+    return Optional.ofNullable(info.lastSuccess()).map(JobAttempt::of);
+  }
+
+  /** Returns the last attempt that has failed. One that a shutdown has cancelled is no failure. */
+  public Optional<JobAttempt> lastFailure() {
+    return Optional.ofNullable(info.lastFailure()).map(JobAttempt::of);
+  }
+
+  /** Returns the number of failed attempts since the last success. */
+  public int failures() {
+    return info.failures();
+  }
+
+  /** Returns the number of periods that have ended without a success. */
+  public long missed() {
+    return info.missed();
+  }
+
+  /** Returns the start of the last period that has ended without a success. */
+  public Optional<Instant> lastMissed() {
+    return time(info.lastMissedMillis());
+  }
+
+  /**
+   * Returns texts for people, by these names. Later releases may add names.
+   *
+   * <ul>
+   *   <li>{@code failing}: three attempts in a row have failed, or the period has no attempt left.
+   *   <li>{@code missed}: a missed period was found within the last 24 hours, or no run has
+   *       succeeded since.
+   *   <li>{@code overdue}: a run has outlasted its timeout or period, or nobody has begun one, for
+   *       over a minute.
+   *   <li>{@code blocked}: the key {@code done} is invalid, or more than a minute in the future.
+   * </ul>
+   */
+  public Map<String, String> warnings() {
+    return info.warnings();
+  }
+
+  private static Optional<Instant> time(Long millis) {
+    return Optional.ofNullable(millis).map(Instant::ofEpochMilli);
+  }
+
+  @Override
+  public String toString() {
+    return info.toString();
+  }
+}
