@@ -36,7 +36,7 @@ public interface Job {
   /**
    * Runs the work at the start of each period, and at once if the current one is open, unless
    * another client does. A client takes over from one whose run ends without success. Failures are
-   * logged, and repeated after a delay that grows from 1 to 32 s.
+   * logged, and repeated after a delay that grows from 1 to 32 s, or ends with the period.
    */
   <T> Routine schedule(Function<JobRun, Future<T>> work);
 

@@ -7,7 +7,6 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.ProcessName;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Text;
@@ -78,7 +77,8 @@ final class Node {
   /** Completes when this node sees itself in the cluster. After a failure, it must leave. */
   Future<Void> join(Function<Vertx, Future<Connection>> connect) {
     Scheduler.Pending timer = loop.scheduler().after(options.getJoinTimeoutMillis(), this::giveUp);
-    ProcessName.get(loop.scheduler())
+    loop.scheduler()
+        .processName()
         .andThen(ifSucceeded(name -> process = name))
         .compose(name -> loop.onLoop(connect.apply(loop.vertx())))
         .andThen(ifSucceeded(this::assemble))

@@ -106,7 +106,8 @@ public class Job {
   /**
    * Runs the work at the start of each period, and at once if the current one is open, unless
    * another instance does. An instance takes over from one whose run ends without success. What the
-   * work throws is logged, and it runs again after a delay that grows from 1 to 32 s.
+   * work throws is logged, and it runs again after a delay that grows from 1 to 32 s, or ends with
+   * the period.
    *
    * <p>A run that returns after it has learnt of its cancellation leaves its period open. It learns
    * from its {@link JobRun}, or from an interrupt that it consumes. Work that restores the
@@ -122,7 +123,8 @@ public class Job {
    * Runs the work on this thread, unless the current period is done or another instance is running
    * the job. This suits a scheduler of your own, such as Spring's. Call it more often than once per
    * period, and a run that has failed is repeated. The thread is not interrupted by a loss or a
-   * timeout. The first call for a job with a calendar starts that calendar, and returns false.
+   * timeout. The calendar of a new job starts when this object was created, so create it at
+   * start-up.
    *
    * @return whether the work ran
    * @throws E what the work throws

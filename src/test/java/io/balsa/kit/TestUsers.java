@@ -33,11 +33,16 @@ public record TestUsers(String url) {
 
   /** Lets u see and write what begins with k. */
   public void permit(String by) {
+    permit(by, "READWRITE", "k", "l");
+  }
+
+  /** Gives u a permission on a range of keys. */
+  public void permit(String by, String type, String from, String to) {
     post(
         by,
         "auth/role/grant",
-        "{'name':'r','perm':{'permType':'READWRITE','key':%s,'range_end':%s}}"
-            .formatted(base64("k"), base64("l")));
+        "{'name':'r','perm':{'permType':'%s','key':%s,'range_end':%s}}"
+            .formatted(type, base64(from), base64(to)));
   }
 
   /** Takes that away. */

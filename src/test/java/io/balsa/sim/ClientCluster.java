@@ -2,14 +2,12 @@ package io.balsa.sim;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
-import io.balsa.client.core.ProcessName;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.link.Link;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
-import io.balsa.kit.Await;
 import io.vertx.core.Future;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
@@ -42,8 +40,6 @@ public final class ClientCluster {
 
   /** The same with a machine; null for none. */
   ClientCluster(long seed, Application application) {
-    // Another thread finds the name that lock keys carry. It must not touch this timeline.
-    Await.until(() -> ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).isComplete());
     random = new Random(seed);
     cluster = Simulation.ofNoFaults(seed, ampleOptions(), application);
     timeline = cluster.timeline;

@@ -92,6 +92,12 @@ final class ClientScheduler implements Scheduler {
     return random;
   }
 
+  /** The length of the real name would decide when a segment is full. */
+  @Override
+  public Future<String> processName() {
+    return Future.succeededFuture("simulated");
+  }
+
   @Override
   public boolean isCurrent() {
     return verticle == null;

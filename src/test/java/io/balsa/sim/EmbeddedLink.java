@@ -4,19 +4,15 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.ProcessName;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LocalResults;
 import io.balsa.client.link.OnceKey;
-import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.kit.Await;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
-import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.HexId;
@@ -33,7 +29,6 @@ import java.util.function.UnaryOperator;
 final class EmbeddedLink implements Link {
   private static final Requests.Limits LIMITS = new Requests.Limits(1 << 20, 128);
   private static final long WINDOW_BYTES = 4 << 10;
-  private static final Bytes PROCESS_NAME = findProcessName();
 
   private final SimEngine engine;
   private final ClientScheduler scheduler;
@@ -48,12 +43,6 @@ final class EmbeddedLink implements Link {
     this.flaw = flaw;
   }
 
-  /** Another thread finds it, which must not touch the timeline of a run. */
-  private static Bytes findProcessName() {
-    Await.until(() -> ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).isComplete());
-    return Bytes.utf8(ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).result());
-  }
-
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
     long millis = Math.min(timeoutMillis(), call.deadline().remainingMillis());
@@ -65,9 +54,6 @@ final class EmbeddedLink implements Link {
         key == null ? null : new Once(HexId.parse(key.session(), "session"), key.sequence());
     Request request =
         Requests.read(call.kind(), call.local().fields().get(), once, LIMITS).request();
-    if (request instanceof Request.Write write) {
-      request = new Request.Write(anonymous(write.op()), write.onlyIf(), write.once());
-    }
     Promise<Reply> answered = Promise.promise();
     engine.call(
         flaw.apply(request),
@@ -82,19 +68,6 @@ final class EmbeddedLink implements Link {
                   }
                 }));
     return answered.future().map(call.local().result());
-  }
-
-  /** A job's lock names the JVM. The length of that name would decide when a segment is full. */
-  private static Op anonymous(Op op) {
-    if (op instanceof Op.Txn txn) {
-      return new Op.Txn(
-          txn.compares(),
-          txn.then().stream().map(EmbeddedLink::anonymous).toList(),
-          txn.otherwise().stream().map(EmbeddedLink::anonymous).toList());
-    }
-    return op instanceof Op.Put put && put.value().equals(PROCESS_NAME)
-        ? new Op.Put(put.key(), Bytes.EMPTY, put.lease(), put.previous(), false, false)
-        : op;
   }
 
   @Override

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * Host and id of this process, for people: {@code web-1 pid 4711}. Found once, on a thread of its
  * own, because Java asks the name service for the local host.
  */
-public final class ProcessName {
+final class ProcessName {
   private static final Path LINUX_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
   private static final long WAIT_MILLIS_MAX = 1_000;
   private static final String PID = "pid " + ProcessHandle.current().pid();
@@ -26,7 +26,7 @@ public final class ProcessName {
   private ProcessName() {}
 
   /** Completes on the scheduler; without the host if that is not known in time. */
-  public static Future<String> get(Scheduler scheduler) {
+  static Future<String> get(Scheduler scheduler) {
     return NAME.future().isComplete() ? NAME.future() : awaited(scheduler);
   }
 

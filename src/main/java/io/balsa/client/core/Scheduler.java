@@ -26,6 +26,11 @@ public interface Scheduler {
   /** For use on the calling thread, and not to be kept. */
   RandomGenerator random();
 
+  /** The name of this process, for people. Completes on this scheduler. */
+  default Future<String> processName() {
+    return ProcessName.get(this);
+  }
+
   /** Whether the caller runs on this scheduler. */
   boolean isCurrent();
 

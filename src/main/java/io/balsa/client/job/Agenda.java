@@ -28,8 +28,8 @@ public final class Agenda {
   /** A run is due, and another client has the lock. */
   public record Busy() implements Step {}
 
-  /** The job is new to a calendar: write this record, unless another client has written one. */
-  public record Register(JobRecord record) implements Step {}
+  /** The job is new to a calendar: write its {@link #registered} record. */
+  public record Register() implements Step {}
 
   /**
    * A run is due.
@@ -119,7 +119,7 @@ public final class Agenda {
       }
     } else {
       if (record.since() == null || record.since() > now + SKEW_MILLIS_MAX) {
-        return register(state.record(), done, now);
+        return new Register();
       }
       long first = firstOfCalendar(record, done);
       first = open == null ? first : Math.max(first, open.periodStartMillis());
@@ -152,11 +152,6 @@ public final class Agenda {
     }
     PeriodRange missed = timetable.from(firstUnsettled(record, done, open), start - 1);
     return new Run(start, end, made == Integer.MAX_VALUE ? made : made + 1, missed, retryAt);
-  }
-
-  private Register register(JobRecord record, Long done, long now) {
-    long first = firstOfCalendar(record.registered(now, null), done);
-    return new Register(record.registered(now, outlook(done, first, timetable.next(first))));
   }
 
   /** The first time of the calendar that is not done. */
@@ -202,6 +197,13 @@ public final class Agenda {
   }
 
   // ---- Recording
+
+  /** The record of a calendar that starts at this time. */
+  public JobRecord registered(JobState state, long since) {
+    Long done = state.done();
+    long first = firstOfCalendar(state.record().registered(since, null), done);
+    return state.record().registered(since, outlook(done, first, timetable.next(first)));
+  }
 
   /** The record while this run is under way. */
   public JobRecord begun(JobState state, Run run, long token, String instance, long now) {

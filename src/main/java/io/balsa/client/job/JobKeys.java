@@ -108,13 +108,27 @@ public final class JobKeys {
 
   /** Writes the record, unless it has changed since it was read. */
   public Future<Boolean> replace(JobState read, JobRecord record) {
+    return write(new Txn().when(unchanged(read)), null, record);
+  }
+
+  /**
+   * Records the start of a run, and gives whether the store has it. A delayed copy of this write
+   * cannot undo the record of the end.
+   */
+  public Future<Boolean> begin(Condition held, JobState read, JobRecord begun) {
+    return write(new Txn().when(held).when(unchanged(read)), null, begun)
+        .compose(
+            isWritten ->
+                isWritten
+                    ? Future.succeededFuture(true)
+                    : read(true).map(now -> now.record().token() == begun.token()));
+  }
+
+  private Condition unchanged(JobState read) {
     String key = prefix + RECORD;
-    return write(
-        read.recordKey() == null
-            ? Condition.missing(key)
-            : Condition.modRevisionIs(key, read.recordKey().modRevision()),
-        null,
-        record);
+    return read.recordKey() == null
+        ? Condition.missing(key)
+        : Condition.modRevisionIs(key, read.recordKey().modRevision());
   }
 
   /**
@@ -124,7 +138,10 @@ public final class JobKeys {
    * @param record likewise
    */
   public Future<Boolean> write(Condition condition, Long done, JobRecord record) {
-    Txn txn = new Txn().when(condition);
+    return write(new Txn().when(condition), done, record);
+  }
+
+  private Future<Boolean> write(Txn txn, Long done, JobRecord record) {
     if (done != null) {
       txn.then(Operation.put(doneKey(), Instant.ofEpochMilli(done).toString()));
     }

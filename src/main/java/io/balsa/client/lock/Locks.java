@@ -6,7 +6,6 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.ProcessName;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
 import io.balsa.client.lease.Session;
@@ -118,7 +117,7 @@ public final class Locks {
 
   /** The value of a lock's key: this text, or the name of this process for null. */
   Future<Buffer> holder(String text) {
-    return (text == null ? ProcessName.get(channel.scheduler()) : Future.succeededFuture(text))
+    return (text == null ? channel.scheduler().processName() : Future.succeededFuture(text))
         .map(Buffer::buffer);
   }
 

@@ -37,6 +37,7 @@ final class JobTurn extends HeldScope implements JobRun {
     private final JobKeys keys;
     private final Agenda agenda;
     private boolean hasReportedDenial;
+    private PeriodRange loggedMissed; // The last ones; null at first.
 
     Shared(ClientContext clientContext, JobKeys keys, Agenda agenda) {
       this.clientContext = clientContext;
@@ -94,7 +95,7 @@ final class JobTurn extends HeldScope implements JobRun {
       return Future.failedFuture(call().cancellation());
     }
     begun = job.agenda.begun(state, due, fencingToken(), instance, scheduler.wallMillis());
-    return recordStart()
+    return recordStart(state)
         .compose(
             started ->
                 work(caller, work)
@@ -105,20 +106,24 @@ final class JobTurn extends HeldScope implements JobRun {
 
   // ---- The start
 
-  private Future<Void> recordStart() {
+  private Future<Void> recordStart(JobState state) {
     return Retry.until(
             scheduler,
             Deadline.NEVER,
             failure -> failure instanceof OutcomeUnknownException && isWanted(),
-            () -> job.keys.write(held(), null, begun))
+            () -> job.keys.begin(held(), state, begun))
         .recover(this::withoutRecord)
-        .compose(
-            isHeld -> {
-              if (!isHeld) {
-                return Future.failedFuture(ClientErrors.beforeSending(loss(), "job: "));
-              }
+        .transform(
+            written -> {
+              // Whatever the outcome: a write that has failed for this client may have counted
+              // them.
               logMissed(run.missed());
-              return Future.succeededFuture();
+              if (written.succeeded() && written.result()) {
+                return Future.succeededFuture();
+              }
+              return report(
+                  begun.withdrawn(),
+                  ClientErrors.beforeSending(written.failed() ? written.cause() : loss(), "job: "));
             });
   }
 
@@ -129,7 +134,7 @@ final class JobTurn extends HeldScope implements JobRun {
   /** A user of 0.5.0 may be allowed the lock and the key {@code done}, and nothing else. */
   private Future<Boolean> withoutRecord(Throwable failure) {
     if (!ClientErrors.isDenied(failure) || job.agenda.needsRecord()) {
-      return Future.failedFuture(ClientErrors.beforeSending(failure, "job: "));
+      return Future.failedFuture(failure);
     }
     begun = null;
     if (!job.hasReportedDenial) {
@@ -143,6 +148,10 @@ final class JobTurn extends HeldScope implements JobRun {
   }
 
   private void logMissed(PeriodRange missed) {
+    if (missed.equals(job.loggedMissed)) {
+      return;
+    }
+    job.loggedMissed = missed;
     if (missed.count() == 1) {
       LOG.warn(
           "a period has ended without a success job={} periodStart={}",
@@ -206,7 +215,7 @@ final class JobTurn extends HeldScope implements JobRun {
     String message = timeout != null ? timeout.getMessage() : JobRecord.describe(thrown);
     return report(
         begun == null ? null : begun.failed(durationMillis, message),
-        WorkFailure.failed(thrown, place()));
+        WorkFailure.failed(thrown, place(), run.end()));
   }
 
   /** If the write fails, the next holder of the lock finds an attempt without an end. */

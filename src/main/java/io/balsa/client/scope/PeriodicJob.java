@@ -9,7 +9,6 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.ProcessName;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.job.Agenda;
 import io.balsa.client.job.JobKeys;
@@ -47,6 +46,8 @@ final class PeriodicJob implements Job {
   private final Agenda agenda;
   private final LockOptions options;
   private final JobTurn.Shared shared;
+  private final long createdNanos;
+  private boolean isRegistered; // It has seen the job in the store.
   private Long reportedDone; // The last future time that the log has named.
 
   PeriodicJob(
@@ -64,6 +65,7 @@ final class PeriodicJob implements Job {
     this.keys = keys;
     this.agenda = agenda;
     this.options = options;
+    this.createdNanos = scheduler.nanos();
     this.shared = new JobTurn.Shared(clientContext, keys, agenda);
   }
 
@@ -75,7 +77,7 @@ final class PeriodicJob implements Job {
   @Override
   public <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work) {
     Scheduler caller = scheduler.ofCaller();
-    Runner runner = new Runner(caller, work, false);
+    Runner runner = new Runner(caller, work, false, createdNanos);
     return scopes.once(
         "job=" + keys.name(),
         caller,
@@ -107,7 +109,7 @@ final class PeriodicJob implements Job {
   @Override
   public <T> Routine schedule(Function<JobRun, Future<T>> work) {
     Scheduler caller = clientContext.schedulerOfCaller();
-    Runner runner = new Runner(caller, work, true);
+    Runner runner = new Runner(caller, work, true, scheduler.nanos());
     return scopes.repeat("job=" + keys.name(), caller, options.getTtlSeconds(), runner::round);
   }
 
@@ -161,12 +163,18 @@ final class PeriodicJob implements Job {
     private final Scheduler caller;
     private final Function<JobRun, ? extends Future<?>> work;
     private final boolean isRoutine;
+    private final long sinceNanos; // Where a new calendar starts.
     private Long ownDone; // The last period that it has done itself.
 
-    Runner(Scheduler caller, Function<JobRun, ? extends Future<?>> work, boolean isRoutine) {
+    Runner(
+        Scheduler caller,
+        Function<JobRun, ? extends Future<?>> work,
+        boolean isRoutine,
+        long sinceNanos) {
       this.caller = caller;
       this.work = Objects.requireNonNull(work, "work");
       this.isRoutine = isRoutine;
+      this.sinceNanos = sinceNanos;
     }
 
     /** Gives the time until it should be called again. */
@@ -227,12 +235,15 @@ final class PeriodicJob implements Job {
 
     private Future<Outcome> follow(ScopedCall call, JobState state) {
       Agenda.Step step = step(state);
-      if (step instanceof Agenda.Register register) {
-        return keys.replace(state, register.record())
+      if (step instanceof Agenda.Register) {
+        // The cluster may have been unavailable at the first time, or the first trigger late.
+        long age = isRegistered ? 0 : TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - sinceNanos);
+        return keys.replace(state, agenda.registered(state, scheduler.wallMillis() - age))
             .recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "job: ")))
             .compose(either -> read())
             .compose(registered -> follow(call, registered));
       }
+      isRegistered = true;
       if (!(step instanceof Agenda.Run)) {
         return Future.succeededFuture(new Outcome(step, state));
       }
@@ -259,7 +270,8 @@ final class PeriodicJob implements Job {
 
     /** Another client may have run since the keys were read. */
     private Future<Outcome> runUnder(JobTurn turn) {
-      return ProcessName.get(scheduler)
+      return scheduler
+          .processName()
           .compose(
               instance ->
                   read()

@@ -113,7 +113,8 @@ final class Rounds implements Routine {
     }
     ofCluster.reset();
     if (outcome.cause() instanceof WorkFailure failure && !failure.isCancellation()) {
-      return ofWork.nextMillis(scheduler.random());
+      long remaining = Math.max(1, failure.retryByMillis() - scheduler.wallMillis());
+      return Math.min(remaining, ofWork.nextMillis(scheduler.random()));
     }
     ofWork.reset();
     return outcome.succeeded() ? outcome.result() : PAUSE_MILLIS;

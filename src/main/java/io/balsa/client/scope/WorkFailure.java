@@ -5,19 +5,26 @@ final class WorkFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final boolean isCancellation;
+  private final long retryByMillis;
 
-  private WorkFailure(Throwable thrown, String detail, boolean isCancellation) {
+  private WorkFailure(Throwable thrown, String detail, boolean isCancellation, long retryByMillis) {
     super(detail, thrown, false, false);
     this.isCancellation = isCancellation;
+    this.retryByMillis = retryByMillis;
   }
 
   static WorkFailure failed(Throwable thrown) {
-    return failed(thrown, "");
+    return failed(thrown, "", Long.MAX_VALUE);
   }
 
-  /** The detail is for the log, such as {@code attempt=2}, and becomes the message. */
-  static WorkFailure failed(Throwable thrown, String detail) {
-    return new WorkFailure(thrown, detail, false);
+  /**
+   * Of a job.
+   *
+   * @param detail for the log, such as {@code attempt=2}; it becomes the message
+   * @param retryByMillis the time of day that no backoff may outlast
+   */
+  static WorkFailure failed(Throwable thrown, String detail, long retryByMillis) {
+    return new WorkFailure(thrown, detail, false, retryByMillis);
   }
 
   /**
@@ -26,7 +33,11 @@ final class WorkFailure extends Exception {
    * @param thrown null if it has returned, or has not ended at all
    */
   static WorkFailure cancelled(Throwable thrown) {
-    return new WorkFailure(thrown, "", true);
+    return new WorkFailure(thrown, "", true, Long.MAX_VALUE);
+  }
+
+  long retryByMillis() {
+    return retryByMillis;
   }
 
   boolean isCancellation() {

@@ -4,7 +4,8 @@
  * runs on the scheduler of its caller.
  *
  * <p>Start with {@link io.balsa.client.scope.Scopes}. A {@code HeldScope} is one run, and a {@code
- * Rounds} repeats runs until it is closed. {@link io.balsa.client.scope.ScopedCalls} makes a close
- * or an undeployment wait for the work.
+ * Rounds} repeats runs until it is closed. A {@code PeriodicJob} takes a job's lock, and a {@code
+ * JobTurn} records its run. {@link io.balsa.client.scope.ScopedCalls} makes a close or an
+ * undeployment wait for the work.
  */
 package io.balsa.client.scope;

@@ -44,4 +44,30 @@ class PeriodsTest {
       }
     }
   }
+
+  @Test
+  void theNextStartIsTheFirstTimeThatBelongsToALaterPeriod() {
+    Random random = Seed.random(PeriodsTest.class);
+    for (String change : List.of("2030-03-31T01:00:00Z", "2030-10-27T01:00:00Z")) {
+      for (int i = 0; i < 500; i++) {
+        Periods periods = Periods.of(60_000L * (1 + random.nextInt(200)), "Europe/Madrid");
+        long now = Instant.parse(change).toEpochMilli() + 60_000L * random.nextInt(-200, 200);
+        long later = now;
+        while (periods.startOf(later) <= now) {
+          later += 60_000;
+        }
+
+        assertThat(periods.next(now))
+            .as("%s at %d", periods, now)
+            .isEqualTo(periods.startOf(later));
+      }
+    }
+  }
+
+  @Test
+  void countsAYearOfMilliseconds() {
+    long year = Duration.ofDays(365).toMillis();
+
+    assertThat(Periods.of(1, "UTC").from(1, year)).isEqualTo(new PeriodRange(year, 1, year));
+  }
 }

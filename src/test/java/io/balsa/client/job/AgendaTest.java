@@ -1,0 +1,330 @@
+package io.balsa.client.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.client.JobInfo;
+import io.balsa.client.JobOptions;
+import io.balsa.client.KeyValue;
+import io.balsa.kit.Seed;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Days in the life of one job: what is due, what is recorded, and what people are told. */
+class AgendaTest {
+  private static final long TOKEN = 7;
+  private static final JobOptions DAILY = every(Duration.ofDays(1));
+  private static final JobOptions AT_THREE = new JobOptions().setTimeOfDay("3:00");
+
+  private KeyValue done;
+  private KeyValue record;
+  private KeyValue lock;
+  private JobRecord begun;
+
+  private static JobOptions every(Duration length) {
+    return new JobOptions().setPeriodMillis(length.toMillis());
+  }
+
+  /** A time in January 2030, such as {@code 10T03:00}. */
+  private static long at(String time) {
+    return Instant.parse("2030-01-" + time + ":00Z").toEpochMilli();
+  }
+
+  private static KeyValue key(String name, String value) {
+    return new KeyValue(
+        Buffer.buffer("balsa/job/j/" + name), Buffer.buffer(value), TOKEN, TOKEN, 1, null);
+  }
+
+  private void setDone(String time) {
+    done = key("done", Instant.ofEpochMilli(at(time)).toString());
+  }
+
+  private void store(JobRecord next) {
+    record = key("record", next.toJson().encode());
+  }
+
+  private JobState state() {
+    return new JobState(1, done, record, lock);
+  }
+
+  private Agenda.Step step(JobOptions options, String now) {
+    Agenda agenda = new Agenda(options);
+    if (agenda.step(state(), at(now)) instanceof Agenda.Register) {
+      store(agenda.registered(state(), at(now)));
+    }
+    return agenda.step(state(), at(now));
+  }
+
+  private Agenda.Run begin(JobOptions options, String now) {
+    Agenda.Step step = step(options, now);
+    assertThat(step).isInstanceOf(Agenda.Run.class);
+    begun = new Agenda(options).begun(state(), (Agenda.Run) step, TOKEN, "web-1", at(now));
+    store(begun);
+    lock = key("lock/1", "web-1");
+    return (Agenda.Run) step;
+  }
+
+  private Agenda.Run succeed(JobOptions options, String now) {
+    Agenda.Run run = begin(options, now);
+    done = key("done", Instant.ofEpochMilli(run.start()).toString());
+    end(new Agenda(options).succeeded(begun, 250));
+    return run;
+  }
+
+  private Agenda.Run fail(JobOptions options, String now) {
+    Agenda.Run run = begin(options, now);
+    end(begun.failed(250, "no database"));
+    return run;
+  }
+
+  private void end(JobRecord next) {
+    store(next);
+    lock = null;
+  }
+
+  private JobInfo info(String now) {
+    List<KeyValue> keys = Stream.of(done, record, lock).filter(Objects::nonNull).toList();
+    JobInfo info = JobReport.of(keys, at(now)).get(0);
+    assertThat(new JobInfo(new JsonObject(info.toJson().encode()))).isEqualTo(info);
+    return info;
+  }
+
+  private static Agenda.Wait waitsUntil(String time) {
+    return new Agenda.Wait(at(time));
+  }
+
+  // ---- Missed periods
+
+  @Test
+  void aPeriodWithoutASuccessIsCountedOnce() {
+    succeed(DAILY, "10T00:00");
+    fail(DAILY, "11T00:00");
+
+    assertThat(fail(DAILY, "14T08:00").missed())
+        .isEqualTo(new PeriodRange(3, at("11T00:00"), at("13T00:00")));
+    assertThat(succeed(DAILY, "14T09:00").missed().count()).isZero();
+    assertThat(succeed(DAILY, "15T00:00").missed().count()).isZero();
+    assertThat(info("15T07:00").missed()).isEqualTo(3);
+    assertThat(info("15T07:00").warnings().get(JobInfo.MISSED)).contains("2030-01-13T00:00:00Z");
+    assertThat(info("15T09:00").warnings()).isEmpty();
+  }
+
+  @Test
+  void aClockThatIsBehindDoesNotRunAMissedPeriod() {
+    succeed(DAILY, "10T00:00");
+    fail(DAILY, "12T00:00");
+
+    assertThat(step(DAILY, "11T23:59")).isEqualTo(waitsUntil("12T00:00"));
+  }
+
+  @Test
+  void aFailedRunUnderAWrongClockDoesNotStopTheJob() {
+    succeed(DAILY, "10T00:00");
+    fail(DAILY, "30T00:00");
+
+    assertThat(succeed(DAILY, "11T00:00").start()).isEqualTo(at("11T00:00"));
+  }
+
+  @Test
+  void periodsThatOnlyTheKeyDoneKnowsAreNotMissed() {
+    fail(DAILY, "10T00:00");
+    setDone("12T00:00");
+
+    assertThat(info("12T12:00").failures()).isZero();
+    assertThat(succeed(DAILY, "14T00:00").missed())
+        .isEqualTo(new PeriodRange(1, at("13T00:00"), at("13T00:00")));
+  }
+
+  @Test
+  void aShorterPeriodMissesNothingOfTheLastLongOne() {
+    succeed(DAILY, "10T00:00");
+
+    assertThat(succeed(every(Duration.ofHours(1)), "10T12:30").missed().count()).isZero();
+  }
+
+  // ---- Calendars
+
+  @Test
+  void aCalendarWaitsForItsFirstTimeAndRunsOnceAfterAnOutage() {
+    assertThat(step(AT_THREE, "10T04:00")).isEqualTo(waitsUntil("11T03:00"));
+    assertThat(info("10T04:00").nextMillis()).isEqualTo(at("11T03:00"));
+
+    Agenda.Run run = succeed(AT_THREE, "14T02:00");
+
+    assertThat(run.start()).isEqualTo(at("13T03:00"));
+    assertThat(run.missed()).isEqualTo(new PeriodRange(2, at("11T03:00"), at("12T03:00")));
+    assertThat(step(AT_THREE, "14T02:01")).isEqualTo(waitsUntil("14T03:00"));
+  }
+
+  @Test
+  void aCalendarBeginsAfterTheLastDonePeriod() {
+    succeed(every(Duration.ofDays(7)), "07T00:00");
+    assertThat(step(AT_THREE, "07T01:00")).isEqualTo(waitsUntil("14T03:00"));
+
+    setDone("14T00:00"); // By an old instance, during the rollout.
+    assertThat(step(AT_THREE, "14T03:00")).isEqualTo(waitsUntil("21T03:00"));
+    assertThat(succeed(AT_THREE, "21T03:00").missed().count()).isZero();
+
+    assertThat(step(new JobOptions().setTimeOfDay("04:00"), "21T05:00"))
+        .isEqualTo(waitsUntil("22T04:00"));
+  }
+
+  @Test
+  void aPeriodOfUnknownLengthLastsOneStepOfTheCalendarAndAtMostADay() {
+    setDone("10T00:00");
+    JobOptions hourly =
+        new JobOptions()
+            .setCalendar(time -> time.plusMinutes(55).truncatedTo(ChronoUnit.HOURS).withMinute(5));
+    JobOptions monthly =
+        new JobOptions()
+            .setCalendar(
+                time ->
+                    time.minusDays(11)
+                        .withDayOfMonth(12)
+                        .plusMonths(1)
+                        .toLocalDate()
+                        .atStartOfDay());
+
+    assertThat(step(AT_THREE, "10T01:00")).isEqualTo(waitsUntil("11T03:00"));
+    assertThat(step(hourly, "10T00:01")).isEqualTo(waitsUntil("10T01:05"));
+    assertThat(step(monthly, "10T01:00")).isEqualTo(waitsUntil("12T00:00"));
+  }
+
+  @Test
+  void anOperatorHasTheLastTimeOfACalendarRunAgain() {
+    step(AT_THREE, "08T00:00");
+    succeed(AT_THREE, "10T03:00");
+
+    done = null;
+    assertThat(succeed(AT_THREE, "10T09:00").missed().count()).isZero();
+    setDone("09T12:00");
+    assertThat(succeed(AT_THREE, "10T10:00").start()).isEqualTo(at("10T03:00"));
+    setDone("12T00:00");
+    assertThat(step(AT_THREE, "10T11:00")).isEqualTo(waitsUntil("12T03:00"));
+    assertThat(info("10T11:00").warnings()).containsOnlyKeys(JobInfo.BLOCKED, JobInfo.MISSED);
+  }
+
+  @Test
+  void aCalendarThatAWrongClockHasStartedStartsAgain() {
+    step(AT_THREE, "30T00:00");
+
+    assertThat(step(AT_THREE, "10T00:00")).isEqualTo(waitsUntil("10T03:00"));
+  }
+
+  @Test
+  void aFunctionOfTheLastTimeKeepsItsRhythm() {
+    JobOptions options = new JobOptions().setCalendar(time -> time.plusHours(5));
+    step(options, "10T00:10");
+
+    assertThat(succeed(options, "10T06:00").start()).isEqualTo(at("10T05:10"));
+    assertThat(fail(options, "10T16:00").start()).isEqualTo(at("10T15:10"));
+    assertThat(succeed(options, "10T17:00").start()).isEqualTo(at("10T15:10"));
+    assertThat(info("10T17:00").missed()).isOne();
+  }
+
+  // ---- Limits
+
+  @Test
+  void failuresAndCrashesUseUpAttemptsAndShutdownsDoNot() {
+    JobOptions twice = new JobOptions(DAILY).setMaxAttempts(2);
+    setDone("09T00:00");
+    fail(twice, "10T00:00");
+    begin(twice, "10T00:01");
+    assertThat(step(twice, "10T00:01")).isEqualTo(new Agenda.Busy());
+    end(begun.withdrawn());
+
+    assertThat(begin(twice, "10T00:02").attempt()).isEqualTo(2);
+    lock = null;
+
+    assertThat(step(twice, "10T00:03")).isEqualTo(waitsUntil("11T00:00"));
+    assertThat(info("10T00:03").warnings().get(JobInfo.FAILING))
+        .contains("no attempt left of 2", "its instance died");
+    done = null;
+    assertThat(fail(twice, "10T00:04").attempt()).isOne();
+    assertThat(succeed(twice, "11T00:00").attempt()).isOne();
+  }
+
+  // ---- What people are told
+
+  @Test
+  void theThirdFailureInARowIsAWarningUntilASuccess() {
+    fail(DAILY, "10T00:00");
+    fail(DAILY, "10T00:01");
+    assertThat(info("10T00:02").warnings()).isEmpty();
+    fail(DAILY, "10T00:02");
+    assertThat(info("10T00:03").warnings().get(JobInfo.FAILING))
+        .isEqualTo("3 attempts in a row have failed; the last failure: no database");
+
+    succeed(DAILY, "10T00:03");
+
+    JobInfo info = info("10T00:04");
+    assertThat(info.warnings()).isEmpty();
+    assertThat(info.lastSuccess().number()).isEqualTo(4);
+    assertThat(info.lastFailure().message()).isEqualTo("no database");
+  }
+
+  @Test
+  void aHungRunAndAJobThatNobodyRunsAreOverdue() {
+    succeed(DAILY, "09T00:00");
+    assertThat(info("10T23:59").warnings()).isEmpty();
+    assertThat(info("11T00:02").warnings().get(JobInfo.OVERDUE)).contains("balsa/job/j/");
+
+    begin(DAILY, "10T00:00");
+    assertThat(info("10T23:00").warnings()).isEmpty();
+    assertThat(info("10T23:00").running().durationMillis()).isEqualTo(23 * 3_600_000L);
+    assertThat(info("11T00:02").warnings().get(JobInfo.OVERDUE)).contains("web-1", "its period");
+
+    lock = null;
+    begin(new JobOptions(DAILY).setTimeoutMillis(60_000), "10T01:00");
+    assertThat(info("10T01:03").warnings().get(JobInfo.OVERDUE)).contains("its timeout");
+  }
+
+  @Test
+  void aMessageIsBoundedAndNamesTheRootCause() {
+    begin(DAILY, "10T00:00");
+    Exception thrown = new IllegalStateException("billing", new ArithmeticException("by zero"));
+
+    assertThat(JobRecord.describe(thrown))
+        .isEqualTo(
+            "java.lang.IllegalStateException: billing; caused by java.lang.ArithmeticException: by zero");
+    end(begun.failed(1, "\ud800" + "😀".repeat(100_000)));
+    assertThat(info("10T00:01").lastFailure().message()).isEqualTo("?" + "😀".repeat(499) + "...");
+  }
+
+  @Test
+  void noDamageToTheRecordStopsTheJobOrItsReport() {
+    Random random = Seed.random(AgendaTest.class);
+    succeed(DAILY, "08T00:00");
+    fail(DAILY, "10T00:00");
+    String whole = record.text();
+    for (int i = 0; i < 2_000; i++) {
+      int from = random.nextInt(whole.length());
+      int to = Math.min(whole.length(), from + random.nextInt(30));
+      String text = whole.substring(0, from) + whole.substring(to);
+      record = key("record", text);
+
+      assertThat(step(DAILY, "11T00:00")).as(text).isInstanceOf(Agenda.Run.class);
+      assertThat(info("11T00:00").lastDoneMillis()).as(text).isEqualTo(at("08T00:00"));
+    }
+  }
+
+  @Test
+  void refusesOptionsThatCouldNeverRun() {
+    assertThatThrownBy(() -> new Agenda(new JobOptions().setTimeOfDay("25:00")))
+        .hasMessage("timeOfDay: found '25:00', expected a time such as 03:00");
+    assertThatThrownBy(() -> new Agenda(new JobOptions(DAILY).setTimeOfDay("03:00")))
+        .hasMessageContaining("expected one");
+    assertThatThrownBy(() -> new Agenda(new JobOptions(DAILY).setMaxAttempts(-1)))
+        .hasMessageContaining("maxAttempts: found -1");
+    assertThatThrownBy(() -> new Agenda(new JobOptions(DAILY).setTimeoutMillis(-1)))
+        .hasMessageContaining("timeout: found -1");
+  }
+}

@@ -1,0 +1,122 @@
+package io.balsa.jdk;
+
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.client.RefusedException;
+import io.balsa.client.scope.Scopes;
+import io.balsa.kit.LogLines;
+import io.balsa.kit.TestUsers;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the JDK API and a real member add to jobs: threads, exceptions and users. */
+class JobTest {
+  private static final Duration YEAR = Duration.ofDays(366);
+
+  private final BalsaMember balsa =
+      BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"));
+
+  @AfterEach
+  void stop() {
+    balsa.close();
+  }
+
+  @Test
+  void noThreadLocalValueReachesALaterRun() {
+    ThreadLocal<String> context = new InheritableThreadLocal<>();
+    List<String> seen = new CopyOnWriteArrayList<>();
+
+    balsa
+        .job("j", Duration.ofMillis(10))
+        .schedule(
+            run -> {
+              seen.add(String.valueOf(context.get()));
+              context.set("customer 7");
+            });
+
+    until(() -> seen.size() >= 10);
+    assertThat(seen).containsOnly("null");
+  }
+
+  @Test
+  void aTimeoutInterruptsTheWork() {
+    Job job = balsa.job("j", YEAR).timeout(Duration.ofMillis(20)).maxAttempts(1);
+
+    job.schedule(run -> new CountDownLatch(1).await());
+
+    until(() -> job.info().warnings().containsKey("failing"));
+    assertThat(job.info().lastFailure().orElseThrow().message()).contains("timeout of 20 ms");
+  }
+
+  @Test
+  void theStoreTellsWhatHasHappened() {
+    Job job = balsa.job("b", YEAR);
+    ZoneId zone = ZoneId.of("Asia/Kolkata");
+    Work<JobRun, IOException> failing =
+        run -> {
+          throw new IOException("no database");
+        };
+    assertThatThrownBy(() -> job.runIfDue(failing)).isInstanceOf(IOException.class);
+    job.runIfDue(
+        run -> {
+          assertThat(run.attempt()).isEqualTo(2);
+          assertThat(run.lastDone()).isEmpty();
+          assertThat(job.info().running().orElseThrow().periodStart()).isEqualTo(run.periodStart());
+        });
+    balsa.job("a", LocalTime.of(3, 0)).zone(zone).runIfDue(run -> {});
+
+    List<JobInfo> jobs = balsa.jobs();
+
+    assertThat(jobs).extracting(JobInfo::name).containsExactly("a", "b");
+    Instant next = jobs.get(0).next().orElseThrow();
+    assertThat(next.atZone(zone).toLocalTime()).isEqualTo("03:00");
+    JobInfo done = jobs.get(1);
+    assertThat(done.lastFailure().orElseThrow().message())
+        .isEqualTo("java.io.IOException: no database");
+    assertThat(done.lastSuccess().orElseThrow().instance())
+        .endsWith("pid " + ProcessHandle.current().pid());
+    assertThat(done.lastDone()).contains(done.lastSuccess().orElseThrow().periodStart());
+    assertThat(done.holder()).isEmpty();
+  }
+
+  @Test
+  void aSuccessThatTheUserMayNotRecordIsNotRepeated() {
+    TestUsers users = new TestUsers(Stores.url(balsa)).enable();
+    String root = users.token("root");
+    AtomicInteger runs = new AtomicInteger();
+    try (BalsaStore store =
+            BalsaStore.connect(new ClientSettings().endpoints(users.url()).user("u", "upw"));
+        LogLines log = LogLines.of(Scopes.class.getPackage())) {
+      Job job = store.job("denied", YEAR);
+      Runnable isRefused =
+          () ->
+              assertThatThrownBy(() -> job.runIfDue(run -> runs.incrementAndGet()))
+                  .isInstanceOf(RefusedException.class)
+                  .hasMessageEndingWith("the prefix balsa/job/denied/");
+      isRefused.run();
+      users.permit(root, "READ", "balsa/job/denied/done", "balsa/job/denied/m");
+      isRefused.run();
+
+      users.permit(root, "READWRITE", "balsa/job/denied/lock/", "balsa/job/denied/lock0");
+      job.schedule(run -> runs.incrementAndGet());
+      until(() -> log.count("WARN", "cannot record a success", "prefix balsa/job/denied/") == 1);
+      assertThat(store.list("balsa/job/denied/lock/")).hasSize(1);
+
+      users.permit(root, "READWRITE", "balsa/job/denied/done", "balsa/job/denied/e");
+      until(() -> store.get("balsa/job/denied/done").isPresent());
+      assertThat(runs).hasValue(1);
+      assertThat(log.count("WARN", "runs without its record", "job=denied")).isOne();
+    }
+  }
+}
