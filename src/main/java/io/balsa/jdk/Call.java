@@ -241,6 +241,9 @@ final class Call<T> {
     private final Consumer<Throwable> fail;
     private final long sentNanos = System.nanoTime();
     private final int shortages = Heap.shortages();
+    // The grace counts from here, since a full GC pauses the event loop too. Of the watchdog.
+    private long foundOverdueNanos;
+    private boolean isOverdue;
 
     Sent(Consumer<Throwable> fail) {
       this.fail = fail;
@@ -253,14 +256,19 @@ final class Call<T> {
 
     @Override
     public long check() {
-      long nanos = System.nanoTime() - (hasProgressed ? progressNanos : sentNanos);
+      long now = System.nanoTime();
+      long nanos = now - (hasProgressed ? progressNanos : sentNanos);
       if (nanos < waitNanos || nanos - waitNanos < loop.timeoutNanos()) {
+        isOverdue = false;
         return Watchdog.ROUND_NANOS;
+      }
+      if (!isOverdue) {
+        isOverdue = true;
+        foundOverdueNanos = now;
       }
       if (loop.isStalled()) {
         timeOut(nanos, "an event loop does not respond");
-      } else if (shortages != Heap.shortages()
-          && nanos - waitNanos - GRACE_NANOS > loop.timeoutNanos()) {
+      } else if (shortages != Heap.shortages() && now - foundOverdueNanos > GRACE_NANOS) {
         timeOut(nanos, "the heap was full meanwhile");
       }
       return OVERDUE_LOOK_NANOS;
