@@ -12,6 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ final class ShadedApplication {
     try (BalsaMember n1 =
             BalsaMember.start(settings("n1", arguments[1], arguments[2]).initialCluster(founders));
         BalsaMember n2 = second.join()) {
-      FencedLock lock = n1.lock("job");
+      FencedLock lock = n1.lock("job", Duration.ofMinutes(1)); // A cold JVM may need seconds.
       lock.lock();
       n1.put("k", "v");
       lock.unlock();

@@ -1,7 +1,5 @@
 package io.balsa.verticle.peer;
 
-import static io.balsa.bus.Steps.ifFailed;
-
 import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.net.HostLookup;
@@ -24,6 +22,7 @@ import io.vertx.core.tracing.TracingPolicy;
 import java.net.ProtocolException;
 import java.nio.channels.ClosedChannelException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +55,8 @@ final class Dialer {
   private static final int CLEANER_MILLIS = 3_600_000;
 
   private final Map<String, String> expected = new HashMap<>(); // IP addresses, by URL.
+  private final Set<String> slow =
+      new HashSet<>(); // URLs whose expected address has answered late.
   private final HttpClientAgent client;
   private final Optional<PeerOptions.Tls> tls;
   private final SecretGuard guard; // Null without a secret.
@@ -111,21 +112,36 @@ final class Dialer {
                           "peer url must be " + Endpoint.RULE + ": " + url));
       HttpConnectOptions target =
           new HttpConnectOptions().setHost(peer.urlHost()).setPort(peer.port()).setSsl(peer.tls());
-      return connect(peer, target, expected.get(url)).compose(this::checked);
+      return connect(url, peer, target).compose(this::checked);
     } catch (IllegalArgumentException | IllegalStateException e) {
       return Future.failedFuture(e);
     }
   }
 
   private Future<HttpClientConnection> connect(
-      Endpoint peer, HttpConnectOptions target, String expectedAt) {
-    if (expectedAt != null) {
-      Future<HttpClientConnection> attempt = connect(target, expectedAt);
-      return attempt
-          .timeout(EXPECTED_MILLIS, TimeUnit.MILLISECONDS)
-          .andThen(ifFailed(late -> attempt.onSuccess(HttpClientConnection::close)))
-          .recover(failure -> connect(peer, target, null));
+      String url, Endpoint peer, HttpConnectOptions target) {
+    String address = expected.get(url);
+    if (address == null) {
+      return connectByName(peer, target);
     }
+    Future<HttpClientConnection> attempt = connect(target, address);
+    return attempt
+        .timeout(EXPECTED_MILLIS, TimeUnit.MILLISECONDS)
+        .recover(
+            failure -> {
+              attempt.onSuccess(late -> answeredLate(url, address, late));
+              return connectByName(peer, target);
+            });
+  }
+
+  /** A peer that has just started may be slow, and it shows its address only once. */
+  private void answeredLate(String url, String address, HttpClientConnection connection) {
+    expected.putIfAbsent(url, address);
+    slow.add(url);
+    connection.close();
+  }
+
+  private Future<HttpClientConnection> connectByName(Endpoint peer, HttpConnectOptions target) {
     return hosts
         .find(peer.host(), connectTimeoutMillis)
         .compose(
@@ -195,16 +211,22 @@ final class Dialer {
     if (!isName || !isIp(address)) {
       return false;
     }
-    if (expected.size() == EXPECTED_MAX) {
+    if (expected.size() >= EXPECTED_MAX) {
       expected.clear();
+      slow.clear();
     }
     expected.put(url, Endpoint.urlHost(address));
     return true;
   }
 
-  /** A stream to the URL did not open: from now on its name counts again. */
+  /**
+   * A stream to the URL did not open: from now on its name counts again, unless the address was
+   * slow.
+   */
   void doubt(String url) {
-    expected.remove(url);
+    if (!slow.remove(url)) {
+      expected.remove(url);
+    }
   }
 
   private static boolean isIp(String host) {
