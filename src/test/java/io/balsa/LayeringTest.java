@@ -93,6 +93,7 @@ class LayeringTest {
                   "client",
                   "client.core",
                   "client.job.JobRecord",
+                  "client.lease.KeptLease",
                   "client.recipe.KeyLatch",
                   "client.recipe.TypedMachine",
                   "client.scope.HeldScope",

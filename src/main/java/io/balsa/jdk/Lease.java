@@ -1,8 +1,10 @@
 package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.lease.KeptLease;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** A lease that its client renews. The keys attached to it are deleted when it ends. */
 public class Lease implements AutoCloseable {
@@ -31,6 +33,23 @@ public class Lease implements AutoCloseable {
    */
   public CompletionStage<BalsaException> lost() {
     return tenure.lost();
+  }
+
+  /**
+   * Stops renewing the lease, and revokes it after the delay. If this process has paused, crashed
+   * or closed its client by then, the lease expires one TTL after its last renewal. It never lasts
+   * longer than that, whatever the delay. Closing the client no longer revokes it, and {@link
+   * #lost} does not complete any more.
+   *
+   * <p>This method does not block. Another call replaces the delay, and {@link #close} still
+   * revokes the lease at once, unless its client is closed.
+   *
+   * @param delay zero or negative to revoke it now
+   */
+  public void expireAfter(Duration delay) {
+    long nanos = TimeUnit.NANOSECONDS.convert(delay);
+    long millis = nanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1;
+    tenure.detach(() -> ((KeptLease) lease).expireAfter(millis));
   }
 
   /** Revokes the lease, retrying until it expires. Succeeds if it has ended already. */

@@ -178,6 +178,13 @@ final class Tenure implements Loop.Timed {
     return loop.threads().stage(requestRelease());
   }
 
+  /** Ends it without a release. The action runs on the loop, before the caller's next call. */
+  void detach(Runnable action) {
+    loss().ifPresent(lost::complete);
+    isReleased = true;
+    loop.run(action);
+  }
+
   private CompletableFuture<Void> requestRelease() {
     loss().ifPresent(lost::complete);
     isReleased = true;

@@ -69,6 +69,7 @@ public final class KeptLease implements Lease, Expiring {
   private Scheduler.Pending renewal = Scheduler.Pending.NONE;
   private Scheduler.Pending expiry;
   private long renewals; // That were planned.
+  private boolean isDetached; // Neither renewed, nor revoked when the client is closed.
 
   /**
    * Starts to renew a lease.
@@ -290,6 +291,10 @@ public final class KeptLease implements Lease, Expiring {
 
   /** Revokes the lease, with retries until the request timeout. On the scheduler. */
   public Future<Void> end() {
+    if (isDetached) {
+      expiry.cancel();
+      return requestEnd();
+    }
     expireIfOverdue();
     if (revoked == null && isOver()) {
       revoked = Future.succeededFuture();
@@ -301,6 +306,25 @@ public final class KeptLease implements Lease, Expiring {
       requestEnd().onComplete(ended);
     }
     return revoked;
+  }
+
+  /**
+   * Stops renewing the lease, and revokes it after the delay, which replaces an earlier one. The
+   * client no longer keeps it, so it outlives a close. Any thread.
+   */
+  public void expireAfter(long millis) {
+    scheduler.run(
+        () -> {
+          if (!isOver()) {
+            isDetached = true;
+            givenUp.complete();
+            ended.complete();
+          }
+          if (isDetached) {
+            stop();
+            expiry = scheduler.after(Math.min(millis, ttlNanos / NANOS_PER_MILLI), this::end);
+          }
+        });
   }
 
   private Future<Void> requestEnd() {

@@ -141,6 +141,53 @@ class KeptLeaseTest {
         .isEqualTo("client-closed");
   }
 
+  private KeptLease leaseOfKey(long ttlSeconds) {
+    Lease lease = cluster.await(client.lease(ttlSeconds));
+    cluster.await(
+        client.put("balsa/timed", Buffer.buffer(), new PutOptions().setLeaseId(lease.id())));
+    return (KeptLease) lease;
+  }
+
+  private void assertKeyIsDeletedBetween(long earliestMillis, long latestMillis) {
+    BalsaClient other = cluster.client();
+    cluster.advance(earliestMillis);
+    assertThat(cluster.await(other.get("balsa/timed"))).isNotNull();
+    cluster.advance(latestMillis - earliestMillis);
+    assertThat(cluster.await(other.get("balsa/timed"))).isNull();
+  }
+
+  @Test
+  void isRevokedAfterTheLatestDelayAndNoLongerRenewed() {
+    KeptLease lease = leaseOfKey(10);
+
+    lease.expireAfter(100);
+    lease.expireAfter(6_500);
+
+    assertKeyIsDeletedBetween(6_400, 6_600);
+    assertThat(link.sent(LEASE_KEEP_ALIVE)).isZero();
+  }
+
+  @Test
+  void outlivesItsClientUntilItsTimeToLiveOnceItHasADelay() {
+    leaseOfKey(10).expireAfter(Long.MAX_VALUE);
+
+    cluster.await(client.close());
+
+    assertKeyIsDeletedBetween(9_800, 10_200);
+  }
+
+  @Test
+  void canBeRevokedBeforeItsDelay() {
+    KeptLease lease = leaseOfKey(10);
+    lease.expireAfter(5_000);
+
+    cluster.await(lease.revoke());
+
+    assertThat(link.memory().leases()).isEmpty();
+    cluster.advance(20_000);
+    assertThat(link.sent(LEASE_REVOKE)).isEqualTo(1);
+  }
+
   @Test
   void aTimeToLiveOfNoneIsRefused() {
     assertThat(((RefusedException) cluster.failure(client.lease(0))).kind()).isEqualTo("invalid");
