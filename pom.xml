@@ -38,6 +38,8 @@
     <protobuf.oldest>3.25.8</protobuf.oldest>
     <!-- The oldest of Spring Boot 4, so that io.balsa.spring uses nothing newer. -->
     <spring-boot.version>4.0.10</spring-boot.version>
+    <!-- The last whose test suite is published. -->
+    <shedlock.version>6.6.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
@@ -46,7 +48,7 @@
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
-    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java,io/balsa/client/ErrorKinds.java</shaded.api>
+    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/shedlock/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java,io/balsa/client/ErrorKinds.java</shaded.api>
     <!-- The test kit: see src/main/testkit. Both libraries have the same Javadoc for it. -->
     <testkit.sources>${project.basedir}/src/main/testkit/java</testkit.sources>
     <testkit.classes>${project.build.directory}/testkit-classes</testkit.classes>
@@ -353,6 +355,13 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <!-- For io.balsa.shedlock; its users have ShedLock. -->
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- For io.balsa.spring; its users have Spring. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -454,6 +463,18 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -1023,6 +1044,7 @@
                 <include>io/balsa/clustering/*.java</include>
                 <include>io/balsa/jdk/*.java</include>
                 <include>io/balsa/machine/*.java</include>
+                <include>io/balsa/shedlock/*.java</include>
                 <include>io/balsa/spring/*.java</include>
                 <include>io/balsa/junit5/*.java</include>
                 <include>io/balsa/rxjava3/**/*.java</include>

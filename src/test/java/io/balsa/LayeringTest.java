@@ -111,11 +111,19 @@ class LayeringTest {
               "spring..",
               List.of(
                   "spring..",
+                  "shedlock",
                   "machine",
                   "jdk",
                   "client.BalsaException",
                   "client.ErrorKinds",
                   "client.RefusedException",
+                  "client.OutcomeUnknownException")),
+          entry(
+              "shedlock",
+              List.of(
+                  "jdk",
+                  "client.BalsaException",
+                  "client.ErrorKinds",
                   "client.OutcomeUnknownException")),
           entry(
               "clustering",

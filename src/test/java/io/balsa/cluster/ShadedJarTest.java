@@ -44,7 +44,7 @@ class ShadedJarTest {
   private static final Path JAR =
       Path.of("target/shaded/balsa-shaded-" + VERSION + ".jar").toAbsolutePath();
   private static final String API =
-      "io/balsa/((jdk|machine|spring)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds))\\.class";
+      "io/balsa/((jdk|machine|shedlock|spring)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds))\\.class";
 
   private static final String APPLICATION_LIBRARIES =
       "(netty|vertx|jackson|protobuf|micrometer|prometheus|slf4j)-.*";
@@ -139,7 +139,11 @@ class ShadedJarTest {
     assertThat(module.exports())
         .extracting(ModuleDescriptor.Exports::source)
         .containsExactlyInAnyOrder(
-            "io.balsa.client", "io.balsa.jdk", "io.balsa.machine", "io.balsa.spring");
+            "io.balsa.client",
+            "io.balsa.jdk",
+            "io.balsa.machine",
+            "io.balsa.shedlock",
+            "io.balsa.spring");
   }
 
   @Test

@@ -24,7 +24,7 @@ class ApiTest {
   /** As docs/compatibility.md and the Javadoc plugin have them. */
   private static final Pattern PUBLIC_TYPES =
       Pattern.compile(
-          "io\\.balsa\\.((client|clustering|jdk|machine|spring|junit5|rxjava3(\\.client)?"
+          "io\\.balsa\\.((client|clustering|jdk|machine|shedlock|spring|junit5|rxjava3(\\.client)?"
               + "|raft(\\.log|\\.message)?)\\.)?(?!Main$)[\\w$]+"
               + "|io\\.balsa\\.data\\.(Bytes|MalformedException)"
               + "|io\\.balsa\\.wire\\.MessageCodec"

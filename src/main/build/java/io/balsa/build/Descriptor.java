@@ -18,7 +18,12 @@ import org.objectweb.asm.Opcodes;
 /** The {@code module-info.class} of the shaded jar. */
 final class Descriptor {
   private static final List<String> EXPORTS =
-      List.of("io/balsa/client", "io/balsa/jdk", "io/balsa/machine", "io/balsa/spring");
+      List.of(
+          "io/balsa/client",
+          "io/balsa/jdk",
+          "io/balsa/machine",
+          "io/balsa/shedlock",
+          "io/balsa/spring");
   // What only some applications use, and the modules of the JDK that the libraries do without.
   private static final List<String> OPTIONAL =
       List.of(
@@ -28,6 +33,7 @@ final class Descriptor {
           "java.sql",
           "jdk.jfr",
           "micrometer.core",
+          "net.javacrumbs.shedlock.core",
           "spring.beans",
           "spring.boot",
           "spring.boot.actuator",

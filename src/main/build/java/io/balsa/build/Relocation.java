@@ -13,12 +13,14 @@ final class Relocation {
   static final String JDK_API = "io/balsa/jdk/";
   static final String SPRING = "io/balsa/spring/";
   private static final String MACHINE = "io/balsa/machine/";
+  private static final String SHEDLOCK = "io/balsa/shedlock/";
   private static final String BALSA = "io/balsa/";
   private static final String SHADED = "io/balsa/shaded/";
   private static final Pattern EXCEPTIONS =
       Pattern.compile("io/balsa/client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds)");
-  // The two libraries that are the application's.
-  private static final List<String> SHARED = List.of("org/slf4j/", "com/hazelcast/");
+  // The libraries that are the application's.
+  private static final List<String> SHARED =
+      List.of("org/slf4j/", "com/hazelcast/", "net/javacrumbs/shedlock/");
   private static final Pattern JDK = Pattern.compile("(java|jdk|sun|com/sun)/.*");
   private static final Set<String> JDK_PACKAGES =
       ModuleFinder.ofSystem().findAll().stream()
@@ -53,6 +55,7 @@ final class Relocation {
   static boolean isApi(String type) {
     return type.startsWith(JDK_API)
         || type.startsWith(MACHINE)
+        || type.startsWith(SHEDLOCK)
         || type.startsWith(SPRING)
         || EXCEPTIONS.matcher(type).matches();
   }

@@ -1,0 +1,236 @@
+package io.balsa.shedlock;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Condition;
+import io.balsa.jdk.Item;
+import io.balsa.jdk.Lease;
+import io.balsa.jdk.Operation;
+import io.balsa.jdk.OperationResult;
+import io.balsa.jdk.Txn;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import net.javacrumbs.shedlock.support.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A ShedLock {@code LockProvider} that keeps its locks in Balsa. Spring Boot auto-configures it if
+ * {@code shedlock-core} is on the class path. Thread-safe.
+ *
+ * <p>A lock is the key {@code balsa/shedlock/NAME}, attached to a lease that is not renewed. So it
+ * stays until {@code lockAtMostFor}, or after an unlock until {@code lockAtLeastFor}, even if its
+ * holder pauses, crashes or closes its client. Both durations count from the call that acquires or
+ * extends the lock, and are limited to 100 years. No wall clock is used.
+ *
+ * <p>A holder that is still running frees the lock on time. Otherwise the lease expires, whose TTL
+ * is rounded up to whole seconds and is at least one and a half election timeouts.
+ *
+ * <p>These locks have no fencing token, and are independent of those of {@link
+ * BalsaStore#lock(String)}. Failures are thrown as {@code LockException}, whose cause is a {@link
+ * BalsaException}.
+ */
+public final class BalsaLockProvider implements ExtensibleLockProvider {
+  private static final Logger LOG = LoggerFactory.getLogger(BalsaLockProvider.class);
+  // Must never change: during a rolling upgrade, two instances would hold one lock.
+  private static final String PREFIX = "balsa/shedlock/";
+  private static final Duration DURATION_MIN = Duration.ofNanos(1);
+  private static final Duration DURATION_MAX = Duration.ofDays(36_525);
+
+  private final BalsaStore balsa;
+  private final long originNanos = System.nanoTime();
+  // A lock's value is this text, followed by its deadline on this provider's clock.
+  private final String signature =
+      "host=" + Utils.getHostname() + " provider=" + UUID.randomUUID() + " deadline=";
+
+  /**
+   * Creates a provider. It sends no request.
+   *
+   * @param balsa the member or client, which the provider does not close
+   */
+  public BalsaLockProvider(BalsaStore balsa) {
+    this.balsa = Objects.requireNonNull(balsa, "balsa");
+  }
+
+  /**
+   * Acquires the lock if it is free, without waiting for its holder.
+   *
+   * @return the lock, or empty if it is held
+   * @throws LockException if the cluster is unavailable or refuses a request. If the write was
+   *     applied and cannot be undone, the lock stays until {@code lockAtMostFor}
+   */
+  @Override
+  public Optional<SimpleLock> lock(LockConfiguration configuration) {
+    Hold hold = new Hold(configuration, new CopyOnWriteArrayList<>());
+    boolean isAcquired = false;
+    try {
+      isAcquired = hold.write(hold.atMostUntil, this::isFree);
+    } catch (BalsaException e) {
+      throw hold.failure("acquire", e);
+    } finally {
+      if (!isAcquired) { // Undoes a write whose outcome is unknown, or prevents it.
+        hold.leases.forEach(lease -> lease.expireAfter(Duration.ZERO));
+      }
+    }
+    return isAcquired ? Optional.of(hold) : Optional.empty();
+  }
+
+  /** This provider need not wait until its own expired lock has been deleted. */
+  private boolean isFree(Optional<Item> found) {
+    return found
+        .map(Item::text)
+        .map(
+            value ->
+                value.startsWith(signature)
+                    && hasPassed(Duration.parse(value.substring(signature.length()))))
+        .orElse(true);
+  }
+
+  /** The time on this provider's monotonic clock. */
+  private Duration now() {
+    return Duration.ofNanos(System.nanoTime() - originNanos);
+  }
+
+  private boolean hasPassed(Duration deadline) {
+    return now().compareTo(deadline) >= 0;
+  }
+
+  private static Duration bounded(Duration duration) {
+    if (duration.compareTo(DURATION_MIN) < 0) {
+      return DURATION_MIN;
+    }
+    return duration.compareTo(DURATION_MAX) > 0 ? DURATION_MAX : duration;
+  }
+
+  /** Sends a transaction that is safe to repeat, and returns what its last operation has read. */
+  private Optional<Item> send(Txn txn) {
+    List<OperationResult> results;
+    try {
+      results = balsa.txn(txn).results();
+    } catch (OutcomeUnknownException e) {
+      // If the write was applied, all other instances skip the task, so this one has to find out.
+      results = balsa.txn(txn).results();
+    }
+    return results.get(results.size() - 1).items().stream().findFirst();
+  }
+
+  /** Releases only by revoking its own leases, so it cannot delete a successor's key. */
+  private final class Hold extends AbstractSimpleLock {
+    private final String key;
+    private final Duration atMostUntil;
+    private final Duration atLeastUntil;
+    // The key is attached to one of these. There are several after a write that has failed.
+    private final List<Lease> leases;
+
+    Hold(LockConfiguration configuration, List<Lease> leases) {
+      super(configuration);
+      this.key = PREFIX + configuration.getName();
+      this.atMostUntil = now().plus(bounded(configuration.getLockAtMostFor()));
+      this.atLeastUntil = now().plus(bounded(configuration.getLockAtLeastFor()));
+      this.leases = leases;
+    }
+
+    /** Attaches the key to a new lease that ends at the deadline, if its state passes the test. */
+    boolean write(Duration deadline, Predicate<Optional<Item>> mayReplace) {
+      Optional<Item> found = balsa.get(key);
+      if (!mayReplace.test(found)) {
+        return false;
+      }
+      Lease lease = balsa.lease(bounded(deadline.minus(now())));
+      lease.expireAfter(lease.ttl()); // From here on, closing the client leaves the lock alone.
+      leases.add(lease);
+      do {
+        found =
+            send(
+                new Txn()
+                    .when(Condition.modRevisionIs(key, found.map(Item::modRevision).orElse(0L)))
+                    .then(Operation.put(key, signature + deadline, lease), Operation.get(key))
+                    .otherwise(Operation.get(key)));
+        if (isAttached(found, lease)) {
+          List<Lease> earlier = leases.subList(0, leases.size() - 1);
+          earlier.forEach(each -> each.expireAfter(Duration.ZERO));
+          earlier.clear();
+          lease.expireAfter(deadline.minus(now()));
+          return true;
+        }
+      } while (mayReplace.test(found));
+      leases.remove(lease);
+      lease.expireAfter(Duration.ZERO);
+      return false;
+    }
+
+    private boolean isOwn(Optional<Item> found) {
+      return leases.stream().anyMatch(lease -> isAttached(found, lease));
+    }
+
+    private static boolean isAttached(Optional<Item> found, Lease lease) {
+      return found.flatMap(Item::leaseId).equals(Optional.of(lease.id()));
+    }
+
+    @Override
+    protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
+      Hold extended = new Hold(configuration, leases);
+      try {
+        return !hasPassed(atMostUntil) && write(extended.atMostUntil, this::isOwn)
+            ? Optional.of(extended)
+            : Optional.empty();
+      } catch (BalsaException e) {
+        throw failure("extend", e);
+      }
+    }
+
+    @Override
+    protected void doUnlock() {
+      boolean isInterrupted = Thread.interrupted(); // As at a shutdown, which must unlock too.
+      try {
+        if (hasPassed(atLeastUntil)) {
+          leases.forEach(Lease::close);
+        } else {
+          shorten();
+        }
+      } catch (BalsaException e) {
+        throw failure("release", e);
+      } finally {
+        if (isInterrupted) {
+          Thread.currentThread().interrupt();
+        }
+      }
+    }
+
+    /** A shorter lease frees the lock after {@code lockAtLeastFor} even if this process ends. */
+    private void shorten() {
+      try {
+        write(atLeastUntil, this::isOwn);
+      } catch (BalsaException e) { // A full store refuses the write, but accepts a revocation.
+        LOG.warn(
+            "cannot store lockAtLeastFor; if this process ends first, the lock stays until"
+                + " lockAtMostFor name={} reason={}",
+            lockConfiguration.getName(),
+            e.getMessage());
+      }
+      leases.forEach(lease -> lease.expireAfter(atLeastUntil.minus(now())));
+    }
+
+    LockException failure(String action, BalsaException cause) {
+      String advice =
+          cause.kind().equals(ErrorKinds.PERMISSION_DENIED)
+              ? "; the user needs read and write permission on the prefix " + PREFIX
+              : "";
+      String name = lockConfiguration.getName();
+      return new LockException(
+          "cannot " + action + " the lock '" + name + "': " + cause.getMessage() + advice, cause);
+    }
+  }
+}
