@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.jdk.BalsaStore;
+import io.balsa.shedlock.BalsaLockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -20,8 +21,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Adapts the application's {@link BalsaStore} to those optional parts of Spring that are present.
- * Each nested class is loaded only if its library is. None is a {@code @Configuration}, so that a
+ * Adapts the application's {@link BalsaStore} to those optional libraries that are present. Each
+ * nested class is loaded only if its library is. None is a {@code @Configuration}, so that a
  * component scan cannot pick it up without the conditions of this class.
  */
 @AutoConfiguration(after = BalsaAutoConfiguration.class)
@@ -116,6 +117,17 @@ final class AdaptersAutoConfiguration {
           .lockTtl()
           .map(ttl -> new BalsaLockRegistry(balsa, ttl))
           .orElseGet(() -> new BalsaLockRegistry(balsa));
+    }
+  }
+
+  @ConditionalOnClass(name = ShedLock.PROVIDER)
+  static final class ShedLock {
+    static final String PROVIDER = "net.javacrumbs.shedlock.core.LockProvider";
+
+    @Bean
+    @ConditionalOnMissingBean(type = PROVIDER)
+    BalsaLockProvider balsaLockProvider(BalsaStore balsa) {
+      return new BalsaLockProvider(balsa);
     }
   }
 }

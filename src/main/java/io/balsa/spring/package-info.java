@@ -1,10 +1,11 @@
 // These classes are the same in the shaded artifact, and work with the application's Spring and
-// Micrometer. So of Balsa they may use only io.balsa.jdk, io.balsa.machine and the client's
-// exceptions, and of Spring only what both versions have.
+// Micrometer. So of Balsa they may use only io.balsa.jdk, io.balsa.machine, io.balsa.shedlock and
+// the client's exceptions, and of Spring only what both versions have.
 
 /**
- * Balsa in Spring Boot 3.5 and 4: a member or a client as a bean, a health indicator, metrics, and
- * a {@link io.balsa.spring.BalsaLockRegistry} for Spring Integration. Start with {@link
+ * Balsa in Spring Boot 3.5 and 4: a member or a client as a bean, a health indicator, metrics, a
+ * {@link io.balsa.spring.BalsaLockRegistry} for Spring Integration, and a {@link
+ * io.balsa.shedlock.BalsaLockProvider} for ShedLock. Start with {@link
  * io.balsa.spring.BalsaAutoConfiguration}. Arguments must not be null, and results are never null.
  *
  * <h2>Properties</h2>
@@ -30,7 +31,8 @@
  * <p>Relaxed binding applies: {@code BALSA_MEMBER_DATA_DIR}, YAML lists, {@code PT2S} and {@code
  * 64MB} all work. An empty value means the default. Startup fails on an unknown member or client
  * property, on a client property for a member, and on a member property for a client. The
- * application's own {@code BalsaStore} or {@code LockRegistry} bean takes precedence.
+ * application's own {@code BalsaStore}, {@code LockRegistry} or {@code LockProvider} bean takes
+ * precedence.
  *
  * <h2>Tests</h2>
  *

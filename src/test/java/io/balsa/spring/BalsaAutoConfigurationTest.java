@@ -172,11 +172,15 @@ class BalsaAutoConfigurationTest {
   }
 
   @Test
-  void needsNeitherActuatorNorMicrometerNorIntegration() {
+  void needsNeitherActuatorNorMicrometerNorIntegrationNorShedLock() {
     Contexts.client(Ports.freeUrl())
         .withClassLoader(
             new FilteredClassLoader(
-                BOOT_3_HEALTH, BOOT_4_HEALTH, "io.micrometer", "org.springframework.integration"))
+                BOOT_3_HEALTH,
+                BOOT_4_HEALTH,
+                "io.micrometer",
+                "org.springframework.integration",
+                "net.javacrumbs.shedlock"))
         .run(
             context ->
                 assertThat(context.getBeanDefinitionNames())
