@@ -252,6 +252,13 @@ class LayeringTest {
           entry("port.netty", List.of("data", "bus.Steps", "net", "protocol")),
           entry("port", callsAnd("port.netty")),
           entry("api.http", callsAnd("api", "logging")),
+          entry(
+              "api.http.JobsResource",
+              callsAnd(
+                  "client.JobInfo",
+                  "client.KeyValue",
+                  "client.job.JobReport",
+                  "client.recipe.RecipeKeys")),
           entry("api.eventbus", callsAnd("api")),
           entry("api.etcd.transport", callsAnd("api.etcd.proto..", "port.netty.ShortAnswers")),
           entry("api.etcd.service", callsAnd("api", "api.etcd.proto..", "api.etcd.transport")),
@@ -358,6 +365,7 @@ class LayeringTest {
                   "cli.server",
                   "client",
                   "client.core",
+                  "client.job.JobReport",
                   "client.lock.HolderLimit",
                   "client.recipe.RecipeKeys",
                   "client.spi",

@@ -58,6 +58,7 @@ public final class BalsaCommand {
           "watch",
           "lease",
           "member",
+          "job",
           "machine",
           "completion",
           "version");
@@ -189,6 +190,7 @@ public final class BalsaCommand {
     group.put(
         "member", () -> subcommands(environment, options -> new MemberCommand(options, streams)));
     group.put("lock", () -> subcommands(environment, options -> new LockCommand(options, streams)));
+    group.put("job", () -> subcommands(environment, JobCommand::new));
     group.put(
         "machine", () -> subcommands(environment, options -> new MachineCommand(options, streams)));
     group.put("bench", () -> command(environment, BenchCommand::new));

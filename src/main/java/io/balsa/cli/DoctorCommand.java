@@ -1,7 +1,9 @@
 package io.balsa.cli;
 
 import io.balsa.cli.ClusterOptions.Connection;
+import io.balsa.client.JobInfo;
 import io.balsa.config.BadSettingException;
+import io.balsa.data.Names;
 import io.balsa.data.Text;
 import io.balsa.doctor.ClusterDoctor;
 import io.balsa.doctor.ClusterFacts;
@@ -9,6 +11,7 @@ import io.balsa.doctor.Commands;
 import io.balsa.doctor.DirectoryDoctor;
 import io.balsa.doctor.DirectoryFacts;
 import io.balsa.doctor.Finding;
+import io.balsa.doctor.Finding.Certainty;
 import io.balsa.doctor.Finding.Severity;
 import io.balsa.doctor.Finding.Step;
 import io.vertx.core.json.JsonArray;
@@ -16,11 +19,13 @@ import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -43,6 +48,8 @@ import picocli.CommandLine.Spec;
       "or may lose data."
     })
 final class DoctorCommand implements Callable<Integer> {
+  private static final long JOBS_WAIT_SECONDS = 5;
+
   @Spec private CommandSpec spec;
 
   @Parameters(
@@ -69,7 +76,10 @@ final class DoctorCommand implements Callable<Integer> {
             ThisProgram.command(), connection.endpoints().get(0).toString(), options.access(spec));
     List<Finding> findings;
     if (directory == null) {
-      findings = ClusterDoctor.judge(cluster, commands);
+      findings = new ArrayList<>(ClusterDoctor.judge(cluster, commands));
+      if (findings.stream().noneMatch(finding -> finding.severity() == Severity.CRITICAL)) {
+        findings.addAll(jobWarnings(connection, commands));
+      }
       int members = cluster.expected().size();
       print(
           findings,
@@ -113,6 +123,28 @@ final class DoctorCommand implements Callable<Integer> {
       }
       return new ClusterFacts(List.of(), List.of(), List.of());
     }
+  }
+
+  /** Only for information: a script that waits for a healthy cluster must not wait for a job. */
+  private static List<Finding> jobWarnings(Connection connection, Commands commands)
+      throws InterruptedException {
+    List<JobInfo> jobs;
+    try (Cluster cluster = new Cluster(connection)) {
+      jobs =
+          cluster.read(() -> cluster.client().jobs().timeout(JOBS_WAIT_SECONDS, TimeUnit.SECONDS));
+    } catch (CommandException e) { // The user may not read jobs, or a member does not answer.
+      return List.of();
+    }
+    List<Finding> findings = new ArrayList<>();
+    for (JobInfo job : jobs) {
+      List<Step> steps =
+          Names.isName(job.name()) ? List.of(commands.showJob(job.name())) : List.of();
+      for (String kind : job.warnings().keySet()) {
+        String text = JobText.warning(job, kind);
+        findings.add(new Finding(Severity.INFO, Certainty.CERTAIN, "job-" + kind, text, steps));
+      }
+    }
+    return findings;
   }
 
   private static int exitCode(Severity worst) {

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.client.Condition;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,6 +36,9 @@ final class LockCommand {
   private static final String JSON_HELP = "Print JSON.";
   private static final String ELECTION = "--election";
   private static final String SEMAPHORE = "--semaphore";
+  // Before the name of a job. No lock's name has a slash, so the two cannot be confused.
+  private static final String JOB = "job/";
+  private static final String JOB_LOCK = "lock/";
 
   @Spec private CommandSpec spec;
   private final ClusterOptions options;
@@ -44,9 +49,14 @@ final class LockCommand {
     this.streams = streams;
   }
 
-  @Command(description = "List the holders and waiters of all locks, or of one.")
+  @Command(
+      description = {
+        "List the holders and waiters of all locks, or of one.",
+        "A job's lock is listed as job/NAME, if the user may read it."
+      })
   int list(
-      @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of a lock.") String name,
+      @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of a lock or a job.")
+          String name,
       @Option(names = ELECTION, description = "List elections instead.") boolean isElection,
       @Option(names = SEMAPHORE, description = "List semaphores instead.") boolean isSemaphore,
       @Option(names = JSON, description = JSON_HELP) boolean json)
@@ -55,7 +65,7 @@ final class LockCommand {
     JsonArray rows = new JsonArray();
     String root = root(isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
-      queues(cluster, root, name)
+      locks(cluster, root, name)
           .forEach(
               (lock, keys) -> {
                 int holders = HolderLimit.holders(keys);
@@ -79,7 +89,10 @@ final class LockCommand {
 
   @Command(
       name = "break",
-      description = "Take a lock from its holder, which learns of it. Asks for confirmation.",
+      description = {
+        "Take a lock from its holder, which learns of it. Asks for confirmation.",
+        "A job's lock is job/NAME, or just NAME if nobody holds a lock of that name."
+      },
       footer = {"", Outcomes.HELP})
   int breakLock(
       @Parameters(paramLabel = NAME, description = "Name of the lock.") String name,
@@ -88,13 +101,15 @@ final class LockCommand {
       @Option(names = Confirmation.OPTION, description = Confirmation.HELP) boolean yes,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    String shown = SafeText.line(name);
     String root = root(isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
-      List<KeyValue> keys = queues(cluster, root, name).get(name);
+      Map<String, List<KeyValue>> found = locks(cluster, root, name);
+      String lock = found.containsKey(name) ? name : JOB + name;
+      List<KeyValue> keys = found.get(lock);
       if (keys == null) {
-        throw CommandException.unmet("nobody holds " + shown);
+        throw CommandException.unmet("nobody holds " + SafeText.line(name));
       }
+      String shown = SafeText.line(lock);
       KeyValue holder = keys.get(0);
       String who = SafeText.line(holder.text());
       if (!yes) {
@@ -112,7 +127,7 @@ final class LockCommand {
         throw CommandException.unmet(Text.format("%s no longer holds %s", who, shown));
       }
       Outcomes.print(
-          spec, json, describe(name, holder), Text.format("%s taken from %s", shown, who));
+          spec, json, describe(lock, holder), Text.format("%s taken from %s", shown, who));
     }
     return BalsaCommand.OK;
   }
@@ -133,19 +148,62 @@ final class LockCommand {
   }
 
   /**
-   * The keys of each lock, oldest first.
+   * The keys of each lock, oldest first. The locks of jobs count among the plain locks.
    *
    * @param name null for all
    */
-  private static Map<String, List<KeyValue>> queues(Cluster cluster, String root, String name)
+  private static Map<String, List<KeyValue>> locks(Cluster cluster, String root, String name)
+      throws CommandException, InterruptedException {
+    boolean hasJobs = root.equals(RecipeKeys.LOCKS);
+    if (hasJobs && name != null && name.startsWith(JOB)) {
+      return jobLocks(cluster, name.substring(JOB.length()));
+    }
+    Map<String, List<KeyValue>> locks =
+        queues(
+            cluster,
+            name == null ? root : root + name + "/",
+            key -> key.substring(root.length()).split("/", 2)[0]);
+    if (hasJobs) {
+      try {
+        locks.putAll(jobLocks(cluster, name));
+      } catch (CommandException e) {
+        if (!e.is(ErrorKinds.PERMISSION_DENIED)) {
+          throw e;
+        }
+      }
+    }
+    return locks;
+  }
+
+  private static Map<String, List<KeyValue>> jobLocks(Cluster cluster, String job)
+      throws CommandException, InterruptedException {
+    return queues(
+        cluster,
+        job == null ? RecipeKeys.JOBS : RecipeKeys.JOBS + job + "/" + JOB_LOCK,
+        key -> {
+          String[] parts = key.substring(RecipeKeys.JOBS.length()).split("/", 2);
+          return parts.length == 2 && parts[1].startsWith(JOB_LOCK) ? JOB + parts[0] : null;
+        });
+  }
+
+  /**
+   * The keys with a prefix, by their locks.
+   *
+   * @param lockOf gives the lock of a key, or null if it belongs to none
+   */
+  private static Map<String, List<KeyValue>> queues(
+      Cluster cluster, String prefix, UnaryOperator<String> lockOf)
       throws CommandException, InterruptedException {
     Map<String, List<KeyValue>> queues = new TreeMap<>();
     cluster.follow(
-        cluster.client().scan(name == null ? root : root + name + "/"),
+        cluster.client().scan(prefix),
         false,
         key -> {
-          String lock = key.keyText().substring(root.length()).split("/", 2)[0];
-          return queues.computeIfAbsent(lock, none -> new ArrayList<>()).add(key);
+          String lock = lockOf.apply(key.keyText());
+          if (lock != null) {
+            queues.computeIfAbsent(lock, none -> new ArrayList<>()).add(key);
+          }
+          return true;
         });
     queues.values().forEach(keys -> keys.sort(Comparator.comparingLong(KeyValue::createRevision)));
     return queues;

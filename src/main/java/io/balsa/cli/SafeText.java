@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.data.Bytes;
 import io.balsa.data.Text;
 import io.balsa.net.ForeignText;
+import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /** Text of users as a terminal may show it: what it would obey or hide is escaped as in Java. */
@@ -22,6 +23,32 @@ final class SafeText {
   /** One line of a text. */
   static String line(String text) {
     return escaped(text, false);
+  }
+
+  /** One line of the beginning of a text. */
+  static String line(String text, int charactersMax) {
+    return text.codePointCount(0, text.length()) <= charactersMax
+        ? line(text)
+        : line(text.substring(0, text.offsetByCodePoints(0, charactersMax))) + "...";
+  }
+
+  /** One line of JSON that means the same. JSON itself escapes only what is below a space. */
+  static String json(JsonObject document) {
+    StringBuilder shown = new StringBuilder();
+    document
+        .encode()
+        .codePoints()
+        .forEach(
+            c -> {
+              if (ForeignText.isPlain(c)) {
+                shown.appendCodePoint(c);
+              } else {
+                for (char unit : Character.toChars(c)) {
+                  shown.append(escape(unit));
+                }
+              }
+            });
+    return shown.toString();
   }
 
   private static String escaped(Bytes bytes, boolean keepsLines) {

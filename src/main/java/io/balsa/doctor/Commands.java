@@ -81,6 +81,11 @@ public record Commands(String balsa, String url, List<String> access) implements
     return "balsa machine remove";
   }
 
+  /** Shows the record of a job. */
+  public Step showJob(String name) {
+    return client("job list", name);
+  }
+
   private Step member(String command, String name, String... more) {
     return client("member " + command, name, more);
   }

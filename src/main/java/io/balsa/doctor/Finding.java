@@ -24,7 +24,7 @@ public record Finding(
     WARNING,
     /** Nothing has failed yet. */
     NOTICE,
-    /** The cluster is healthy, but a setting should change. */
+    /** The cluster is healthy, but a setting should change, or a job has a warning. */
     INFO
   }
 

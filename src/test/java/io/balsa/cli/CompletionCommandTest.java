@@ -48,6 +48,7 @@ class CompletionCommandTest {
   void completesCommandsAndFlags() {
     assertThat(complete("me")).isEqualTo("member\n");
     assertThat(complete("member", "pro")).isEqualTo("promote\n");
+    assertThat(complete("job", "l")).isEqualTo("list\n");
     assertThat(complete("put", "--if")).isEqualTo("--if-missing --if-revision\n");
     assertThat(complete("server", "--initial-cluster-s")).isEqualTo("--initial-cluster-state\n");
     assertThat(complete("put", "--file", "func")).isEqualTo("function\n");

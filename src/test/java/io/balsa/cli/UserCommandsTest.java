@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.config.BadSettingException;
 import io.balsa.doctor.Commands;
+import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
@@ -180,6 +181,30 @@ class UserCommandsTest {
         Console.run("status", "--endpoints", url, "--user", "u:no"),
         1,
         url + ": user u: " + FAILED);
+  }
+
+  @Test
+  void aUserNeedsNoPermissionOnJobsForLocksAndNoneOnOtherJobsForOne() {
+    TestUsers users = new TestUsers(url);
+    String root = users.token("root");
+    users.permit(root, "READWRITE", "balsa/lock/", "balsa/lock0");
+    users.permit(root, "READWRITE", "balsa/job/own/", "balsa/job/own0");
+    for (String key : List.of("lock/plain/1", "job/own/lock/1", "job/other/lock/1")) {
+      Http.send("PUT", url + "/v1/kv/balsa/" + key, "web-1", "Authorization", root);
+    }
+
+    assertThat(asUser("lock", "list").out()).hasLineCount(2).contains("\nplain ");
+    assertThat(asUser("job", "list", "own").out()).containsPattern("lock holder +web-1");
+    assertThat(asUser("job", "list").err()).contains("permission denied");
+    assertThat(asUser("doctor").out()).endsWith("healthy: 1 member\n");
+    assertThat(asUser("lock", "break", "--yes", "job/other").err()).contains("permission denied");
+    assertFails(asUser("lock", "break", "--yes", "other"), 4, "refused: nobody holds other\n");
+    assertThat(asUser("lock", "break", "--yes", "plain").exitCode()).isZero();
+    assertThat(asUser("lock", "break", "--yes", "job/own").exitCode()).isZero();
+  }
+
+  private static Console asUser(String... command) {
+    return Console.run(with(new String[] {"--endpoints", url, "--user", "u:upw"}, command));
   }
 
   @Test

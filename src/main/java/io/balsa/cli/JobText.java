@@ -1,0 +1,123 @@
+package io.balsa.cli;
+
+import io.balsa.client.JobAttempt;
+import io.balsa.client.JobInfo;
+import io.balsa.data.Names;
+import io.balsa.data.Text;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Jobs as lines for a terminal. Any text in them may have been written by any user. */
+final class JobText {
+  private static final String NONE = "-";
+  private static final int INSTANCE_CHARACTERS_MAX = 80;
+  private static final int MESSAGE_CHARACTERS_MAX = 700; // A warning that quotes a whole message.
+
+  private JobText() {}
+
+  /** A row for each job, and below them the warnings and the failures since the last success. */
+  static List<String> table(List<JobInfo> jobs) {
+    Table table =
+        new Table(
+            "NAME", "RUNNING", "LAST SUCCESS", "TOOK", "FAILURES", "MISSED", "NEXT", "WARNINGS");
+    List<String> notes = new ArrayList<>();
+    for (JobInfo job : jobs) {
+      JobAttempt success = job.lastSuccess();
+      table.row(
+          name(job),
+          runner(job),
+          success == null ? NONE : time(success.startedMillis()),
+          success == null ? NONE : duration(success.durationMillis()),
+          job.failures(),
+          job.missed(),
+          time(job.nextMillis()),
+          job.warnings().isEmpty() ? NONE : String.join(",", job.warnings().keySet()));
+      if (job.failures() > 0 && job.lastFailure() != null) {
+        notes.add(name(job) + ": last failure " + failure(job.lastFailure()));
+      }
+      job.warnings().keySet().forEach(kind -> notes.add("warning: " + warning(job, kind)));
+    }
+    List<String> lines = new ArrayList<>(table.lines());
+    if (!notes.isEmpty()) {
+      lines.add("");
+      lines.addAll(notes);
+    }
+    return lines;
+  }
+
+  /** All that is known of one job. */
+  static List<String> record(JobInfo job) {
+    Table table = new Table("name", name(job));
+    table.row("running", job.running() == null ? NONE : attempt(job.running()));
+    table.row("lock holder", job.holder() == null ? NONE : instance(job.holder()));
+    table.row("last success", job.lastSuccess() == null ? NONE : attempt(job.lastSuccess()));
+    table.row("last failure", job.lastFailure() == null ? NONE : failure(job.lastFailure()));
+    table.row("failures in a row", job.failures());
+    table.row("last period done", time(job.lastDoneMillis()));
+    table.row("next period", time(job.nextMillis()));
+    table.row("missed periods", job.missed());
+    table.row("last period missed", time(job.lastMissedMillis()));
+    job.warnings().forEach((kind, text) -> table.row("warning " + kind, message(text)));
+    return table.lines();
+  }
+
+  /** One warning, with the name of its job. */
+  static String warning(JobInfo job, String kind) {
+    return Text.format("job %s, %s: %s", name(job), kind, message(job.warnings().get(kind)));
+  }
+
+  /** A client of 0.5.0 holds the lock without recording its run. */
+  private static String runner(JobInfo job) {
+    JobAttempt running = job.running();
+    if (running == null) {
+      return job.holder() == null ? NONE : instance(job.holder());
+    }
+    return instance(running.instance()) + " for " + duration(running.durationMillis());
+  }
+
+  private static String failure(JobAttempt attempt) {
+    return attempt(attempt) + ": " + message(attempt.message());
+  }
+
+  private static String attempt(JobAttempt attempt) {
+    return Text.format(
+        "%s on %s%s, attempt %d of the period %s",
+        time(attempt.startedMillis()),
+        instance(attempt.instance()),
+        attempt.durationMillis() == 0 ? "" : " for " + duration(attempt.durationMillis()),
+        attempt.number(),
+        time(attempt.periodStartMillis()));
+  }
+
+  private static String name(JobInfo job) {
+    return SafeText.line(job.name(), Names.CHARACTERS_MAX);
+  }
+
+  private static String instance(String text) {
+    return SafeText.line(String.valueOf(text), INSTANCE_CHARACTERS_MAX);
+  }
+
+  private static String message(String text) {
+    return SafeText.line(String.valueOf(text), MESSAGE_CHARACTERS_MAX);
+  }
+
+  private static String time(Long millis) {
+    return millis == null
+        ? NONE
+        : Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  static String duration(long millis) {
+    Duration all = Duration.ofMillis(millis);
+    if (all.toSeconds() < 2) {
+      return millis + " ms";
+    }
+    if (all.toMinutes() < 2) {
+      return all.toSeconds() + " s";
+    }
+    return all.toHours() < 2 ? all.toMinutes() + " min" : all.toHours() + " h";
+  }
+}

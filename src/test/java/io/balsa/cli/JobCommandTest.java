@@ -1,0 +1,184 @@
+package io.balsa.cli;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaLock;
+import io.balsa.client.JobInfo;
+import io.balsa.client.LockOptions;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestJobs;
+import io.balsa.kit.TestMember;
+import io.vertx.core.json.JsonObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Jobs in {@code job}, {@code lock} and {@code doctor}, with one member. */
+class JobCommandTest {
+  private static final String TIME = "20\\d\\d-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ";
+  private static final String INSTANCE = "(\\S+ )?pid " + ProcessHandle.current().pid();
+  private static final String ATTEMPT =
+      TIME + " on " + INSTANCE + "( for \\d+ m?s)?, attempt %d of the period " + TIME;
+
+  @TempMember private static TestMember member;
+  private final MemberCommands cluster = new MemberCommands(member);
+  private final TestJobs jobs = new TestJobs(member.client());
+
+  @AfterEach
+  void deleteJobs() {
+    jobs.deleteAll();
+  }
+
+  @Test
+  void listsEachJobWithItsFailureAndWarningsBelow() {
+    jobs.fail("billing", 3, "database is down");
+    jobs.fail("cleanup", 1, "cured");
+    jobs.succeed("cleanup");
+    jobs.begin("report");
+
+    Console console = cluster.run("job", "list");
+
+    assertThat(console.exitCode()).isZero();
+    assertThat(console.out().lines())
+        .satisfiesExactly(
+            head ->
+                assertThat(head)
+                    .matches("NAME +RUNNING +LAST SUCCESS +TOOK +FAILURES +MISSED +NEXT +WARNINGS"),
+            row -> assertThat(row).matches("billing +- +- +- +3 +0 +" + TIME + " +failing"),
+            row ->
+                assertThat(row)
+                    .matches("cleanup +- +" + TIME + " +\\d+ m?s +0 +0 +" + TIME + " +-"),
+            row -> assertThat(row).matches("report +" + INSTANCE + " for \\d+ m?s +- +- +0 +0 .*"),
+            gap -> assertThat(gap).isEmpty(),
+            note ->
+                assertThat(note)
+                    .matches(
+                        "billing: last failure " + ATTEMPT.formatted(3) + ": database is down"),
+            note ->
+                assertThat(note)
+                    .startsWith("warning: job billing, failing: 3 attempts in a row")
+                    .endsWith("database is down"));
+  }
+
+  @Test
+  void showsTheWholeRecordOfOneJob() {
+    jobs.fail("billing", 1, "database is down");
+    jobs.succeed("billing");
+    jobs.succeed("billing-2");
+
+    assertThat(cluster.run("job", "list", "billing").out())
+        .matches(
+            String.join(
+                "\n",
+                "name +billing",
+                "running +-",
+                "lock holder +-",
+                "last success +" + ATTEMPT.formatted(2),
+                "last failure +" + ATTEMPT.formatted(1) + ": database is down",
+                "failures in a row +0",
+                "last period done +" + TIME,
+                "next period +" + TIME,
+                "missed periods +0",
+                "last period missed +-\n"));
+    assertThat(listed(cluster.run("job", "list", "--json", "billing")))
+        .isEqualTo(await(jobs.job("billing").info()));
+  }
+
+  @Test
+  void refusesAnUnknownOrInvalidName() {
+    assertThat(cluster.run("job", "list", "--json"))
+        .isEqualTo(new Console(0, "{\"jobs\":[]}\n", ""));
+    assertThat(cluster.run("job", "list", "billing"))
+        .isEqualTo(new Console(4, "", "balsa: refused: the cluster has no job billing\n"));
+    assertThat(cluster.run("job", "list", "a/b").exitCode()).isEqualTo(2);
+  }
+
+  @Test
+  void printsUsersTextWithoutWhatATerminalObeys() {
+    String message = "\u001b[2J\u009b\u202e\udb40\udc01\nsecond line";
+    jobs.fail("billing", 3, message);
+    cluster.put("balsa/job/z\u001b" + "n".repeat(3_000) + "/lock/1", "\u0007" + "h".repeat(50_000));
+
+    Console json = cluster.run("job", "list", "--json");
+    Console table = cluster.run("job", "list");
+
+    assertThat(listed(json).lastFailure().message()).isEqualTo(message);
+    assertThat(table.out()).contains("\\u001b[2J", "\\nsecond line").hasSizeLessThan(2_000);
+    assertThat(
+            json.out()
+                + table.out()
+                + cluster.run("job", "list", "billing").out()
+                + cluster.run("doctor").out())
+        .doesNotContainPattern("[\\p{C}&&[^\n]]");
+  }
+
+  private static JobInfo listed(Console console) {
+    return new JobInfo(new JsonObject(console.out()).getJsonArray("jobs").getJsonObject(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1999, 1999 ms", "2000, 2 s", "119999, 119 s", "120000, 2 min", "7200000, 2 h"})
+  void durationsHaveTheLargestUnitThatFitsTwice(long millis, String text) {
+    assertThat(JobText.duration(millis)).isEqualTo(text);
+  }
+
+  @Test
+  void theDoctorMentionsAWarningAndStillEndsWithZero() {
+    jobs.fail("billing", 3, "database is down");
+    jobs.succeed("cleanup");
+
+    Console console = cluster.run("doctor");
+
+    assertThat(console.out())
+        .containsOnlyOnce("info: job ")
+        .contains(
+            "info: job billing, failing: ", " job list --endpoints " + cluster.url + " billing\n");
+    assertThat(console.exitCode()).as(console.out()).isZero();
+  }
+
+  @Test
+  void aJobsLockIsListedAndBrokenByTheJobsName() {
+    jobs.succeed("cleanup");
+    TestJobs.Run run = jobs.begin("billing");
+
+    assertThat(cluster.run("lock", "list").out().lines().skip(1))
+        .singleElement()
+        .asString()
+        .matches("job/billing +holds +\\d+ +\\w+ +" + INSTANCE);
+    assertThat(cluster.run("lock", "list", "--election").out()).hasLineCount(1);
+    assertThat(cluster.run("lock", "break", "--semaphore", "billing", "--yes").exitCode())
+        .isEqualTo(4);
+    assertThat(cluster.run("lock", "break", "job/cleanup", "--yes"))
+        .isEqualTo(new Console(4, "", "balsa: refused: nobody holds job/cleanup\n"));
+
+    assertThat(cluster.run("lock", "break", "billing", "--yes").out())
+        .matches("applied: job/billing taken from " + INSTANCE + "\n");
+
+    await(run.scope().cancelled());
+  }
+
+  @Test
+  void aLockAndAJobOfOneNameAreBrokenApart() {
+    LockOptions options = new LockOptions().setHolder("web-1");
+    BalsaLock first = await(member.client().lock("billing", options));
+    TestJobs.Run run = jobs.begin("billing");
+    assertThat(cluster.run("lock", "list", "billing").out().lines())
+        .map(row -> row.split(" ", 2)[0])
+        .containsExactly("NAME", "billing", "job/billing");
+
+    assertThat(cluster.run("lock", "break", "billing", "--yes").out())
+        .isEqualTo("applied: billing taken from web-1\n");
+    failure(first.ended());
+    assertThat(await(jobs.job("billing").info()).running()).isNotNull();
+
+    BalsaLock second = await(member.client().lock("billing", options));
+    assertThat(cluster.run("lock", "break", "job/billing", "--yes", "--json").out())
+        .contains("\"name\":\"job/billing\"");
+    await(run.scope().cancelled());
+    assertThat(cluster.run("lock", "break", "billing", "--yes").exitCode()).isZero();
+    failure(second.ended());
+  }
+}
