@@ -97,7 +97,14 @@ final class V1Loads {
       String line = fields(kind, 1_000).put("op", kind.busName()).encode() + "\n";
       asks.add(Ask.of("POST", "/v1/batch", line.repeat(40)));
     }
-    Stream.of(WATCH_ALL, "/v1/watch?key=" + KEY, "/v1/history", "/metrics", "/", "/readyz")
+    Stream.of(
+            WATCH_ALL,
+            "/v1/watch?key=" + KEY,
+            "/v1/history",
+            "/v1/jobs",
+            "/metrics",
+            "/",
+            "/readyz")
         .forEach(path -> asks.add(Ask.get(path)));
     List<Load> loads = new ArrayList<>();
     for (Ask ask : asks) {

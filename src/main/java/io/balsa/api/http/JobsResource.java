@@ -1,0 +1,153 @@
+package io.balsa.api.http;
+
+import io.balsa.client.JobInfo;
+import io.balsa.client.job.JobReport;
+import io.balsa.client.recipe.RecipeKeys;
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.command.KeyValue;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.port.LongAnswer;
+import io.balsa.protocol.JsonWriter;
+import io.balsa.protocol.PageToken;
+import io.balsa.protocol.RangePage;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * One page of {@code /v1/jobs}: reads the keys of jobs as the request's user, and answers with
+ * their {@link JobReport}. A page never ends within the keys of a job.
+ */
+final class JobsResource {
+  private static final List<String> PARAMETERS = List.of("after", "timeoutMs");
+  private static final Bytes JOBS = Bytes.utf8(RecipeKeys.JOBS);
+  // These three bound the JSON that one turn of the event loop parses. No record is that long.
+  private static final int READ_KEYS_MAX = 1_000;
+  private static final int READ_BYTES_MAX = 128 << 10;
+  private static final int VALUE_BYTES_MAX = 16 << 10;
+  // The heap of a key beside its bytes, and the copies of those: as read, as parsed, as a warning.
+  private static final int KEY_HEAP_BYTES = 400;
+  private static final int COPIES = 4;
+
+  private final Exchange exchange;
+  private final long deadlineNanos;
+  private final List<KeyValue> keys = new ArrayList<>();
+
+  private JobsResource(Exchange exchange, long timeoutMillis) {
+    this.exchange = exchange;
+    this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  }
+
+  static void serve(Exchange exchange) {
+    Query query = exchange.query(PARAMETERS);
+    RangePage page = RangePage.of(JOBS, query.has("after") ? query.text("after") : null, 0);
+    long timeoutMillis = query.timeoutMillis(exchange.loop().options().timeouts().requestMillis());
+    new JobsResource(exchange, timeoutMillis).read(page);
+  }
+
+  private void read(RangePage page) {
+    exchange.call(
+        new Request.Read(page.read(READ_KEYS_MAX, false), false, null, READ_BYTES_MAX),
+        Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())),
+        Reply.Done.class,
+        reply -> take(reply, page.revision(reply)));
+  }
+
+  private void take(Reply.Done reply, long revision) {
+    if (!exchange.isOpen()) {
+      return;
+    }
+    OpResult.Ranged read = (OpResult.Ranged) reply.result();
+    hold(read.items());
+    keys.addAll(read.items());
+    if (!read.more()) {
+      send(reply, revision, keys, null);
+      return;
+    }
+    int end = startOfLastJob();
+    if (end == 0) {
+      read(new RangePage(JOBS, after(keys.size(), revision), revision));
+    } else {
+      send(reply, revision, keys.subList(0, end), after(end, revision));
+    }
+  }
+
+  private void hold(List<KeyValue> items) {
+    long bytes = 0;
+    for (KeyValue item : items) {
+      bytes += KEY_HEAP_BYTES + item.key().length() + item.value().length();
+      bytes += (COPIES - 1L) * (item.key().length() + value(item).length());
+    }
+    if (bytes >= LongAnswer.BYTES_MIN) {
+      exchange.holdAnswer(bytes);
+    }
+  }
+
+  private int startOfLastJob() {
+    Bytes last = keys.get(keys.size() - 1).key();
+    int slash = JOBS.length();
+    while (slash < last.length() && last.at(slash) != '/') {
+      slash++;
+    }
+    if (slash == last.length()) { // It belongs to no job.
+      return keys.size();
+    }
+    Bytes job = last.slice(0, slash + 1);
+    int start = keys.size();
+    while (start > 0 && keys.get(start - 1).key().startsWith(job)) {
+      start--;
+    }
+    return start;
+  }
+
+  private PageToken after(int count, long revision) {
+    return new PageToken(revision, 0, JOBS, keys.get(count - 1).key());
+  }
+
+  private void send(Reply reply, long revision, List<KeyValue> ofWholeJobs, PageToken next) {
+    long now = System.currentTimeMillis();
+    List<Consumer<JsonWriter>> parts = new ArrayList<>();
+    parts.add(
+        json -> {
+          json.object();
+          json.number("revision", revision);
+          json.number("nowMillis", now);
+          json.array("jobs");
+        });
+    JobReport.of(ofWholeJobs.stream().map(JobsResource::asClientSees).toList(), now)
+        .forEach(job -> parts.add(json -> write(json, job)));
+    parts.add(
+        json -> {
+          json.endArray();
+          if (next != null) {
+            json.text("next", next.encode());
+          }
+          json.endObject();
+        });
+    JsonReply.send(exchange, reply, parts);
+  }
+
+  private static io.balsa.client.KeyValue asClientSees(KeyValue item) {
+    return new io.balsa.client.KeyValue(
+        Buffer.buffer(item.key().toArray()),
+        Buffer.buffer(value(item).toArray()),
+        item.createRevision(),
+        item.modRevision(),
+        item.version(),
+        null);
+  }
+
+  private static Bytes value(KeyValue item) {
+    return item.value().slice(0, Math.min(item.value().length(), VALUE_BYTES_MAX));
+  }
+
+  private static void write(JsonWriter json, JobInfo job) {
+    json.object();
+    job.toJson().forEach(field -> json.value(field.getKey(), field.getValue()));
+    json.endObject();
+  }
+}

@@ -1,0 +1,97 @@
+package io.balsa.api.http;
+
+import static io.balsa.kit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.JobInfo;
+import io.balsa.kit.Http;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestJobs;
+import io.balsa.kit.TestMember;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** {@code /v1/jobs}, with one member. */
+class JobsResourceTest {
+  @TempMember private static TestMember member;
+  private final TestJobs jobs = new TestJobs(member.client());
+
+  @AfterEach
+  void deleteJobs() {
+    jobs.deleteAll();
+  }
+
+  @Test
+  void answersAsTheJavaClientDoes() {
+    assertThat(page("").encode()).matches("\\{\"revision\":\\d+,\"nowMillis\":\\d+,\"jobs\":\\[]}");
+    jobs.fail("billing", 3, "\"down\"\n\u0000 \ud83d\ude00");
+    jobs.succeed("cleanup");
+    put("balsa/job/broken/done", "yesterday");
+    put("balsa/job/broken/record", "[");
+    put("balsa/job/stray", "");
+
+    assertThat(jobsOf(page(""))).hasSize(3).isEqualTo(await(member.client().jobs()));
+  }
+
+  @Test
+  void pagesHaveWholeJobsOfOneRevision() {
+    jobs.succeed("cleanup");
+    jobs.copy("cleanup", 1_000);
+    List<JobInfo> expected = await(member.client().jobs());
+
+    JsonObject page = page("");
+    List<JobInfo> listed = new ArrayList<>(jobsOf(page));
+    assertThat(listed).hasSizeBetween(100, 500);
+    jobs.deleteAll();
+    while (page.containsKey("next")) {
+      page = page("?after=" + page.getString("next"));
+      listed.addAll(jobsOf(page));
+    }
+
+    assertThat(listed).isEqualTo(expected);
+  }
+
+  @Test
+  void aJobWhoseKeysFillSeveralReadsIsWhole() {
+    jobs.succeed("billing");
+    put("balsa/job/billing/export-1", "x".repeat(100_000));
+    put("balsa/job/billing/export-2", "x".repeat(200_000));
+    put("balsa/job/billing/lock/1", "h".repeat(100_000));
+
+    JsonObject page = page("");
+
+    assertThat(page.fieldNames()).doesNotContain("next");
+    assertThat(jobsOf(page))
+        .singleElement()
+        .satisfies(
+            job -> {
+              assertThat(job.lastDoneMillis()).isNotNull();
+              assertThat(job.lastSuccess()).isNotNull();
+              assertThat(job.holder()).hasSize(16_384);
+            });
+  }
+
+  @Test
+  void refusesUnknownParametersAndTokens() {
+    assertThat(Http.get(member.port(), "/v1/jobs?name=x").statusCode()).isEqualTo(400);
+    assertThat(Http.get(member.port(), "/v1/jobs?after=x").statusCode()).isEqualTo(400);
+  }
+
+  private static void put(String key, String value) {
+    await(member.client().put(key, value));
+  }
+
+  private static JsonObject page(String query) {
+    HttpResponse<String> answer = Http.get(member.port(), "/v1/jobs" + query);
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return new JsonObject(answer.body());
+  }
+
+  private static List<JobInfo> jobsOf(JsonObject page) {
+    return page.getJsonArray("jobs").stream().map(job -> new JobInfo((JsonObject) job)).toList();
+  }
+}
