@@ -1,10 +1,18 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestJobs;
 import io.balsa.protocol.NodeListing;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -28,6 +36,7 @@ class LivePageTest {
   private static final String MARKUP = "<img src=x onerror=document.title='markup'>";
 
   @RegisterExtension static final Servers servers = new Servers();
+  @TempVertx private static Vertx vertx;
   private static Browser browser;
   private static TestCluster cluster;
 
@@ -355,6 +364,97 @@ class LivePageTest {
   }
 
   @Test
+  void tellsTheStoryOfAJob() {
+    TestJobs jobs = newJobs();
+    TestJobs stopping = newJobs();
+    try {
+      TestJobs.Run killed = jobs.begin("billing");
+      showClusterInFastMotion();
+      awaitJobState("running on .*pid \\d+ since .*, attempt 1");
+
+      await(jobs.client().deletePrefix(Buffer.buffer("balsa/job/billing/lock/"))); // As at a kill.
+      awaitJobState("failed");
+      browser.await("its instance died");
+      failure(killed.ended());
+
+      jobs.fail("billing", 1, MARKUP + "\u202e" + "x".repeat(1_000));
+      browser.await("billing: attempt 2 failed");
+      jobs.fail("billing", 1, MARKUP + "\u202e" + "x".repeat(1_000));
+      browser.await("All 3 members are up · 1 job has a warning");
+      assertThat(browser.texts("[aria-label='Job warnings'] li"))
+          .singleElement()
+          .asString()
+          .startsWith("Warning failing, job billing 3 attempts")
+          .contains(MARKUP + "\\u202exxx");
+      assertThat(browser.script("return document.title")).isEqualTo("1 job has a warning · Balsa");
+      assertFitsTheScreen(".jobs");
+      browser.resize(390, 800);
+      assertFitsTheScreen(".jobs");
+      assertThat(browser.barriers()).isEmpty();
+
+      stopping.begin("billing");
+      awaitJobState("running, failing on .*, attempt 4");
+      await(stopping.client().close());
+      browser.await("as at a shutdown");
+      jobs.succeed("billing");
+      awaitJobState("idle");
+
+      assertThat(browser.texts("[aria-label='Job events'] li"))
+          .satisfiesExactly(
+              last -> assertThat(last).contains("billing: attempt 4 succeeded on "),
+              rollout -> assertThat(rollout).contains("stopped without a failure"),
+              database -> assertThat(database).contains("attempt 3 failed on ", MARKUP),
+              kill -> assertThat(kill).contains("attempt 1 failed on ", "its instance died"));
+      until(() -> "Balsa".equals(browser.script("return document.title")));
+    } finally {
+      jobs.deleteAll();
+      await(jobs.client().close());
+    }
+    until("the card is hidden", () -> !browser.text().contains("Jobs"));
+  }
+
+  @Test
+  void showsAFewOfManyJobsAndThoseWithWarningsFirst() {
+    TestJobs jobs = newJobs();
+    try {
+      jobs.succeed("cleanup");
+      jobs.copy("cleanup", 998);
+      jobs.fail("last", 3, "database is down");
+
+      browser.go(cluster.members().get(0).endpoint().base().toString());
+
+      browser.await("50 of 1,000 jobs are shown");
+      assertThat(browser.texts(".jobs .name")).hasSize(50).startsWith("last", "cleanup");
+    } finally {
+      jobs.deleteAll();
+      await(jobs.client().close());
+    }
+  }
+
+  private static TestJobs newJobs() {
+    List<String> urls = List.of(cluster.members().get(0).endpoint().base().toString());
+    return new TestJobs(BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(urls)));
+  }
+
+  /** The page's pauses take a tenth of their time. */
+  private static void showClusterInFastMotion() {
+    browser.go(cluster.members().get(0).endpoint().base() + "/#/watch");
+    browser.script(
+        """
+    const [now, later] = [performance.now.bind(performance), setTimeout];
+    performance.now = () => 10 * now();
+    window.setTimeout = (task, millis) => later(task, millis === 1000 ? 100 : millis);
+    """);
+    browser.click("Cluster");
+  }
+
+  private static void awaitJobState(String pattern) {
+    until(
+        "the job's state is " + pattern,
+        () -> browser.texts(".jobs [data-title=State]").stream().anyMatch(s -> s.matches(pattern)));
+  }
+
+  @Test
   void showsWhoHoldsALockOnAnyScreenAndBreaksIt() {
     ClientPort member = cluster.members().get(0).endpoint();
     for (String holder : List.of("web-1 pid 4711", "web-2 pid 815")) {
@@ -510,9 +610,15 @@ class LivePageTest {
   }
 
   private static void assertFitsTheScreen() {
+    assertFitsTheScreen("body");
+  }
+
+  /** Of the tables, only those within this element count. */
+  private static void assertFitsTheScreen(String selector) {
     assertThat(
             browser.script(
-                "return [...document.querySelectorAll('html, nav, .scroll')].filter(each => each.scrollWidth > each.clientWidth).length"))
+                "return [...document.querySelectorAll(`html, nav, ${arguments[0]} .scroll`)].filter(each => each.scrollWidth > each.clientWidth).length",
+                selector))
         .as("elements that scroll sideways")
         .isEqualTo(0L);
   }

@@ -30,6 +30,7 @@ final class PageResource {
           "managed.js",
           "changes.js",
           "charts.js",
+          "jobs.js",
           "keys.js",
           "listing.js",
           "locks.js",

@@ -3,6 +3,7 @@ import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
 import { bytes, element, gauge, moment, number, repeat, table } from "./elements.js";
 import { findings, readCluster, stateOf, tolerance, troubles } from "./health.js";
+import { Jobs } from "./jobs.js";
 import { GoneLearners, mode, Steps } from "./managed.js";
 import { nodesCard } from "./nodes.js";
 
@@ -19,6 +20,7 @@ export function show({ view, signal, report }) {
   const gone = new GoneLearners();
   const steps = new Steps();
   const machines = element("div", { class: "card", hidden: true });
+  const jobs = new Jobs(signal);
   const chartsTitle = element("h2", {}, "The last ten minutes");
   const memory = element("div", { class: "card" });
   const charts = new Charts(signal);
@@ -26,7 +28,7 @@ export function show({ view, signal, report }) {
   let last = null; // The newest answer, and its date.
   charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), changes.view));
   members.append(element("h2", {}, "Members"), memberRows, gone.view);
-  view.append(title, about, advice, figures, members, steps.view, machines, nodesCard(signal), chartsTitle, charts.view, memory);
+  view.append(title, about, advice, figures, members, steps.view, jobs.view, machines, nodesCard(signal), chartsTitle, charts.view, memory);
 
   repeat(POLL_MILLIS, signal, async () => {
     try {
@@ -52,7 +54,8 @@ export function show({ view, signal, report }) {
   function showCluster(cluster) {
     const wrong = troubles(cluster);
     const { own, leader, members: all } = cluster;
-    headline(wrong, all.length === 1 ? "The only member is up" : `All ${all.length} members are up`);
+    jobs.update(leader !== null);
+    headline(wrong, all.length === 1 ? "The only member is up" : `All ${all.length} members are up`, jobs.troubles());
     about.textContent = `${leader ? `${leader.name} is the leader. ` : ""}Cluster ${cluster.id}, cluster version ${own.clusterVersion}.${mode(own)}`;
     showFindings(findings(cluster));
     figures.replaceChildren(...totals(cluster));
@@ -85,6 +88,7 @@ export function show({ view, signal, report }) {
   function clear() {
     [about, figures, memberRows, memory].forEach((each) => each.replaceChildren());
     [members, steps.view, machines].forEach((each) => { each.hidden = true; });
+    jobs.update(false);
   }
 
   function showFailure(problem) {
@@ -95,13 +99,13 @@ export function show({ view, signal, report }) {
     report(isSilent && last ? null : problem);
   }
 
-  function headline(wrong, otherwise) {
-    const text = wrong.join(" · ") || otherwise;
+  function headline(wrong, otherwise, ofJobs = []) {
+    const text = [wrong.join(" · ") || otherwise, ...ofJobs].join(" · ");
     if (title.textContent !== text) { // A screen reader reads out each change.
       title.textContent = text;
     }
-    title.className = wrong.length > 0 ? "bad" : "good";
-    document.title = [...wrong, "Balsa"].join(" · ");
+    title.className = wrong.length + ofJobs.length > 0 ? "bad" : "good";
+    document.title = [...wrong, ...ofJobs, "Balsa"].join(" · ");
   }
 
   /** Leaves equal findings alone, so that a command can be selected and copied. */

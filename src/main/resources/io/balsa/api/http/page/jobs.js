@@ -1,0 +1,227 @@
+import { ask } from "./api.js";
+import { counted, duration, element, moment, number, table } from "./elements.js";
+
+const POLL_MILLIS = 2000; // For each page of the answer, so that many jobs cost no more per second.
+const IDLE_POLL_MILLIS = 5000;
+const PAGES_MAX = 16;
+const ROWS_MAX = 50;
+const EVENTS_MAX = 20;
+const NAME_CHARACTERS = 128;
+const MESSAGE_CHARACTERS = 700; // A warning that quotes a whole message.
+const INVISIBLE = /(?![\t\n\r\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+/** A card with the jobs, hidden while there are none. The member derives their states and warnings. */
+export class Jobs {
+  constructor(signal) {
+    this.signal = signal;
+    this.content = element("div");
+    this.log = element("ol", { class: "list", "aria-label": "Job events" });
+    this.past = element("div", { hidden: true }, element("h3", {}, "Since this page was opened"), this.log);
+    this.view = element("div", { class: "card jobs", hidden: true }, element("h2", {}, "Jobs"), this.content, this.past);
+    this.known = new Map(); // The jobs of the last answer, by name.
+    this.events = [];
+    this.warned = 0;
+    this.dueAt = 0; // Infinity while a request is under way, and for a user who may not read jobs.
+    this.hasLeader = false;
+  }
+
+  /** For the headline; empty if all is well. */
+  troubles() {
+    return this.warned === 0 ? [] : [`${counted(this.warned, "job")} ${this.warned === 1 ? "has a warning" : "have warnings"}`];
+  }
+
+  /** Reads the jobs if that is due. Without a leader it does not try: each refusal would count as a failed request. */
+  async update(hasLeader) {
+    this.hasLeader = hasLeader;
+    if (!hasLeader) {
+      this.showUnknown("this member does not respond, or knows no leader.");
+      return;
+    }
+    if (performance.now() < this.dueAt) {
+      return;
+    }
+    this.dueAt = Infinity;
+    let pause = IDLE_POLL_MILLIS;
+    try {
+      const all = await readJobs(this.signal);
+      pause = all.jobs.length === 0 ? IDLE_POLL_MILLIS : all.pages * POLL_MILLIS;
+      if (this.hasLeader) {
+        this.show(all);
+      }
+    } catch (problem) {
+      pause = problem.status === 401 || problem.status === 403 ? Infinity : pause;
+      this.showUnknown(problem.message);
+    }
+    this.dueAt = performance.now() + pause;
+  }
+
+  /** Takes the table away: an old one would show runs that have long ended. */
+  showUnknown(reason) {
+    this.warned = 0;
+    this.replace(element("p", { class: "quiet" }, `The jobs cannot be read: ${reason}`));
+  }
+
+  show({ jobs, isComplete }) {
+    const earlier = this.events;
+    for (const job of jobs.filter(({ name }) => this.known.has(name))) {
+      eventsOf(this.known.get(job.name), job, this.lastEvent(job.name)).forEach((event) => this.add(job.name, event));
+    }
+    if (this.events !== earlier) {
+      this.showEvents();
+    }
+    this.known = new Map(jobs.map((job) => [job.name, job]));
+    this.warned = jobs.filter(hasWarning).length;
+    const shown = jobs.toSorted((one, other) => rank(one) - rank(other)).slice(0, ROWS_MAX);
+    const scope = `${number(shown.length)} of ${isComplete ? "" : "the first "}${counted(jobs.length, "job")} are shown,`
+      + " those with warnings first. The command balsa job list shows all.";
+    this.view.hidden = jobs.length === 0;
+    this.replace(
+      ...(this.warned > 0 ? [warningList(shown)] : []),
+      jobTable(shown),
+      ...(shown.length < jobs.length || !isComplete ? [element("p", { class: "quiet" }, scope)] : []));
+  }
+
+  /** Leaves equal parts alone, so that a message can be selected and copied. */
+  replace(...parts) {
+    const old = [...this.content.children];
+    if (old.length === parts.length) {
+      parts.forEach((part, i) => part.isEqualNode(old[i]) || old[i].replaceWith(part));
+    } else {
+      this.content.replaceChildren(...parts);
+    }
+  }
+
+  lastEvent(name) {
+    return this.events.find((each) => each.name === name);
+  }
+
+  /** A job that keeps failing for one reason takes one line. */
+  add(name, event) {
+    const last = this.lastEvent(name);
+    const repeated = event.message !== undefined && last?.message === event.message ? last : null;
+    this.events = [{ name, date: new Date(), ...event }, ...this.events.filter((each) => each !== repeated)].slice(0, EVENTS_MAX);
+  }
+
+  showEvents() {
+    this.past.hidden = false;
+    this.log.replaceChildren(...this.events.map(({ name, date, text }) =>
+      element("li", {}, element("span", { class: "quiet" }, `${moment(date)} `), `${nameOf(name)}: ${text}`)));
+  }
+}
+
+async function readJobs(signal) {
+  const jobs = [];
+  let pages = 0;
+  let next = null;
+  do {
+    const page = await ask(`/v1/jobs${next ? `?after=${next}` : ""}`, { signal });
+    jobs.push(...page.jobs);
+    next = page.next;
+  } while (++pages < PAGES_MAX && next);
+  return { jobs, pages, isComplete: !next };
+}
+
+function hasWarning(job) {
+  return Object.keys(job.warnings).length > 0;
+}
+
+function rank(job) {
+  return hasWarning(job) ? 0 : job.failures > 0 ? 1 : 2;
+}
+
+/** What has happened between two answers, the oldest first. A success is an event only after trouble. */
+function eventsOf(before, job, lastEvent) {
+  const isNew = (field) => job[field] !== null && !isSame(job[field], before[field]);
+  const events = [];
+  if (before.running !== null && isWithdrawn(before.running, job)) {
+    events.push({ text: `the run on ${instanceOf(before.running)} stopped without a failure, as at a shutdown` });
+  }
+  if (job.missed > before.missed) {
+    events.push({ text: `${counted(job.missed - before.missed, "period")} ended without a success` });
+  }
+  if (isNew("lastFailure")) {
+    const message = plain(job.lastFailure.message, MESSAGE_CHARACTERS);
+    events.push({ message, text: `attempt ${job.lastFailure.number} failed on ${instanceOf(job.lastFailure)}: ${message}` });
+  }
+  if (isNew("lastSuccess") && (before.failures > 0 || events.length > 0 || (lastEvent && !lastEvent.isSuccess))) {
+    const success = { isSuccess: true, text: `attempt ${job.lastSuccess.number} succeeded on ${instanceOf(job.lastSuccess)}` };
+    events.splice(job.failures > 0 ? -1 : events.length, 0, success);
+  }
+  return events;
+}
+
+function isSame(attempt, other) {
+  return attempt.startedMillis === other?.startedMillis && attempt.instance === other.instance;
+}
+
+/** Whether a run is gone without a trace: its number is free again, or another run has taken it. */
+function isWithdrawn(run, job) {
+  const recorded = [job.running, job.lastSuccess, job.lastFailure].filter(Boolean);
+  const order = (attempt) => attempt.periodStartMillis - run.periodStartMillis || attempt.number - run.number;
+  return !recorded.some((attempt) => isSame(attempt, run))
+    && (recorded.some((attempt) => order(attempt) === 0) || recorded.every((attempt) => order(attempt) < 0));
+}
+
+function warningList(jobs) {
+  return element("ul", { class: "list findings", "aria-label": "Job warnings" }, ...jobs.flatMap((job) =>
+    Object.entries(job.warnings).map(([name, text]) => element("li", {},
+      element("strong", { class: "bad" }, `Warning ${name}, job ${nameOf(job.name)}`), plain(text, MESSAGE_CHARACTERS)))));
+}
+
+function jobTable(jobs) {
+  const titles = ["Name", "State", "Last success", "Last failure", "Failures in a row", "Missed periods", "Next period"];
+  return table("Jobs", titles, jobs.map((job) => [
+    element("strong", { class: "name" }, nameOf(job.name)),
+    stateCell(job),
+    job.lastSuccess ? element("div", { class: "run" }, ...attemptLines(job.lastSuccess))
+      : job.lastDoneMillis === null ? "–" : `the period of ${at(job.lastDoneMillis)}`,
+    job.lastFailure ? failureCell(job) : "–",
+    job.failures,
+    job.missed,
+    element("span", { class: "whole" }, job.nextMillis === null ? "–" : at(job.nextMillis)),
+  ]));
+}
+
+/** A client of 0.5.0 holds the lock without recording its run. */
+function stateCell({ running, holder, failures, warnings }) {
+  const states = [...(holder === null ? [] : ["running"]), ...Object.keys(warnings)];
+  const isBad = Object.keys(warnings).length > 0 || (failures > 0 && holder === null);
+  return element("div", { class: "run" },
+    element("span", { class: `dot ${isBad ? "bad" : holder === null ? "quiet" : "good"}` },
+      states.join(", ") || (failures > 0 ? "failed" : "idle")),
+    ...(running ? [`on ${instanceOf(running)}`, `since ${at(running.startedMillis)} (${duration(running.durationMillis)}), attempt ${running.number}`]
+      : holder ? [`on ${nameOf(holder)}`] : []).map((line) => element("div", {}, line)));
+}
+
+/** A failure that a success has followed is history, and is shown in grey. */
+function failureCell({ lastFailure, failures }) {
+  return element("div", { class: `run failure ${failures > 0 ? "" : "quiet"}` }, ...attemptLines(lastFailure),
+    element("code", { class: failures > 0 && "bad" }, plain(lastFailure.message, MESSAGE_CHARACTERS)));
+}
+
+/** A run that never reported its end has no duration. */
+function attemptLines(attempt) {
+  const millis = attempt.durationMillis;
+  const took = millis === 0 ? "" : `${millis < 2000 ? `${millis} ms` : duration(millis)} `;
+  return [`${at(attempt.startedMillis)}, attempt ${attempt.number}`, `${took}on ${instanceOf(attempt)}`]
+    .map((line) => element("div", {}, line));
+}
+
+function at(millis) {
+  return moment(new Date(millis));
+}
+
+function instanceOf(attempt) {
+  return nameOf(attempt.instance);
+}
+
+function nameOf(text) {
+  return plain(text, NAME_CHARACTERS);
+}
+
+/** Users' text, shortened, with an escape for each character that is invisible or reorders the rest. */
+function plain(text, charactersMax) {
+  const whole = String(text);
+  return whole.slice(0, charactersMax).replace(INVISIBLE, (each) => `\\u${each.codePointAt(0).toString(16).padStart(4, "0")}`)
+    + (whole.length > charactersMax ? "…" : "");
+}
