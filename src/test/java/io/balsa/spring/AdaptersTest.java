@@ -68,6 +68,24 @@ class AdaptersTest {
   }
 
   @Test
+  void aUserWhoMayNotListJobsIsRarelyRefusedAndHasNoFigures() {
+    TestMember member = TestMember.start(server.vertx(), TestMember.small(directory));
+    new TestUsers(member.url()).enable();
+    Contexts.client(member.url())
+        .withPropertyValues("balsa.client.user=u", "balsa.client.password=upw")
+        .run(
+            context -> {
+              JobMetrics metrics = context.getBean(JobMetrics.class);
+              MeterRegistry registry = new SimpleMeterRegistry();
+              metrics.register(registry);
+
+              assertThat(metrics.sample()).hasMinutes(10);
+              assertThat(gauge(registry, "balsa.jobs.warned")).isNaN();
+            });
+    member.stop();
+  }
+
+  @Test
   void healthFollowsTheQuorumEvenForAUserWithoutPermissions() {
     List<BalsaOptions> both = TestMember.cluster(2, directory, TestMember::small);
     List<TestMember> members = TestMember.start(server.vertx(), both);
@@ -325,7 +343,7 @@ class AdaptersTest {
 
   private static MeterRegistry metrics(ApplicationContext context) {
     MeterRegistry registry = new SimpleMeterRegistry();
-    context.getBean(MeterBinder.class).bindTo(registry);
+    context.getBeansOfType(MeterBinder.class).values().forEach(each -> each.bindTo(registry));
     return registry;
   }
 

@@ -165,7 +165,9 @@ class BalsaAutoConfigurationTest {
               assertThat(context).getBeanNames(BalsaStore.class).containsExactly("own");
               assertThat(context).hasSingleBean(LockRegistry.class);
               assertThat(context).doesNotHaveBean(HealthIndicator.class);
-              assertThat(context).hasSingleBean(MeterBinder.class);
+              assertThat(context)
+                  .getBeans(MeterBinder.class)
+                  .containsOnlyKeys("balsaMetrics", "balsaJobMetrics");
             });
 
     assertThat(directory).isEmptyDirectory();

@@ -1,0 +1,20 @@
+package io.balsa.spring;
+
+import io.balsa.jdk.BalsaStore;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+
+/** Gives Micrometer the gauges of jobs, if the application has it. */
+@AutoConfiguration(after = BalsaAutoConfiguration.class)
+@ConditionalOnProperty(BalsaProperties.SWITCH)
+@ConditionalOnSingleCandidate(BalsaStore.class)
+@ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
+final class JobMetricsAutoConfiguration {
+  @Bean
+  JobMetrics balsaJobMetrics(BalsaStore balsa) {
+    return new JobMetrics(balsa::jobs, System::nanoTime);
+  }
+}
