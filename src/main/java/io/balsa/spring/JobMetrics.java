@@ -89,7 +89,8 @@ final class JobMetrics implements MeterBinder, AutoCloseable {
 
   private synchronized void sampleAfter(Duration delay) {
     if (!sampler.isShutdown()) {
-      sampler.schedule(() -> sampleAfter(sample()), delay.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = // A sample catches its own failures.
+          sampler.schedule(() -> sampleAfter(sample()), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
