@@ -2,7 +2,6 @@ package io.balsa.sim;
 
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.RangeResult;
-import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Effect;
@@ -52,14 +51,13 @@ enum ClientFlaw {
     return this == NONE ? link : new Flawed(this, link);
   }
 
-  private static final class Flawed implements Link {
+  private static final class Flawed extends ForwardingLink {
     private final ClientFlaw flaw;
-    private final Link link;
     private final Map<String, LeaseStatus> leases = new HashMap<>();
 
     Flawed(ClientFlaw flaw, Link link) {
+      super(link);
       this.flaw = flaw;
-      this.link = link;
     }
 
     @Override
@@ -122,26 +120,6 @@ enum ClientFlaw {
     private static <T> LinkCall<T> with(LinkCall<T> call, OnceKey once, Deadline deadline) {
       return new LinkCall<>(
           call.kind(), call.effect(), call.remote(), call.local(), call.machine(), once, deadline);
-    }
-
-    @Override
-    public Runnable failover() {
-      return link.failover();
-    }
-
-    @Override
-    public long timeoutMillis() {
-      return link.timeoutMillis();
-    }
-
-    @Override
-    public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
-      return link.watch(options, sink);
-    }
-
-    @Override
-    public Future<Void> close() {
-      return link.close();
     }
   }
 }
