@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -75,6 +76,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   private long requestsStalledUntil;
   private long answersStalledUntil;
   private long nextDelayNanos;
+  private LongSupplier nextPlainDelayNanos = () -> 0;
 
   /**
    * Without a cluster yet.
@@ -208,6 +210,11 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   /** Later requests overtake the next write with an idempotency key. */
   void delayNextWrite(long nanos) {
     nextDelayNanos = nanos;
+  }
+
+  /** The same for the next write without one. The delay is asked for when that is sent. */
+  void delayNextPlainWrite(LongSupplier nanos) {
+    nextPlainDelayNanos = nanos;
   }
 
   void cut() {
@@ -593,6 +600,9 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
       if (request instanceof Request.Write write && write.once() != null) {
         arrival += nextDelayNanos;
         nextDelayNanos = 0;
+      } else if (request instanceof Request.Write) {
+        arrival += nextPlainDelayNanos.getAsLong();
+        nextPlainDelayNanos = () -> 0;
       }
       return arrival;
     }

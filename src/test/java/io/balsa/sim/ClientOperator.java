@@ -41,8 +41,17 @@ final class ClientOperator extends SimClient {
     askAny(
         revokes
             ? new Request.Change(new Command.LeaseRevoke(HexId.parse(hold.lease(), "lease")))
-            : new Request.Write(new Op.DeleteRange(KeyRange.of(Bytes.utf8(hold.key())), false)),
+            : deletion(hold.key()),
         reply -> then.run());
+  }
+
+  /** Tries once. */
+  void delete(String key) {
+    askAny(deletion(key), reply -> {});
+  }
+
+  private static Request deletion(String key) {
+    return new Request.Write(new Op.DeleteRange(KeyRange.of(Bytes.utf8(key)), false));
   }
 
   /** Writes ever smaller values until not even a lock's key has room, and deletes them later. */

@@ -1,0 +1,114 @@
+package io.balsa.sim;
+
+import io.balsa.data.Bytes;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.KeyValue;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * What one cluster has committed to the keys of jobs. The history of a restored cluster begins with
+ * that of its predecessor, up to the backup.
+ */
+final class JobHistory {
+  /** A write of the key {@code done}. */
+  record Done(long revision, long period) {}
+
+  /** A write of the key {@code record}. */
+  record Stored(long revision, JsonObject json) {
+    /** That of the run under way; 0 for none. */
+    long token() {
+      return json.getLong("token", 0L);
+    }
+
+    /** The period of the latest attempt; 0 if that has succeeded. */
+    long openPeriod() {
+      return json.getJsonObject("open", JsonObject.of()).getLong("periodStartMillis", 0L);
+    }
+
+    long missed() {
+      return json.getLong("missed", 0L);
+    }
+  }
+
+  private final Oracle oracle;
+  private final JobHistory earlier; // Null unless the cluster is restored.
+  private final long firstRevision;
+
+  /** Of a cluster that has not started yet. */
+  JobHistory(Oracle oracle, JobHistory earlier) {
+    this.oracle = oracle;
+    this.earlier = earlier;
+    this.firstRevision = oracle.revision();
+  }
+
+  long revision() {
+    return oracle.revision();
+  }
+
+  /** Whether this cluster made the revision. A restored one begins far above its predecessor. */
+  boolean hasMade(long revision) {
+    return revision <= revision() && (earlier == null || revision > earlier.revision());
+  }
+
+  private static String prefix(JobPlan job) {
+    return "balsa/job/" + job.name() + "/";
+  }
+
+  private KeyValue item(String key, long revision) {
+    return earlier != null && revision <= firstRevision
+        ? earlier.item(key, revision)
+        : oracle.itemAt(Bytes.utf8(key), revision);
+  }
+
+  boolean exists(String key, long revision) {
+    return item(key, revision) != null;
+  }
+
+  /** The period in the key {@code done}; null for none. */
+  Long doneAt(JobPlan job, long revision) {
+    KeyValue item = item(prefix(job) + "done", revision);
+    return item == null ? null : period(item);
+  }
+
+  List<Done> dones(JobPlan job) {
+    return versions(prefix(job) + "done").stream()
+        .map(item -> new Done(item.modRevision(), period(item)))
+        .toList();
+  }
+
+  List<Stored> records(JobPlan job) {
+    return versions(prefix(job) + "record").stream()
+        .map(item -> new Stored(item.modRevision(), new JsonObject(text(item))))
+        .toList();
+  }
+
+  /** Of a key that is never deleted, the oldest first. */
+  private List<KeyValue> versions(String key) {
+    List<KeyValue> versions = new ArrayList<>();
+    for (KeyValue item = item(key, revision());
+        item != null;
+        item = item(key, item.modRevision() - 1)) {
+      versions.add(item);
+    }
+    Collections.reverse(versions);
+    return versions;
+  }
+
+  /** Whether the lock was free and no key changed between two revisions that this cluster made. */
+  boolean isAtRest(JobPlan job, long from, long to) {
+    return oracle.itemsAt(KeyRange.prefix(Bytes.utf8(prefix(job) + "lock/")), from).isEmpty()
+        && oracle.nextChange(from, KeyRange.prefix(Bytes.utf8(prefix(job)))) > to;
+  }
+
+  private static long period(KeyValue done) {
+    return Instant.parse(text(done)).toEpochMilli();
+  }
+
+  private static String text(KeyValue item) {
+    return item.value().asUtf8().orElseThrow();
+  }
+}
