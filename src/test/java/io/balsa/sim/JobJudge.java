@@ -234,6 +234,7 @@ final class JobJudge {
         && !mayBackOff;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   private void require(boolean holds, String format, Object... values) {
     if (!holds) {
       throw new Violation(format.formatted(values) + "; " + job);
