@@ -108,7 +108,7 @@ class CloseTest {
 
   private boolean isHeld(BalsaStore reader) {
     return reader.list("balsa/").stream()
-        .anyMatch(item -> item.key().contains("/" + name + "/") && !item.key().endsWith("/done"));
+        .anyMatch(item -> item.key().contains("/" + name + "/") && item.leaseId().isPresent());
   }
 
   private boolean isDone() {
