@@ -76,19 +76,14 @@ class ClientSimulationTest {
   @Test
   @Tag("extended")
   void holdsOutlastTheirWorkThroughClosesAndUndeployments() {
-    // Calm seeds with rollouts. Not every one has work that outlasts its shutdown.
-    Optional<Rollouts> rollouts =
-        LongStream.of(20, 24, 12, 40, 48, 52)
-            .mapToObj(seed -> new ClientWorld(seed, ClientFlaw.NONE))
-            .map(
-                world -> {
-                  world.run();
-                  return world.rollouts;
-                })
-            .filter(each -> each.overdue > 0)
-            .findFirst();
+    ClientWorld world = new ClientWorld(12, ClientFlaw.NONE);
+    world.rollouts.stuckOneIn = 2;
+    world.rollouts.untilNanos = 70 * Timeline.SECONDS; // Twice the limit and the TTL.
 
-    assertThat(rollouts).hasValueSatisfying(each -> assertThat(each.awaited).isPositive());
+    world.run();
+
+    assertThat(world.rollouts.awaited).isPositive();
+    assertThat(world.rollouts.overdue).isPositive();
   }
 
   /** The seeds before it find nothing and take a second each. */

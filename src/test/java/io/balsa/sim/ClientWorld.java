@@ -150,6 +150,9 @@ final class ClientWorld {
     cluster.runFaults();
     isDisturbed = false;
     awaitSettled();
+    if (timeline.now() < rollouts.untilNanos) {
+      timeline.runUntil(rollouts.untilNanos);
+    }
     rollouts.end();
     runUntil(
         SETTLE_SECONDS_MAX + ROLLOUT_SECONDS_MAX,

@@ -42,6 +42,8 @@ final class Rollouts {
   private final List<Work> running = new ArrayList<>();
   private boolean isOver;
   private int instances;
+  int stuckOneIn = 12; // Of cancelled works, those that never stop.
+  long untilNanos; // They go on until then, if the faults end sooner.
   int awaited; // Works that have ended during their shutdown.
   int overdue; // Works that a successor has overlapped after the limit.
 
@@ -186,7 +188,7 @@ final class Rollouts {
       if (world.flaw == ClientFlaw.RELEASES_AT_CANCELLATION) {
         instance.client.delete(key);
       }
-      if (random.nextInt(12) != 0) {
+      if (random.nextInt(stuckOneIn) != 0) {
         verticle.after(
             random.nextInt(3_000),
             () ->
