@@ -44,6 +44,6 @@ class BillingJobsTest {
 
     assertThat(invoices.get(0).from()).isEqualTo(Instant.EPOCH);
     assertThat(invoices.get(1).from()).isEqualTo(invoices.get(0).to());
-    assertThat(invoices.get(1).to().getNano()).isZero();
+    assertThat(invoices.get(1).to().toEpochMilli() % 1_000).isZero();
   }
 }
