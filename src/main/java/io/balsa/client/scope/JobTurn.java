@@ -215,7 +215,12 @@ final class JobTurn extends HeldScope implements JobRun {
     String message = timeout != null ? timeout.getMessage() : JobRecord.describe(thrown);
     return report(
         begun == null ? null : begun.failed(durationMillis, message),
-        WorkFailure.failed(thrown, place(), run.end()));
+        WorkFailure.failed(thrown, place(), retryByMillis()));
+  }
+
+  /** The other clients try the next period first: this one may be why the work fails. */
+  private long retryByMillis() {
+    return run.end() + 2 * PeriodicJob.headStartMillisMax(run.end() - run.start());
   }
 
   /** If the write fails, the next holder of the lock finds an attempt without an end. */

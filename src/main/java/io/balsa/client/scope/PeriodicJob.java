@@ -106,6 +106,11 @@ final class PeriodicJob implements Job {
     return (agenda.next(start) - start) / 10;
   }
 
+  /** By how much a client that has not run last is late for a period of this length. */
+  static long headStartMillisMax(long periodMillis) {
+    return Math.min(HEAD_START_MILLIS_MAX, periodMillis / 10);
+  }
+
   @Override
   public <T> Routine schedule(Function<JobRun, Future<T>> work) {
     Scheduler caller = clientContext.schedulerOfCaller();
@@ -225,7 +230,7 @@ final class PeriodicJob implements Job {
 
     /** The last runner tries first, so that the others find the lock taken and send no write. */
     private long headStartMillis(long start) {
-      long most = Math.min(HEAD_START_MILLIS_MAX, tenthOfPeriod(start));
+      long most = headStartMillisMax(agenda.next(start) - start);
       return most / 5 + scheduler.random().nextLong(most - most / 5 + 1);
     }
 

@@ -201,6 +201,21 @@ class JobTest {
   }
 
   @Test
+  void aClientThatHasJustFailedLeavesTheNextPeriodToOthers() {
+    JobOptions once = everyMinute().setMaxAttempts(1);
+    Promise<Void> broken = Promise.promise();
+    client.job("j", once).schedule(run -> succeed(run).compose(none -> broken.future()));
+    untilRuns(1);
+    other.job("j", once).schedule(this::succeed);
+    cluster.advance(MINUTE - 400);
+
+    broken.fail("no database");
+    cluster.advance(5_000);
+
+    assertThat(info().lastDoneMillis()).isEqualTo(runs.get(0).periodStartMillis() + MINUTE);
+  }
+
+  @Test
   void aShutdownCostsNoAttemptAndALostLockDoes() {
     JobOptions once = yearly().setMaxAttempts(1);
     Routine first = client.job("j", once).schedule(this::untilCancelled);
