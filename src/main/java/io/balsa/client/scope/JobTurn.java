@@ -215,12 +215,14 @@ final class JobTurn extends HeldScope implements JobRun {
     String message = timeout != null ? timeout.getMessage() : JobRecord.describe(thrown);
     return report(
         begun == null ? null : begun.failed(durationMillis, message),
-        WorkFailure.failed(thrown, place(), retryByMillis()));
+        WorkFailure.failed(thrown, place(), this::retryMillis));
   }
 
   /** The other clients try the next period first: this one may be why the work fails. */
-  private long retryByMillis() {
-    return run.end() + 2 * PeriodicJob.headStartMillisMax(run.end() - run.start());
+  private long retryMillis(long backoffEndMillis) {
+    return backoffEndMillis < run.end()
+        ? backoffEndMillis
+        : run.end() + 2 * PeriodicJob.headStartMillisMax(run.end() - run.start());
   }
 
   /** If the write fails, the next holder of the lock finds an attempt without an end. */

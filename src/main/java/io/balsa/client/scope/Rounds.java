@@ -113,8 +113,8 @@ final class Rounds implements Routine {
     }
     ofCluster.reset();
     if (outcome.cause() instanceof WorkFailure failure && !failure.isCancellation()) {
-      long remaining = Math.max(1, failure.retryByMillis() - scheduler.wallMillis());
-      return Math.min(remaining, ofWork.nextMillis(scheduler.random()));
+      long now = scheduler.wallMillis();
+      return Math.max(1, failure.retryMillis(now + ofWork.nextMillis(scheduler.random())) - now);
     }
     ofWork.reset();
     return outcome.succeeded() ? outcome.result() : PAUSE_MILLIS;

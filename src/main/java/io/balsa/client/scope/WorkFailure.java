@@ -1,30 +1,33 @@
 package io.balsa.client.scope;
 
+import java.util.function.LongUnaryOperator;
+
 /** The application's work has not run to its end, as opposed to a failure of the cluster. */
 final class WorkFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final boolean isCancellation;
-  private final long retryByMillis;
+  private final transient LongUnaryOperator retryTime;
 
-  private WorkFailure(Throwable thrown, String detail, boolean isCancellation, long retryByMillis) {
+  private WorkFailure(
+      Throwable thrown, String detail, boolean isCancellation, LongUnaryOperator retryTime) {
     super(detail, thrown, false, false);
     this.isCancellation = isCancellation;
-    this.retryByMillis = retryByMillis;
+    this.retryTime = retryTime;
   }
 
   static WorkFailure failed(Throwable thrown) {
-    return failed(thrown, "", Long.MAX_VALUE);
+    return failed(thrown, "", LongUnaryOperator.identity());
   }
 
   /**
    * Of a job.
    *
    * @param detail for the log, such as {@code attempt=2}; it becomes the message
-   * @param retryByMillis the time of day that no backoff may outlast
+   * @param retryTime as {@link #retryMillis}
    */
-  static WorkFailure failed(Throwable thrown, String detail, long retryByMillis) {
-    return new WorkFailure(thrown, detail, false, retryByMillis);
+  static WorkFailure failed(Throwable thrown, String detail, LongUnaryOperator retryTime) {
+    return new WorkFailure(thrown, detail, false, retryTime);
   }
 
   /**
@@ -33,11 +36,12 @@ final class WorkFailure extends Exception {
    * @param thrown null if it has returned, or has not ended at all
    */
   static WorkFailure cancelled(Throwable thrown) {
-    return new WorkFailure(thrown, "", true, Long.MAX_VALUE);
+    return new WorkFailure(thrown, "", true, LongUnaryOperator.identity());
   }
 
-  long retryByMillis() {
-    return retryByMillis;
+  /** The time of day of the next attempt, given the end of the backoff. */
+  long retryMillis(long backoffEndMillis) {
+    return retryTime.applyAsLong(backoffEndMillis);
   }
 
   boolean isCancellation() {
