@@ -114,7 +114,12 @@ final class Rounds implements Routine {
     ofCluster.reset();
     if (outcome.cause() instanceof WorkFailure failure && !failure.isCancellation()) {
       long now = scheduler.wallMillis();
-      return Math.max(1, failure.retryMillis(now + ofWork.nextMillis(scheduler.random())) - now);
+      long backoffEnd = now + ofWork.nextMillis(scheduler.random());
+      long retry = failure.retryMillis(backoffEnd);
+      if (retry != backoffEnd) { // Or short periods would never get a second attempt again.
+        ofWork.reset();
+      }
+      return Math.max(1, retry - now);
     }
     ofWork.reset();
     return outcome.succeeded() ? outcome.result() : PAUSE_MILLIS;

@@ -216,6 +216,21 @@ class JobTest {
   }
 
   @Test
+  void eachPeriodBeginsWithAShortBackoff() {
+    Promise<Void> outage = Promise.promise();
+    client
+        .job("j", 4_000)
+        .schedule(
+            run -> outage.future().isComplete() && run.attempt() > 1 ? succeed(run) : fail(run));
+    cluster.advance(2 * MINUTE);
+
+    outage.complete();
+    cluster.advance(8_000);
+
+    assertThat(info().lastDoneMillis()).isNotNull();
+  }
+
+  @Test
   void aShutdownCostsNoAttemptAndALostLockDoes() {
     JobOptions once = yearly().setMaxAttempts(1);
     Routine first = client.job("j", once).schedule(this::untilCancelled);
