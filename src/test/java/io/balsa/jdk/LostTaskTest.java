@@ -225,7 +225,8 @@ class LostTaskTest {
   void anOldShortageDoesNotTurnAHeldMessageIntoALostOne() {
     start(Stores.settings(directory));
     shortenHeap();
-    CompletableFuture<Void> dropped = drop(RaftInput.class::isInstance);
+    // Not any input: without the last put's Applied, the member could not go on.
+    CompletableFuture<Void> dropped = drop(RaftInput.Propose.class::isInstance);
     member.putAsync("held", "v");
     done(dropped);
 
