@@ -9,13 +9,15 @@ const TIME_STEPS = [1, 2, 5, 10, 15, 20, 30, 60, 120, 180, 300];
 // A counter falls when the member restarts.
 const rate = (name) => (sample, before) => (sample[name] < before[name] ? null
   : ((sample[name] - before[name]) * 1000) / (sample.atMillis - before.atMillis));
+// A founding, a restore and the start of a waiting member raise the revision by a billion or more.
+const revisionRate = (sample, before) => (sample.revision - before.revision >= 1e9 ? null : rate("revision")(sample, before));
 const millis = (name) => (sample) => (sample[name] === 0 ? null : sample[name] / 1000);
 const size = (name) => (sample) => sample[name];
 
 const CHARTS = [
   {
     title: "Requests per second",
-    lines: [["cluster revisions", rate("revision")], ["reads", rate("reads")], ["failed", rate("requestsFailed")]],
+    lines: [["cluster revisions", revisionRate], ["reads", rate("reads")], ["failed", rate("requestsFailed")]],
   },
   {
     title: "Write latency, ms",
