@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** All inputs of the peer transport from its own member. */
 public sealed interface PeerInput {
@@ -42,6 +43,20 @@ public sealed interface PeerInput {
     /** None of them is absent. */
     public Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed) {
       this(members, learners, removed, Set.of());
+    }
+
+    /**
+     * Those that are dialled only after a sign of their process: the absent, and for a managed
+     * member the learners that have not started, whom the whole fleet would dial again and again.
+     */
+    public Set<Long> callersFirst(boolean isManaged) {
+      return members.stream()
+          .filter(
+              member ->
+                  absent.contains(member.id())
+                      || (isManaged && learners.contains(member.id()) && !member.hasStarted()))
+          .map(MemberInfo::id)
+          .collect(Collectors.toSet());
     }
   }
 

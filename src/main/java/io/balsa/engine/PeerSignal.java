@@ -45,6 +45,13 @@ public sealed interface PeerSignal extends Message.Signal.Content {
   record Watched(boolean isWatched) implements PeerSignal {}
 
   /**
+   * Leader to a learner: its snapshot has to wait.
+   *
+   * @param ahead how many members get theirs first; at least 1
+   */
+  record Queued(int ahead) implements PeerSignal {}
+
+  /**
    * What only a member itself knows. It goes to the leader; from a member that stops without one,
    * to the voters.
    *

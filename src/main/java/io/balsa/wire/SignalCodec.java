@@ -17,6 +17,7 @@ import io.balsa.wire.proto.ConditionSignal;
 import io.balsa.wire.proto.DiskSignal;
 import io.balsa.wire.proto.LeaderMovedSignal;
 import io.balsa.wire.proto.PrioritySignal;
+import io.balsa.wire.proto.QueuedSignal;
 import io.balsa.wire.proto.WatchedSignal;
 import java.io.IOException;
 import java.util.List;
@@ -32,6 +33,7 @@ final class SignalCodec {
   private static final int WATCHED = 4;
   private static final int CONDITION = 5;
   private static final int ASSESSMENT = 6;
+  private static final int QUEUED = 7;
   // Each value is at the index of its number in the schema.
   private static final List<Readiness> READINESS =
       List.of(Readiness.BEHIND, Readiness.READY, Readiness.UNFIT);
@@ -72,6 +74,9 @@ final class SignalCodec {
         out.number(2, IMPAIRMENTS.indexOf(assessment.of(id))).fixed64(1, id).message(1, memberEnd);
       }
       out.message(ASSESSMENT, end);
+    } else if (content instanceof PeerSignal.Queued queued) {
+      out.number(1, queued.ahead());
+      out.message(QUEUED, end);
     } else {
       throw new InvariantException("wire: not a signal of the peer protocol: " + content);
     }
@@ -102,6 +107,7 @@ final class SignalCodec {
         case CONDITION ->
             signal = Optional.of(condition(MessageReader.parse(ConditionSignal.parser(), in)));
         case ASSESSMENT -> signal = assessment(MessageReader.parse(AssessmentSignal.parser(), in));
+        case QUEUED -> signal = queued(MessageReader.parse(QueuedSignal.parser(), in));
         default -> in.skipRawBytes(in.getBytesUntilLimit());
       }
       in.popLimit(limit);
@@ -124,6 +130,12 @@ final class SignalCodec {
 
   private static Optional<PeerSignal> disk(DiskSignal report) {
     return known(DISKS, report.getStateValue());
+  }
+
+  private static Optional<PeerSignal> queued(QueuedSignal report) {
+    return report.getAhead() > 0
+        ? Optional.of(new PeerSignal.Queued(report.getAhead()))
+        : Optional.empty();
   }
 
   private static PeerSignal condition(ConditionSignal report) {

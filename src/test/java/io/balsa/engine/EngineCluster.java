@@ -57,9 +57,11 @@ final class EngineCluster {
   WalOptions walOptions = new WalOptions(64 << 10, 0);
   MemoryBudget budget; // Null for the default.
   ValueOptions valueOptions = ValueOptions.of(0);
+  boolean holdsSnapshots;
   BiConsumer<String, Answers> clients = this::record;
   private final List<MemberInfo> founders = new ArrayList<>();
   private final List<Sent> network = new ArrayList<>();
+  private final List<Sent> held = new ArrayList<>();
   private final List<Sent> preVotes = new ArrayList<>(); // Not in the network yet.
   private final List<Consumer<List<Bytes>>> loans = new ArrayList<>(); // By ticket.
   private final Set<Long> cutOff = new HashSet<>();
@@ -150,11 +152,23 @@ final class EngineCluster {
       from.toRaft(new RaftInput.Removed());
     } else if (known && message instanceof Message.VoteRequest vote && vote.preVote()) {
       preVotes.add(new Sent(from.id, message));
+    } else if (known && holdsSnapshots && message instanceof Message.InstallSnapshot) {
+      held.add(new Sent(from.id, message));
     } else if (known) {
       network.add(new Sent(from.id, message));
     } else if (message instanceof Message.InstallSnapshot) {
       from.toRaft(new RaftInput.SnapshotSent(message.to(), false));
     }
+  }
+
+  /** The snapshots whose transfer has begun, the oldest first. */
+  List<Message> heldSnapshots() {
+    return held.stream().map(Sent::message).toList();
+  }
+
+  /** Lets the oldest of them arrive. */
+  void releaseSnapshot() {
+    network.add(held.remove(0));
   }
 
   /** Asks a member for values, as the transport does. */

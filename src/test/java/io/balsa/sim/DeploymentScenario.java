@@ -197,7 +197,7 @@ enum DeploymentScenario implements ManagedScenario {
       assertThat(world.voterHosts()).hasSize(3);
       world.deploy(4);
 
-      withoutDisruption(world, () -> scaleDown(world, 1));
+      answersEveryWrite(world, () -> scaleDown(world, 1));
       assertThat(world.votes.configuration().voters()).hasSize(1);
 
       world.deploy(2);
@@ -434,8 +434,17 @@ enum DeploymentScenario implements ManagedScenario {
     }
   }
 
-  /** Fails unless the instances that stay answer every write, and soon. */
+  /**
+   * Also fails if a voter takes a last backup. Where most voters stop at once, one rightly may: it
+   * can learn of the other stops before the shrinking that follows them.
+   */
   private static void withoutDisruption(ManagedWorld world, Runnable deployment) {
+    answersEveryWrite(world, deployment);
+    assertThat(world.counts).doesNotContainKey("last backup");
+  }
+
+  /** Fails unless the instances that stay answer every write, and soon. */
+  private static void answersEveryWrite(ManagedWorld world, Runnable deployment) {
     world.writeGapMillis = 60;
     world.run(1);
     world.longestWriteNanos = 0;
@@ -450,7 +459,6 @@ enum DeploymentScenario implements ManagedScenario {
     assertThat(world.failedWrites).isEmpty();
     assertThat(world.longestWriteNanos).as("longest write").isBetween(1L, WRITE_NANOS_MAX);
     assertThat(world.counts).doesNotContainKey("stopped without dismissal");
-    assertThat(world.counts).doesNotContainKey("last backup");
   }
 
   /** Deploys some instances, and stops all at about the same time. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -35,6 +36,7 @@ abstract class HostWorld {
   final List<SimHost> hosts = new ArrayList<>();
   final Histories histories = new Histories(this);
   final Map<String, Integer> counts = new TreeMap<>();
+  long questions; // To peers, outside their streams.
 
   /** What processes have said that they wait for. */
   final Set<String> logged = new TreeSet<>();
@@ -114,7 +116,8 @@ abstract class HostWorld {
   /** Null if no process has the address. */
   SimProcess processAt(String url) {
     for (SimHost host : hosts) {
-      if (host.process != null && host.process.url.equals(url)) {
+      boolean isItsName = host.answersAsAdvertised && host.advertised.equals(Optional.of(url));
+      if (host.process != null && (isItsName || host.process.url.equals(url))) {
         return host.process;
       }
     }

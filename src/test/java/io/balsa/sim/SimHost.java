@@ -19,6 +19,9 @@ final class SimHost {
   /** Its {@code initial-advertise-peer-urls}, if that is not its address; only in managed mode. */
   Optional<String> advertised = Optional.empty();
 
+  /** Whether that leads to it too, as a host name does. */
+  boolean answersAsAdvertised;
+
   /** The highest cluster version of its release. */
   int release;
 

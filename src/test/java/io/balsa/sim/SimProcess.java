@@ -287,6 +287,7 @@ class SimProcess {
   private void askAll(Joining joining, JoinStep.Ask ask, Ending ending) throws StorageException {
     boolean describes = ask.question() instanceof PeerQuestion.Describe;
     sawWitness &= !describes;
+    world.questions += ask.urls().size();
     described = describes ? ask.urls() : described;
     Map<String, PeerAnswer> answers = new LinkedHashMap<>();
     ask.urls().forEach(each -> answers.put(each, null));

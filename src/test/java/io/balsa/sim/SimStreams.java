@@ -74,7 +74,7 @@ final class SimStreams {
   private final Map<Long, Stream> inbound = new TreeMap<>();
   private final Map<Long, Runnable> imports = new TreeMap<>(); // By ticket.
   private List<MemberInfo> members = List.of();
-  private Set<Long> absent = Set.of();
+  private Set<Long> callersFirst = Set.of();
   private Set<Long> sighted = Set.of();
   private long tickets;
 
@@ -116,7 +116,7 @@ final class SimStreams {
         .filter(id -> !now.removed().contains(id))
         .forEach(id -> world.histories.forgot(process, id));
     members = now.members();
-    absent = now.absent();
+    callersFirst = now.callersFirst(process.host.managed.isPresent());
     inbound.values().removeIf(stream -> !stream.from.process.isAlive());
     Set<Long> listed = members.stream().map(MemberInfo::id).collect(Collectors.toSet());
     links.keySet().removeIf(id -> !listed.contains(id) && !isAround(id));
@@ -204,7 +204,7 @@ final class SimStreams {
               lost(member, link);
             }
           } else if (world.timeline.now() >= link.dueNanos
-              && (!absent.contains(member) || isAround(member))) {
+              && (!callersFirst.contains(member) || isAround(member))) {
             dial(member, link);
           }
         });

@@ -10,7 +10,6 @@ import io.balsa.engine.request.Reply;
 import io.balsa.kit.TempVertx;
 import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -23,31 +22,19 @@ class SurroundingsVerticleTest {
       new Reply.Certificate("client", 42, Reply.Certificate.Kind.LEAF, "CN=n1");
   private static final List<PeerStats> PEERS =
       List.of(
-          new PeerStats(0xa2, true, "http://n2:2380", "", 0, 0, 0, 0, 0, false),
-          new PeerStats(0xa3, false, "http://n3:2380", "connect failed", 0, 0, 0, 0, 0, false));
+          new PeerStats(0xa2, true, "http://n2:2380", "", 0, 0, 0, 0, 0, false, 9_000),
+          new PeerStats(0xa3, false, "http://n3:2380", "connect failed", 0, 0, 0, 0, 0, false, 0));
 
   @TempVertx private Vertx vertx;
 
   @Test
-  void tellsTheReplicaWhatIsAroundItAndHowFarClocksAreApart() {
+  void tellsTheReplicaWhatIsAroundIt() {
     BlockingQueue<Reply.Surroundings> told = new LinkedBlockingQueue<>();
     PassThroughCodec.register(vertx);
     vertx
         .eventBus()
         .<ReplicaInput.Looked>localConsumer(
             ADDRESSES.replica(), looked -> told.add(looked.body().surroundings()));
-    vertx
-        .eventBus()
-        .<String>localConsumer(
-            ADDRESSES.peerStatus(),
-            asked -> {
-              if (asked.body().equals("a2")) {
-                long anHourLater = System.currentTimeMillis() + 3_600_000;
-                asked.reply(new JsonObject().put("clockMillis", anHourLater).toBuffer());
-              } else {
-                asked.fail(504, "does not respond");
-              }
-            });
 
     vertx
         .deployVerticle(
@@ -60,13 +47,10 @@ class SurroundingsVerticleTest {
                 () -> List.of(new Reply.Foreign(2, "y\n\033[2J"), new Reply.Foreign(3, "x")),
                 Optional::empty,
                 List::of,
-                Optional::empty,
-                1))
+                Optional::empty))
         .await();
 
-    until(
-        "the clocks are compared",
-        () -> told.stream().anyMatch(each -> each.links().get(0).clockAheadMillis() > 3_590_000));
+    until("it has looked twice", () -> told.size() > 1);
     Reply.Surroundings first = told.remove();
     assertThat(first.dataDir()).isEqualTo("/data");
     assertThat(first.peerUrl()).isEqualTo("http://n1:2380");
@@ -77,7 +61,7 @@ class SurroundingsVerticleTest {
         .containsExactly(new Reply.Foreign(3, "x"), new Reply.Foreign(2, "y\\u000a\\u001b[2J"));
     assertThat(first.links())
         .containsExactly(
-            new Reply.Link(0xa2, "http://n2:2380", true, "", 0, 0),
+            new Reply.Link(0xa2, "http://n2:2380", true, "", 9_000, 0),
             new Reply.Link(
                 0xa3, "http://n3:2380", false, "connect failed", 0, first.clockMillis()));
     assertThat(told)

@@ -16,6 +16,7 @@ import io.balsa.wire.proto.ConditionSignal;
 import io.balsa.wire.proto.DiskSignal;
 import io.balsa.wire.proto.LeaderMovedSignal;
 import io.balsa.wire.proto.PrioritySignal;
+import io.balsa.wire.proto.QueuedSignal;
 import io.balsa.wire.proto.RaftMessage;
 import io.balsa.wire.proto.Signal;
 import io.balsa.wire.proto.WatchedSignal;
@@ -45,6 +46,9 @@ class SignalCodecTest {
         arguments(
             new PeerSignal.Watched(true),
             Signal.newBuilder().setWatched(WatchedSignal.newBuilder().setWatched(true))),
+        arguments(
+            new PeerSignal.Queued(5),
+            Signal.newBuilder().setQueued(QueuedSignal.newBuilder().setAhead(5))),
         arguments(
             new PeerSignal.Watched(false),
             Signal.newBuilder().setWatched(WatchedSignal.getDefaultInstance())),
@@ -90,6 +94,7 @@ class SignalCodecTest {
       case PRIORITY -> schema.getPriorityBuilder().setUnknownFields(LaterRelease.FIELD);
       case DISK -> schema.getDiskBuilder().setUnknownFields(LaterRelease.FIELD);
       case WATCHED -> schema.getWatchedBuilder().setUnknownFields(LaterRelease.FIELD);
+      case QUEUED -> schema.getQueuedBuilder().setUnknownFields(LaterRelease.FIELD);
       case CONDITION -> schema.getConditionBuilder().setUnknownFields(LaterRelease.FIELD);
       case ASSESSMENT -> schema.getAssessmentBuilder().setUnknownFields(LaterRelease.FIELD);
       default -> schema.getLeaderMovedBuilder().setUnknownFields(LaterRelease.FIELD);

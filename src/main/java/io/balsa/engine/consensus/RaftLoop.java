@@ -68,6 +68,7 @@ public final class RaftLoop {
   private final ConditionReports reports;
   private final Assessor assessor;
   private final Shortcuts shortcuts;
+  private final SnapshotQueue snapshots;
 
   private final CommitNotices commitNotices = new CommitNotices();
   private final List<Message> outgoing = new ArrayList<>();
@@ -141,6 +142,7 @@ public final class RaftLoop {
         new ProposalIntake(
             options, node, handover, disks, activity::isActive, out, outgoing::add, logger);
     this.shortcuts = new Shortcuts(options, node, log::configuration, out);
+    this.snapshots = new SnapshotQueue(options, node, outgoing::add, onChange, logger);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
 
@@ -239,6 +241,7 @@ public final class RaftLoop {
     reports.tick(stalledTicks());
     assessor.tick();
     shortcuts.tick();
+    snapshots.tick();
     catchUp.tick(member -> node.isLeader() && needsLog(member), diskUse);
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
@@ -361,6 +364,8 @@ public final class RaftLoop {
       disks.reported(signal.from(), disk);
     } else if (signal.content() instanceof PeerSignal.LeaderMoved) {
       handover.movedHere(signal.from(), signal.term());
+    } else if (signal.content() instanceof PeerSignal.Queued queued) {
+      snapshots.told(queued);
     }
   }
 
@@ -580,7 +585,8 @@ public final class RaftLoop {
         precedence.requested(preVote);
         outgoing.add(preVote);
       } else if (message instanceof Message.InstallSnapshot install) {
-        if (!diverged && log.claimSnapshot()) {
+        if (!diverged && snapshots.isTurnOf(install.to()) && log.claimSnapshot()) {
+          snapshots.sending(install.to());
           catchUp.sendingSnapshot(install.to(), install.snapshot().last().index());
           outgoing.add(install);
         } else {
@@ -640,7 +646,7 @@ public final class RaftLoop {
     List<String> trouble =
         isStalled()
             ? List.of("the disk has made no progress for " + stalledTicks() + " heartbeats")
-            : List.of();
+            : snapshots.ownWait().stream().toList();
     return new RaftView(
         status.term(),
         status.leader(),
@@ -703,6 +709,7 @@ public final class RaftLoop {
     @Override
     public void snapshotRestored(Snapshot snapshot) {
       log.configuration(snapshot.confState());
+      snapshots.received();
       logger.info(
           "snapshot from the leader member={} index={}",
           hex(options.memberId()),

@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotExports {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotExports.class);
-  private static final int OPEN_MAX = 4;
+  // More than a leader sends at a time, which is three to learners, and one to each lagging voter.
+  // A snapshot that is closed in between is read from its start again.
+  private static final int OPEN_MAX = 8;
   private static final int REPAIR_TICKS_MAX = 4;
   // Longer than a verdict takes. After a failure a newer snapshot is asked for, which waits anew.
   private static final int VERDICT_TICKS_MAX = 60;

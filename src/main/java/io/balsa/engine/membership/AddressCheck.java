@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  */
 final class AddressCheck {
   private static final int ROUNDS_MIN = 3;
-  private static final int PROBED_MEMBERS_MAX = 3;
   // A member that has moved publishes its address within moments.
   private static final long SHARED_NANOS = 5_000_000_000L;
   private static final long UNCALLED_NANOS = 15_000_000_000L;
@@ -70,9 +69,13 @@ final class AddressCheck {
   List<String> probes() {
     return suspects.values().stream()
         .filter(each -> !each.isCleared() && !isShared(each.member()))
-        .limit(PROBED_MEMBERS_MAX)
         .flatMap(each -> each.member().peerUrls().stream())
         .toList();
+  }
+
+  /** The addresses of the last round whose members answer at their advertised ones too. */
+  List<String> aliases() {
+    return suspects.values().stream().filter(Suspect::isCleared).map(Suspect::foundAt).toList();
   }
 
   /**

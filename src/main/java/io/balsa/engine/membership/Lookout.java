@@ -12,16 +12,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
  * Keeps a running managed member in touch with its cluster. It never admits: the caller drives it
  * for as long as the member runs.
  *
- * <p>Without a leader it asks all in sight, because every address that it knows may have changed.
- * It also follows {@link Referrals}, because the leader need not be in sight. The transport dials
- * each member that answers, and that one calls back. If the cluster has forgotten it, it enrolls
- * again with its data.
+ * <p>Without a leader it asks all in sight, because every address that it knows may have changed;
+ * in a large fleet, as often as {@link SeedRounds} allows. It also follows {@link Referrals},
+ * because the leader need not be in sight. The transport dials each member that answers, and that
+ * one calls back. If the cluster has forgotten it, it enrolls again with its data.
  *
  * <p>With a leader it asks only the seeds at which no member is listed. They may lead to another
  * cluster, or to a member that cannot be reached at its advertised address. The transport then uses
@@ -41,7 +42,10 @@ public final class Lookout implements Joining {
   private final Survey survey;
   private final Referrals referrals;
   private final AddressCheck addresses;
+  private final SeedRounds rounds;
+  private final Set<String> explained = new TreeSet<>(); // Other addresses of members that work.
   private String addressWarning = "";
+  private boolean wasSample; // Whether the last round left out some seeds for their number.
   private List<String> seeds = List.of(); // Those of the last round.
   private boolean hasDescribed; // Whether the last round looked for members.
   private boolean wasLeaderless; // When the last round began.
@@ -65,6 +69,7 @@ public final class Lookout implements Joining {
     this.survey = new Survey(place);
     this.referrals = new Referrals(place);
     this.addresses = new AddressCheck(place, identity.memberId());
+    this.rounds = new SeedRounds(identity.memberId());
     this.lost = new LostQuorum(settings, out::toReplica);
   }
 
@@ -81,9 +86,12 @@ public final class Lookout implements Joining {
     // the seeds tell of foreign clusters, and of the survivors of a lost quorum.
     Map<String, PeerAnswer> ofSeeds = new LinkedHashMap<>(answers);
     ofSeeds.keySet().retainAll(seeds);
-    survey.take(ofSeeds, nowNanos);
-    for (ClusterDescription cluster : survey.answers(ClusterDescription.class)) {
-      if (cluster.clusterId() != identity.clusterId()
+    if (!wasSample) {
+      survey.take(ofSeeds, nowNanos);
+    }
+    for (PeerAnswer answer : ofSeeds.values()) {
+      if (answer instanceof ClusterDescription cluster
+          && cluster.clusterId() != identity.clusterId()
           && cluster.pulse().token().equals(settings.token())) {
         gate.sawForeign(cluster, nowNanos);
       }
@@ -97,7 +105,7 @@ public final class Lookout implements Joining {
         ours.keySet().stream().filter(url -> ours.get(url).pulse().isLed()).toList();
     if (own.isLed() || !sponsors.isEmpty()) {
       lost.sawLeader();
-    } else {
+    } else if (!wasSample) {
       Optional<JoinStep> step =
           outline.flatMap(self -> lost.next(self, survey, answers.values(), sight, nowNanos));
       if (step.isPresent()) {
@@ -109,14 +117,19 @@ public final class Lookout implements Joining {
     }
     if (hasDescribed && newest.isPresent()) {
       addresses.take(answers, newest.get(), gate.wasCalled(), nowNanos);
+      explained.addAll(addresses.aliases());
       warn(addresses.warning());
     }
     boolean isSearching = wasLeaderless; // Most elections are over after one round.
     wasLeaderless = !own.isLed();
+    if (!isSearching) {
+      rounds.postponeFull(nowNanos);
+      rounds.resetPauses();
+    }
     if (own.isLed()) {
       return needsSight(nowNanos)
-          ? describe(strangers(sight, nowNanos), List.of(), "")
-          : ask(Survey.DESCRIBE, List.of(), "");
+          ? describe(PAUSE_MILLIS, strangers(sight, nowNanos), List.of(), "")
+          : ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), "");
     }
     long self = identity.memberId();
     // A removed member is told so by the peers that it now dials.
@@ -125,22 +138,52 @@ public final class Lookout implements Joining {
             .map(ours::get)
             .anyMatch(
                 cluster -> cluster.member(self).isPresent() || cluster.removed().contains(self))) {
-      List<String> inSight = DiscoveredJoining.urlsOf(sight.others(place));
-      List<String> referred =
-          newest
-              .filter(any -> isSearching)
-              .map(cluster -> referrals.next(cluster, inSight))
-              .orElse(List.of());
-      return describe(inSight, referred, lost.line());
+      return search(
+          DiscoveredJoining.urlsOf(sight.others(place)),
+          newest.filter(any -> isSearching),
+          nowNanos);
     }
     if (own.hadLeader()) {
       return new JoinStep.Forgotten();
     }
     return ask(
+        PAUSE_MILLIS,
         new PeerQuestion.Enroll(
             identity.clusterId(), place.name(), place.peerUrls(), self, false, false),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "the cluster has forgotten this member, enrolling again");
+  }
+
+  /**
+   * A round without a leader.
+   *
+   * @param referrer lists further members to ask
+   */
+  private JoinStep search(
+      List<String> inSight, Optional<ClusterDescription> referrer, long nowNanos) {
+    boolean isFull = mustSeeAll() || rounds.isFullDue(inSight, nowNanos);
+    if (isFull) {
+      rounds.postponeFull(nowNanos);
+    }
+    List<String> asked = isFull ? inSight : rounds.sample(inSight);
+    JoinStep step =
+        describe(
+            isFull ? PAUSE_MILLIS : rounds.samplePauseMillis(PAUSE_MILLIS),
+            asked,
+            referrer.map(cluster -> referrals.next(cluster, asked)).orElse(List.of()),
+            lost.line());
+    wasSample = !isFull;
+    return step;
+  }
+
+  /** A voter that has just returned must find a successor before it elects a leader beside it. */
+  private boolean mustSeeAll() {
+    boolean isLearner =
+        gate.reception()
+            .outline()
+            .filter(self -> self.learners().contains(identity.memberId()))
+            .isPresent();
+    return lost.isDeciding() || !(isLearner || gate.reception().pulse().hadLeader());
   }
 
   /** The answers of this cluster's members, by URL. */
@@ -156,12 +199,17 @@ public final class Lookout implements Joining {
     return ours;
   }
 
-  /** The addresses in sight at which no present member is listed. */
+  /**
+   * The addresses in sight at which no present member is listed. Where members advertise host
+   * names, that is all of them, so a large fleet asks each only until it is explained.
+   */
   private List<String> strangers(Sight sight, long nowNanos) {
     askedNanos = OptionalLong.of(nowNanos);
     Set<String> known = gate.reception().presentUrls();
-    return DiscoveredJoining.urlsOf(sight.others(place)).stream()
-        .filter(url -> !known.contains(url))
+    List<String> inSight = DiscoveredJoining.urlsOf(sight.others(place));
+    explained.retainAll(inSight.size() > SeedRounds.FEW ? inSight : List.of());
+    return inSight.stream()
+        .filter(url -> !known.contains(url) && !explained.contains(url))
         .toList();
   }
 
@@ -190,18 +238,20 @@ public final class Lookout implements Joining {
     }
   }
 
-  private JoinStep describe(List<String> inSight, List<String> referred, String line) {
+  private JoinStep describe(
+      long pauseMillis, List<String> inSight, List<String> referred, String line) {
     List<String> urls =
         Stream.of(inSight, referred, addresses.probes()).flatMap(List::stream).toList();
-    JoinStep step = ask(Survey.DESCRIBE, urls, line);
+    JoinStep step = ask(pauseMillis, Survey.DESCRIBE, urls, line);
     seeds = inSight;
     hasDescribed = true;
     return step;
   }
 
-  private JoinStep ask(PeerQuestion question, List<String> urls, String line) {
+  private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
     seeds = urls;
     hasDescribed = false;
-    return survey.ask(PAUSE_MILLIS, question, urls, JoinGrants.Callee.NOBODY, line);
+    wasSample = false;
+    return survey.ask(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line);
   }
 }

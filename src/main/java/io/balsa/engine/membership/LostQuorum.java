@@ -21,6 +21,7 @@ final class LostQuorum {
   private final Lasting ordered = new Lasting();
   private final Lasting doubted = new Lasting();
   private String advice = "";
+  private boolean hasSuccessor;
 
   /**
    * @param replica gets the advice for the status
@@ -33,6 +34,7 @@ final class LostQuorum {
   /** Ends a round in which a member had a leader. */
   void sawLeader() {
     Stream.of(leaderless, ordered, doubted).forEach(lasting -> lasting.note(false, 0));
+    hasSuccessor = false;
     advise("");
   }
 
@@ -51,7 +53,8 @@ final class LostQuorum {
     leaderless.note(true, nowNanos);
     List<ClusterDescription> ofSeeds = survey.answers(ClusterDescription.class);
     Optional<Successor> successor = successor(self, ofSeeds);
-    if (successor.isPresent()) {
+    hasSuccessor = successor.isPresent();
+    if (hasSuccessor) {
       ordered.note(false, nowNanos);
       advise(successor.get().advice());
       // Lost voters that return must not get the time to elect a leader of their own.
@@ -88,6 +91,11 @@ final class LostQuorum {
                 new Successor.Predecessor(
                     settings, self.clusterId(), members, log, self.pulse().service()))
         .flatMap(own -> Successor.find(own, answers));
+  }
+
+  /** Whether the member may be about to recover its cluster, or to give way to another. */
+  boolean isDeciding() {
+    return hasSuccessor || ordered.isTrue();
   }
 
   /** For the log: with users and without a quorum, nobody can log in to read the status. */

@@ -27,6 +27,8 @@ final class ManagedJoining implements Joining {
   static final String NOT_MANAGED =
       "the cluster does not manage its members yet: restart all its voters with membership=managed";
   static final long PAUSE_MILLIS = 300;
+  private static final String NO_SEAT =
+      "; run further instances as clients, which need only the seeds and the cluster secret";
   // For instances that start together, and for name servers that list them one after another.
   private static final long SETTLE_NANOS = 3_000_000_000L;
   // Longer than instances take to start, and DNS to list them.
@@ -54,6 +56,9 @@ final class ManagedJoining implements Joining {
   private long seenSinceNanos;
   private Optional<BackupOffer> offer = Optional.empty();
   private int enrolments;
+  private final SeedRounds rounds;
+  private boolean wasSample; // Whether the last round left out some seeds for their number.
+  private ClusterDescription chosen; // The cluster of the last enrolment; null before the first.
 
   ManagedJoining(
       JoinSettings place,
@@ -78,6 +83,7 @@ final class ManagedJoining implements Joining {
     this.self =
         Candidate.of(place, settings, id, random.nextLong(), !(newcomer instanceof Newcomer.Empty))
             .with(false, kept.flatMap(Candidate::plan));
+    this.rounds = new SeedRounds(id);
   }
 
   private long drawId() {
@@ -97,10 +103,7 @@ final class ManagedJoining implements Joining {
       return describe(0, sight, "");
     }
     if (asked instanceof PeerQuestion.Enroll) {
-      String refusal = Survey.refusalOf(answers);
-      return refusal.isEmpty()
-          ? describe(0, sight, "")
-          : describe(PAUSE_MILLIS, sight, "waiting to be admitted: " + refusal);
+      return afterEnrolment(answers, sight, nowNanos);
     }
     Map<String, PeerAnswer> usable = new LinkedHashMap<>(answers);
     usable
@@ -111,6 +114,11 @@ final class ManagedJoining implements Joining {
         survey.answers(ClusterDescription.class).stream()
             .filter(cluster -> cluster.mayBe(settings.token()))
             .toList();
+    if (!wasSample) {
+      rounds.postponeFull(nowNanos);
+    } else if (!isChosenAlive(clusters)) {
+      return describe(0, sight, ""); // Any other decision needs the answers of all.
+    }
     refer(clusters);
     if (survey.answers(Candidate.class).stream().anyMatch(self::givesWayTo)) {
       takeNewId();
@@ -162,6 +170,31 @@ final class ManagedJoining implements Joining {
 
   // ---- Joining
 
+  /** Looks whether the cluster lists this process. The member that was asked knows that first. */
+  private JoinStep afterEnrolment(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
+    String refusal = Survey.refusalOf(answers);
+    boolean isFull = chosen.members().size() >= Changes.MEMBERS_MAX;
+    String line =
+        refusal.isEmpty() ? "" : "waiting to be admitted: " + refusal + (isFull ? NO_SEAT : "");
+    List<String> all = urlsOf(sight);
+    if (rounds.isFullDue(all, nowNanos)) {
+      return describe(refusal.isEmpty() ? 0 : PAUSE_MILLIS, sight, line);
+    }
+    seeds = rounds.sample(all);
+    wasSample = true;
+    return ask(
+        refusal.isEmpty() ? 0 : rounds.samplePauseMillis(PAUSE_MILLIS),
+        Survey.DESCRIBE,
+        Stream.concat(answers.keySet().stream(), seeds.stream()).toList(),
+        line);
+  }
+
+  /** Whether the cluster of the last enrolment is the only one, and has a leader. */
+  private boolean isChosenAlive(List<ClusterDescription> clusters) {
+    return clusters.stream().allMatch(each -> each.clusterId() == chosen.clusterId())
+        && clusters.stream().anyMatch(each -> each.pulse().isLed());
+  }
+
   /** Whether an answer from beyond the seeds counts: an old address may now be another team's. */
   private boolean isSponsor(PeerAnswer answer) {
     return answer instanceof ClusterDescription cluster
@@ -187,7 +220,7 @@ final class ManagedJoining implements Joining {
     List<ClusterDescription> clusters = all.stream().filter(this::mayJoin).toList();
     if (clusters.isEmpty()) {
       return describe(
-          PAUSE_MILLIS,
+          rounds.fullPauseMillis(seeds, PAUSE_MILLIS),
           sight,
           newcomer instanceof Newcomer.Replaced replaced
               ? Text.format(
@@ -223,7 +256,7 @@ final class ManagedJoining implements Joining {
     living.forEach(cluster -> ids.put(cluster.clusterId(), Long.toHexString(cluster.shownId())));
     if (ids.size() != 1) {
       return describe(
-          PAUSE_MILLIS,
+          rounds.fullPauseMillis(seeds, PAUSE_MILLIS),
           sight,
           ids.isEmpty()
               ? whyNotLiving(clusters, answers)
@@ -232,6 +265,7 @@ final class ManagedJoining implements Joining {
                   String.join(" and ", ids.values())));
     }
     List<String> sponsors = survey.urlsOf(living);
+    chosen = Referrals.newest(living).orElseThrow();
     return ask(
         0,
         new PeerQuestion.Enroll(
@@ -387,6 +421,7 @@ final class ManagedJoining implements Joining {
   private JoinStep describe(long pauseMillis, Sight sight, String line) {
     trouble = sight.failure();
     seeds = urlsOf(sight);
+    wasSample = false;
     List<String> urls = Stream.concat(seeds.stream(), referred.stream()).toList();
     return ask(pauseMillis, Survey.DESCRIBE, urls, line);
   }

@@ -91,6 +91,7 @@ public final class Steward {
         .or(redundancy::grow)
         .or(redundancy::spread)
         .or(() -> markAbsent(turn))
+        .or(() -> freeSeats(turn))
         .or(() -> forget(turn))
         .or(() -> noteUpgrade(turn));
   }
@@ -127,16 +128,41 @@ public final class Steward {
                 turn.timeout()));
   }
 
+  /** While seats are short, a learner that has stopped in order is not waited for. */
+  private Optional<Move> freeSeats(Turn turn) {
+    List<Long> stopped =
+        those(turn.learners, id -> hasStopped(turn, id) && !turn.roster.absent().contains(id));
+    return stopped.isEmpty() || !areSeatsShort(turn)
+        ? Optional.empty()
+        : Optional.of(
+            turn.note(
+                Kind.ABSENT,
+                stopped,
+                "no longer waiting for %s, stopped while seats are short",
+                turn.labels(stopped)));
+  }
+
+  /** One that may stop still serves its clients until it does. */
+  private boolean hasStopped(Turn turn, long id) {
+    return turn.roster.isAt(Roster.Stage.DISMISSED, id)
+        && !turn.responds(id)
+        && timers.watchedMillis() >= electionMillis;
+  }
+
+  private static boolean areSeatsShort(Turn turn) {
+    return turn.membership.members().size() > MEMBERS_KEPT_MAX;
+  }
+
   private Optional<Move> forget(Turn turn) {
     Roster roster = turn.roster;
     return roster.absent().stream()
-        .filter(id -> timers.millis(State.SILENT, id) >= electionMillis)
+        .filter(id -> timers.millis(State.SILENT, id) >= electionMillis || hasStopped(turn, id))
         .min(Comparator.comparingLong(roster::absentSinceMillis))
         .flatMap(
             id -> {
               boolean isOld =
                   turn.now.clockMillis() - roster.absentSinceMillis(id) >= FORGET_MILLIS;
-              if (!isOld && turn.membership.members().size() <= MEMBERS_KEPT_MAX) {
+              if (!isOld && !areSeatsShort(turn)) {
                 return Optional.empty();
               }
               String why = isOld ? "absent for a day" : "absent the longest, to make room";

@@ -13,7 +13,7 @@ final class Counters {
   volatile String url = ""; // Of the last attempt to connect, as the next.
   volatile String trouble = ""; // Why it failed or ended; empty while connected.
 
-  PeerStats stats(long member, boolean isSentSnapshot) {
+  PeerStats stats(long member, boolean isSentSnapshot, long clockAheadMillis) {
     return new PeerStats(
         member,
         connected,
@@ -24,6 +24,7 @@ final class Counters {
         messagesReceived.get(),
         bytesReceived.get(),
         messagesDropped.get(),
-        isSentSnapshot);
+        isSentSnapshot,
+        connected ? clockAheadMillis : 0);
   }
 }

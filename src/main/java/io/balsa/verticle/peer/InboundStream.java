@@ -6,6 +6,7 @@ import io.balsa.engine.membership.PeerGate.Verdict;
 import io.balsa.net.ForeignText;
 import io.balsa.wire.Frame;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.InvalidMessageException;
@@ -93,9 +94,14 @@ final class InboundStream {
   /** Whether the peer's process answers a ping in time. */
   Future<Boolean> answers(long millis) {
     return Future.succeededFuture()
-        .compose(none -> request.connection().ping(OutboundStream.PING))
+        .compose(none -> request.connection().ping(PeerClocks.ping()))
         .timeout(millis, TimeUnit.MILLISECONDS)
         .transform(pong -> Future.succeededFuture(pong.succeeded()));
+  }
+
+  /** Passes on the payload of each ping from the peer. */
+  void onPing(Handler<Buffer> handler) {
+    request.connection().pingHandler(handler);
   }
 
   /** Stops frames until {@link #resume}. Flow control stops the peer. */

@@ -75,8 +75,6 @@ final class OutboundStream {
     }
   }
 
-  static final Buffer PING = Buffer.buffer(new byte[8]);
-
   private final Vertx vertx;
   private final Dialer dialer;
   private final Frame.Hello hello;
@@ -259,7 +257,7 @@ final class OutboundStream {
     }
     answered = false;
     if (peer != null) {
-      connection.ping(PING).onSuccess(pong -> answered = true);
+      connection.ping(PeerClocks.ping()).onSuccess(pong -> answered = true);
     }
   }
 

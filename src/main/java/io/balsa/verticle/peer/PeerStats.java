@@ -9,6 +9,7 @@ package io.balsa.verticle.peer;
  * @param trouble why it is not connected, for people; empty if it is
  * @param messagesDropped messages that were dropped before they were sent
  * @param isSentSnapshot whether a snapshot is being sent to the member
+ * @param clockAheadMillis by how much its clock is ahead of this member's; 0 if unknown
  */
 public record PeerStats(
     long member,
@@ -20,4 +21,5 @@ public record PeerStats(
     long messagesReceived,
     long bytesReceived,
     long messagesDropped,
-    boolean isSentSnapshot) {}
+    boolean isSentSnapshot,
+    long clockAheadMillis) {}

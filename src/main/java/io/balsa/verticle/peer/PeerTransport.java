@@ -60,9 +60,12 @@ public final class PeerTransport {
   // catches up only if it answers them.
   private final Set<Long> guests = new TreeSet<>();
   private volatile Set<Long> absent = Set.of(); // Any thread reads it for the stats.
+  private Set<Long> callersFirst = Set.of();
   private Map<Long, List<String>> sighted = Map.of();
   private Map<String, List<String>> hinted = Map.of();
   private Map<String, List<String>> listed = Map.of();
+  private final PeerClocks clocks =
+      new PeerClocks(System::currentTimeMillis, member -> status(Long.toHexString(member)));
   private final Counters strangers = new Counters(); // The traffic of unknown members.
 
   private volatile Optional<PeerOptions.Tls> tls; // As renewed last.
@@ -174,6 +177,7 @@ public final class PeerTransport {
       transition.ifPresent(watch -> watch.members(members));
       guests.removeAll(members.removed());
       absent = members.absent();
+      callersFirst = members.callersFirst(options.isManaged());
       members(members.members());
     } else if (input instanceof PeerInput.Pulse pulse) {
       gate.reception().pulse(pulse);
@@ -215,7 +219,10 @@ public final class PeerTransport {
   public List<PeerStats> stats() {
     List<PeerStats> stats = new ArrayList<>();
     new TreeMap<>(counters)
-        .forEach((member, of) -> stats.add(of.stats(member, senders.containsKey(member))));
+        .forEach(
+            (member, of) ->
+                stats.add(
+                    of.stats(member, senders.containsKey(member), clocks.aheadMillis(member))));
     // Messages to an absent learner are dropped for a day, which would raise etcd's alerts.
     stats.removeIf(peer -> !peer.connected() && absent.contains(peer.member()));
     return stats;
@@ -336,6 +343,7 @@ public final class PeerTransport {
       }
     }
     counters.keySet().retainAll(links.keySet());
+    clocks.retain(links.keySet());
     urls.forEach((member, of) -> link(member).urls(of));
     names.forEach(this::hint);
     links.forEach((member, link) -> link.excuse(absent.contains(member)));
@@ -374,7 +382,7 @@ public final class PeerTransport {
                 handshakes,
                 id,
                 counters.computeIfAbsent(id, none -> new Counters()),
-                () -> !absent.contains(id) || isAround(id),
+                () -> !callersFirst.contains(id) || isAround(id),
                 () -> raft(new RaftInput.Unreachable(id)),
                 () -> raft(new RaftInput.Gone(id)),
                 this::removed,
@@ -402,6 +410,7 @@ public final class PeerTransport {
 
   private void heardOf(InboundStream stream) {
     Frame.Hello hello = stream.peer();
+    stream.onPing(payload -> clocks.pinged(hello.from(), payload));
     MessageLink link =
         hello.peerUrls().isEmpty() ? links.get(hello.from()) : visitor(hello.from()).orElse(null);
     if (link != null) {

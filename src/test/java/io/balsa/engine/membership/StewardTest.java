@@ -541,6 +541,22 @@ class StewardTest {
     assertThat(membership.members()).hasSize(56).doesNotContainKey(4L);
   }
 
+  @ParameterizedTest
+  @CsvSource({"56, true", "57, false"})
+  void aLearnerThatHasStoppedFreesItsSeatAtOnceIfSeatsAreShort(int members, boolean stays) {
+    cluster(3, members - 3, 3);
+    announce(4);
+    silent.add(5L);
+    pass(5_000);
+    assertThat(membership.members()).as("while it still serves").containsKey(4L);
+
+    silent.add(4L);
+    pass(3 * TICK_MILLIS);
+
+    assertThat(membership.members().containsKey(4L)).isEqualTo(stays);
+    assertThat(membership.members()).as("one that has only failed").containsKey(5L);
+  }
+
   @Test
   void doesNothingWhileAVoterRunsInManualMode() {
     cluster(3, 1, 3);

@@ -160,6 +160,26 @@ class ClusterAgreementTest {
   }
 
   @Test
+  void aLearnerComparesWithoutAnEntryAndNoticesItsDivergence() {
+    ConfState learning = new ConfState(List.of(2L, 3L), List.of(), List.of(1L), List.of(), false);
+    state =
+        StateMachine.genesis(
+            new Snapshot(SoloReplica.genesis().last(), learning), SoloReplica.founders(), values);
+    startAtLatest(2);
+    pass(30);
+
+    long agreed = check(state.stateHash(), state.stateHash());
+    pass(10);
+    assertThat(agreement().agreedIndex()).isEqualTo(agreed);
+    assertThat(solo.index).as("the check and the voters' reports").isEqualTo(agreed + 2);
+
+    long index = check(99, 99);
+    pass(10);
+    assertThat(agreement().diverged()).containsExactly(new Reply.Diverged(1, index));
+    assertThat(state.hashRounds().at(index).reports()).as("as a witness").containsKey(1L);
+  }
+
+  @Test
   void aMemberThatDiffersFromTheMajorityServesNoMore() {
     startAtLatest(2);
     long agreed = check(state.stateHash(), 99);

@@ -12,6 +12,7 @@ import io.balsa.wire.proto.Hello;
 import io.balsa.wire.proto.PeerGrpcClient;
 import io.balsa.wire.proto.RaftMessage;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
@@ -60,6 +61,10 @@ final class Caller {
 
   void write(Frame frame) {
     vertx.runOnContext(none -> request.write(frame));
+  }
+
+  void ping(long payload) {
+    vertx.runOnContext(none -> request.connection().ping(Buffer.buffer().appendLong(payload)));
   }
 
   void awaitRefusal(String reason) {

@@ -1,12 +1,16 @@
 package io.balsa.verticle.peer;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.TestPeer.append;
 import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.bus.Addresses;
 import io.balsa.data.Bytes;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.LogLines;
@@ -27,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +63,37 @@ class PeerVerticleTest {
     assertThat(one.stats(two).messagesSent()).isEqualTo(count);
     assertThat(one.stats(two).messagesDropped()).isZero();
     assertThat(one.stats(two).bytesSent()).isBetween(count * 256L, count * 320L);
+  }
+
+  @Test
+  void readsAMembersClockFromThePingsOfItsStream() {
+    TestPeer one = TestPeer.start(vertx, 1);
+    TestPeer two = TestPeer.start(vertx, 2);
+    two.knows(one);
+    two.awaitConnected(one);
+    Caller asOne = new Caller(vertx, two);
+    asOne.write(Caller.hello(hello -> hello));
+    until("it is heard", () -> !asOne.answers.isEmpty());
+
+    asOne.ping(System.currentTimeMillis() + 3_600_000);
+
+    until("its clock is known", () -> two.stats(one).clockAheadMillis() > 3_500_000);
+  }
+
+  @Test
+  void aManagedMemberDialsANewcomerOnlyOnceThatHasCalled() {
+    TestPeer one = TestPeer.start(vertx, TestPeer.options(1).withManaged(true));
+    TestPeer newcomer = TestPeer.start(vertx, 2);
+    MemberInfo unstarted = new MemberInfo(2, "n2", newcomer.info().peerUrls(), List.of());
+    Addresses.send(
+        vertx,
+        one.addresses.peer(),
+        new PeerInput.Members(List.of(one.info(), unstarted), Set.of(2L), Set.of()));
+    never("it dials", Duration.ofMillis(300), () -> one.isConnected(newcomer));
+
+    newcomer.knows(one);
+
+    one.awaitConnected(newcomer);
   }
 
   @Test

@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The leader proposes a check every two seconds while the state changes, and each member one
  * when it starts, or when its own state has changed and no check follows. Every member notes its
- * hash at that entry and reports it. A member whose hash differs from the one that a majority of
- * the voters reports has diverged. It serves no more, and says so in the log, so that all members
- * show it and it remembers it after a restart. So has a member whose replay of the log gives
- * another hash than it reported at the time; for that, a sole member makes checks too.
+ * hash at that entry, and the voters report it. A member whose hash differs from the one that a
+ * majority of the voters reports has diverged. It serves no more, and says so in the log, so that
+ * all members show it and it remembers it after a restart. So has a member whose replay of the log
+ * gives another hash than it reported at the time; for that, a sole member makes checks too.
  *
  * <p>A state is <em>trusted</em> once a majority has confirmed it, or nobody has contradicted it
  * for three seconds. Only then may it leave the member as a snapshot. A verdict may need the vote
@@ -253,7 +253,7 @@ public final class HashChecks implements ReplicaPart {
     if (!state.cluster().isVersioned()) {
       return;
     }
-    if (!isReported && !isReplayWrong) { // The right code would find its report wrong in turn.
+    if (!isReported && mayReport()) {
       isReported = true;
       proposals.accept(
           new Envelope.HashReport(rounds().newest().index(), rounds().newest().hash()));
@@ -267,6 +267,15 @@ public final class HashChecks implements ReplicaPart {
     if (isNews && verdict.isDue(state)) {
       proposals.accept(new Envelope.Diverged(divergedIndex));
     }
+  }
+
+  /**
+   * A learner's report decides no vote, and would cost every member an entry. One that has diverged
+   * reports all the same: it may be the witness for a sole voter's next replay.
+   */
+  private boolean mayReport() {
+    return !isReplayWrong // The right code would find its report wrong in turn.
+        && (state.membership().isVoter(self) || hasDiverged());
   }
 
   private boolean wantsCheck() {
