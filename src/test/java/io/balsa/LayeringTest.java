@@ -269,6 +269,15 @@ class LayeringTest {
           entry("client.link.http.Attempt", linkWithChannels()),
           entry("client.link.http.Connections", linkWithChannels()),
           entry("client.link.http.EndpointPool", linkWithChannels()),
+          entry(
+              "client.link.http.SeedOptions",
+              List.of(
+                  "data",
+                  "net",
+                  "client",
+                  "config.SeedAccess",
+                  "config.Setting",
+                  "config.BadSettingException")),
           entry("client.link", client("core")),
           entry("client.link.http", client("core", "link")),
           entry("client.link.bus", client("core", "link")),
@@ -433,6 +442,7 @@ class LayeringTest {
   /** The tests that may make a Vert.x of their own, and why. So may programs, which have a main. */
   private static final Map<String, String> OWN_VERTX =
       Map.ofEntries(
+          entry("FleetClientsTest", "all its clients share one event loop"),
           entry("BalsaTest", "closes it"),
           entry("BuilderPart", "jetcd closes it"),
           entry("ClusteredEventBusTest", "clustered"),

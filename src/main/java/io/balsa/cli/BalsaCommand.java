@@ -193,7 +193,7 @@ public final class BalsaCommand {
     group.put("job", () -> subcommands(environment, JobCommand::new));
     group.put(
         "machine", () -> subcommands(environment, options -> new MachineCommand(options, streams)));
-    group.put("bench", () -> command(environment, BenchCommand::new));
+    group.put("bench", () -> ClusterOptions.commandOfEtcdApi(environment, BenchCommand::new));
     group = group(groups, "Back up and repair");
     group.put("snapshot", () -> SnapshotCommand.line(environment, streams));
     group.put("wal", () -> new WalCommand(environment));

@@ -68,14 +68,20 @@ final class Cluster implements AutoCloseable {
                         .setFileCachingEnabled(false)));
     context = vertx.getOrCreateContext();
     BalsaClientOptions options =
-        new BalsaClientOptions(connection.login())
-            .setEndpoints(endpoints().stream().map(Endpoint::toString).toList())
-            .setRequestTimeoutMillis(REQUEST_MILLIS);
+        new BalsaClientOptions(connection.login()).setRequestTimeoutMillis(REQUEST_MILLIS);
+    if (!hasSeeds()) {
+      options.setEndpoints(endpoints().stream().map(Endpoint::toString).toList());
+    }
     commands = new CommandClient(vertx, options, connection.tls().keys(), connection.tls().trust());
   }
 
   List<Endpoint> endpoints() {
     return connection.endpoints();
+  }
+
+  /** Whether the members are asked at their peer URLs. */
+  boolean hasSeeds() {
+    return connection.hasSeeds();
   }
 
   InternalClient client() {

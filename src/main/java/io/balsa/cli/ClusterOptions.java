@@ -3,9 +3,14 @@ package io.balsa.cli;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.ClientTls;
+import io.balsa.config.SeedAccess;
 import io.balsa.config.Setting;
 import io.balsa.config.Settings;
 import io.balsa.data.Endpoint;
+import io.balsa.net.UncachedLookup;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The options by which a command reaches a cluster: URLs, certificates and user.
+ * The options by which a command reaches a cluster: URLs, certificates and user, or seeds and the
+ * cluster secret.
  *
  * @param urls the option for the URLs
  * @param urlsHelp what it is
@@ -39,6 +46,10 @@ record ClusterOptions(
   static final Set<String> VARIABLES =
       Set.of("BALSA_ENDPOINTS", "BALSA_CACERT", "BALSA_CERT", "BALSA_KEY", "BALSA_USER");
 
+  static final String SEEDS = "--seeds";
+
+  private static final String SECRET_FILE = "--cluster-secret-file";
+  private static final String SECRET_VARIABLE = "BALSA_CLUSTER_SECRET";
   private static final String FILE = "FILE";
   private static final String PASSWORD = "PASSWORD";
   private static final String DEFAULT_URL = "http://127.0.0.1:2379";
@@ -49,6 +60,12 @@ record ClusterOptions(
 
   /** A command that uses one cluster, with the options for it. */
   static CommandSpec command(
+      Map<String, String> environment, Function<ClusterOptions, Object> command) {
+    return addSeeds(commandOfEtcdApi(environment, command));
+  }
+
+  /** The same for a command that speaks etcd's gRPC API to the client URLs. */
+  static CommandSpec commandOfEtcdApi(
       Map<String, String> environment, Function<ClusterOptions, Object> command) {
     ClusterOptions options = of(environment);
     CommandSpec spec = CommandSpec.forAnnotatedObject(command.apply(options));
@@ -62,16 +79,36 @@ record ClusterOptions(
     ClusterOptions options = of(environment);
     CommandLine line = new CommandLine(command.apply(options));
     line.getSubcommands().values().forEach(each -> options.addTo(each.getCommandSpec()));
+    line.getSubcommands().values().forEach(each -> addSeeds(each.getCommandSpec()));
     return line;
   }
 
   /**
    * How to reach a cluster.
    *
-   * @param endpoints client URLs; https if certificates are given and the URL has no scheme
-   * @param login has the user and the password, if any
+   * @param endpoints client URLs; https if certificates are given and the URL has no scheme. With
+   *     seeds, the peer URLs behind them
+   * @param login has the user and the password, or the seeds and the secret, if any
    */
-  record Connection(List<Endpoint> endpoints, ClientTls tls, BalsaClientOptions login) {}
+  record Connection(List<Endpoint> endpoints, ClientTls tls, BalsaClientOptions login) {
+    boolean hasSeeds() {
+      return login.getSeeds() != null;
+    }
+  }
+
+  private static CommandSpec addSeeds(CommandSpec spec) {
+    add(
+        spec,
+        SEEDS,
+        "HOSTS",
+        "Reach the members on their peer port with the cluster secret, in place of --endpoints.");
+    add(
+        spec,
+        SECRET_FILE,
+        FILE,
+        "File with the cluster secret, for " + SEEDS + ". Default: " + SECRET_VARIABLE + ".");
+    return spec;
+  }
 
   void addTo(CommandSpec spec) {
     spec.addOption(
@@ -124,11 +161,59 @@ record ClusterOptions(
 
   /** Reads the options of a command line, and the password from the terminal if it is missing. */
   Connection read(CommandSpec spec) throws BadSettingException {
+    // Never from BALSA_SEEDS: beside a server, commands have always gone to its client port.
+    String seeds = optional(spec, SEEDS);
+    if (seeds != null) {
+      return readSeeds(spec, new Setting(SEEDS, seeds, true));
+    }
+    if (optional(spec, SECRET_FILE) != null) {
+      throw BadSettingException.of(SECRET_FILE, optional(spec, SECRET_FILE), "needs " + SEEDS);
+    }
     ClientTls tls = ClientTls.of(prefix, option -> find(spec, option));
     List<Endpoint> endpoints =
         find(spec, urls).orElse(new Setting(urls, DEFAULT_URL, false)).servers(tls.isGiven());
     Setting user = find(spec, prefix + "user").orElse(new Setting(prefix + "user", "", false));
     return new Connection(endpoints, tls, login(user.origin(), user.value(), Terminal::password));
+  }
+
+  /** Null also if the command has no such option. */
+  private static String optional(CommandSpec spec, String option) {
+    return spec.findOption(option) == null ? null : FlagOptions.value(spec, option, false);
+  }
+
+  private Connection readSeeds(CommandSpec spec, Setting seeds) throws BadSettingException {
+    for (String option : List.of(urls, "--cacert", "--cert", "--key", "--user")) {
+      if (optional(spec, option) != null) {
+        throw BadSettingException.of(SEEDS, seeds.value(), "cannot be combined with " + option);
+      }
+    }
+    Optional<Setting> file = find(spec, SECRET_FILE);
+    Optional<Setting> text =
+        optional(spec, SECRET_FILE) != null
+            ? Optional.empty()
+            : Settings.ofCommand(SECRET_VARIABLE, null, SECRET_VARIABLE, environment);
+    SeedAccess access = SeedAccess.read(seeds, text, file, SECRET_FILE + " or " + SECRET_VARIABLE);
+    List<Endpoint> urls =
+        access.seeds().stream().flatMap(ClusterOptions::addressesOf).distinct().toList();
+    BalsaClientOptions login =
+        new BalsaClientOptions()
+            .setSeeds(urls.stream().map(Endpoint::toString).toList())
+            .setClusterSecret(text.map(Setting::value).orElse(null))
+            .setClusterSecretFile(file.map(Setting::value).orElse(null));
+    return new Connection(urls, new ClientTls(null, null), login);
+  }
+
+  /** Each instance behind a name is asked for itself. An unknown name fails when it is asked. */
+  private static Stream<Endpoint> addressesOf(Endpoint seed) {
+    try {
+      List<InetAddress> found = UncachedLookup.addresses(seed.host());
+      boolean hasIpv4 = found.stream().anyMatch(Inet4Address.class::isInstance);
+      return found.stream()
+          .filter(address -> !hasIpv4 || address instanceof Inet4Address)
+          .map(address -> new Endpoint(false, UncachedLookup.text(address), seed.port()));
+    } catch (UnknownHostException e) {
+      return Stream.of(seed);
+    }
   }
 
   /** The cluster that the options of a command, or of its running subcommand, name. */
@@ -167,8 +252,8 @@ record ClusterOptions(
    */
   List<String> access(CommandSpec spec) {
     List<String> words = new ArrayList<>();
-    for (String name : List.of("cacert", "cert", "key", "user")) {
-      String value = FlagOptions.value(spec, prefix + name, false);
+    for (String name : List.of("cacert", "cert", "key", "user", "cluster-secret-file")) {
+      String value = optional(spec, prefix + name);
       if (value != null) {
         words.addAll(List.of(prefix + name, name.equals("user") ? value.split(":", 2)[0] : value));
       }

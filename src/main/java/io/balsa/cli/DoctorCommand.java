@@ -73,7 +73,10 @@ final class DoctorCommand implements Callable<Integer> {
     ClusterFacts cluster = cluster(connection);
     Commands commands =
         new Commands(
-            ThisProgram.command(), connection.endpoints().get(0).toString(), options.access(spec));
+            ThisProgram.command(),
+            connection.hasSeeds() ? ClusterOptions.SEEDS : options.urls(),
+            connection.endpoints().get(0).toString(),
+            options.access(spec));
     List<Finding> findings;
     if (directory == null) {
       findings = new ArrayList<>(ClusterDoctor.judge(cluster, commands));
@@ -116,7 +119,8 @@ final class DoctorCommand implements Callable<Integer> {
   private ClusterFacts cluster(Connection connection)
       throws CommandException, InterruptedException {
     try (Cluster cluster = new Cluster(connection)) {
-      return cluster.await(() -> cluster.client().examine(/* followsClientUrls= */ true));
+      return cluster.await(
+          () -> cluster.client().examine(/* followsClientUrls= */ !cluster.hasSeeds()));
     } catch (CommandException e) {
       if (directory == null) {
         throw e;

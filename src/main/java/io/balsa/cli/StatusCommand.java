@@ -85,7 +85,9 @@ final class StatusCommand implements Callable<Integer> {
   /** Adds to a member the status that it reports itself, or the error. */
   private static Future<JsonObject> addStatus(Cluster cluster, JsonObject member) {
     List<Endpoint> urls =
-        member.getJsonArray("clientUrls", new JsonArray()).stream()
+        member
+            .getJsonArray(cluster.hasSeeds() ? "peerUrls" : "clientUrls", new JsonArray())
+            .stream()
             .flatMap(url -> Endpoint.parse(String.valueOf(url)).stream())
             .toList();
     if (!hasStarted(member)) {

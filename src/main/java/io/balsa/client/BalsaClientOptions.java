@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The options of an HTTP client: endpoints, request timeout, TLS and credentials. They are
+ * The options of an HTTP client: endpoints or seeds, request timeout, TLS and credentials. They are
  * validated by {@link BalsaClient#create}.
  */
 @DataObject
@@ -31,6 +31,9 @@ public class BalsaClientOptions {
   private Supplier<KeyStore> suppliedTrustStore;
   private String user;
   private String password;
+  private List<String> seeds;
+  private String clusterSecret;
+  private String clusterSecretFile;
 
   /** Creates the default options, for a server on the local host. */
   public BalsaClientOptions() {}
@@ -48,6 +51,9 @@ public class BalsaClientOptions {
     suppliedTrustStore = other.suppliedTrustStore;
     user = other.user;
     password = other.password;
+    seeds = other.seeds;
+    clusterSecret = other.clusterSecret;
+    clusterSecretFile = other.clusterSecretFile;
   }
 
   /** Creates an instance from the JSON form that {@link #toJson} returns. */
@@ -62,6 +68,10 @@ public class BalsaClientOptions {
     truststorePassword = json.getString("truststorePassword");
     user = json.getString("user");
     password = json.getString("password");
+    JsonArray hosts = json.getJsonArray("seeds");
+    seeds = hosts == null ? null : hosts.stream().map(String.class::cast).toList();
+    clusterSecret = json.getString("clusterSecret");
+    clusterSecretFile = json.getString("clusterSecretFile");
   }
 
   /** Returns the members' client URLs. */
@@ -78,6 +88,49 @@ public class BalsaClientOptions {
    */
   public BalsaClientOptions setEndpoints(List<String> endpoints) {
     this.endpoints = List.copyOf(endpoints);
+    return this;
+  }
+
+  /** Returns the seeds; null for a client that uses endpoints. */
+  public List<String> getSeeds() {
+    return seeds;
+  }
+
+  /**
+   * Makes the client reach the members on their peer port, with the {@linkplain #setClusterSecret
+   * cluster secret} in place of endpoints, certificates and a user. It may then do everything, like
+   * the client of an embedded member. It learns further members from the cluster.
+   *
+   * @param seeds as the members' setting: hosts or peer URLs, with port 2380 by default. A name
+   *     stands for all its addresses. Null to use the endpoints
+   */
+  public BalsaClientOptions setSeeds(List<String> seeds) {
+    this.seeds = seeds == null ? null : List.copyOf(seeds);
+    return this;
+  }
+
+  /** Returns the cluster secret; null if it is not set. */
+  public String getClusterSecret() {
+    return clusterSecret;
+  }
+
+  /**
+   * Sets the cluster secret, for a client with {@linkplain #setSeeds seeds}. It is never sent.
+   * During a rotation, separate the secrets by commas, as for the members.
+   */
+  public BalsaClientOptions setClusterSecret(String clusterSecret) {
+    this.clusterSecret = clusterSecret;
+    return this;
+  }
+
+  /** Returns the file with the cluster secret; null if it is not set. */
+  public String getClusterSecretFile() {
+    return clusterSecretFile;
+  }
+
+  /** Sets a file with the {@linkplain #setClusterSecret cluster secret}. It is read once. */
+  public BalsaClientOptions setClusterSecretFile(String clusterSecretFile) {
+    this.clusterSecretFile = clusterSecretFile;
     return this;
   }
 
@@ -208,7 +261,7 @@ public class BalsaClientOptions {
     return this;
   }
 
-  /** Returns the JSON form of the options that are set, including the passwords. */
+  /** Returns the JSON form of the options that are set, including the passwords and the secret. */
   public JsonObject toJson() {
     JsonObject json =
         new JsonObject()
@@ -234,6 +287,15 @@ public class BalsaClientOptions {
     }
     if (password != null) {
       json.put("password", password);
+    }
+    if (seeds != null) {
+      json.put("seeds", new JsonArray(List.copyOf(seeds)));
+    }
+    if (clusterSecret != null) {
+      json.put("clusterSecret", clusterSecret);
+    }
+    if (clusterSecretFile != null) {
+      json.put("clusterSecretFile", clusterSecretFile);
     }
     return json;
   }

@@ -49,7 +49,10 @@ final class SecretSetting {
     if (source == null) {
       return new Secrets(List.of(), List.of(), List.of(), List.of());
     }
-    boolean isFile = settings.given(Flag.CLUSTER_SECRET).isEmpty();
+    return read(source, settings.given(Flag.CLUSTER_SECRET).isEmpty());
+  }
+
+  static Secrets read(Setting source, boolean isFile) throws BadSettingException {
     String text = isFile ? file(source) : source.value();
     List<String> secrets = SecretText.secrets(text);
     List<String> former = SecretText.formerSecrets(isFile ? text : source.former());

@@ -22,14 +22,18 @@ final class SeedsSetting {
     if (seeds.isEmpty()) {
       return founders.isEmpty() ? List.of() : List.copyOf(founders.get().members().values());
     }
+    return read(seeds.get(), own);
+  }
+
+  static List<Endpoint> read(Setting seeds, Endpoint own) throws BadSettingException {
     List<Endpoint> urls = new ArrayList<>();
-    for (String item : seeds.get().value().split("[,\\s]+", -1)) {
+    for (String item : seeds.value().split("[,\\s]+", -1)) {
       if (!item.isEmpty()) {
-        urls.add(url(seeds.get(), item, own));
+        urls.add(url(seeds, item, own));
       }
     }
     if (urls.isEmpty() || urls.size() > SEEDS_MAX) {
-      throw seeds.get().refused("must be 1 to " + SEEDS_MAX + " hosts, separated by commas");
+      throw seeds.refused("must be 1 to " + SEEDS_MAX + " hosts, separated by commas");
     }
     return urls.stream().distinct().toList();
   }

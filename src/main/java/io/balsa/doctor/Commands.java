@@ -12,16 +12,23 @@ import java.util.stream.Stream;
  * Writes commands that can be pasted into a shell.
  *
  * @param balsa how this program is started there
- * @param url the client URL of a member that answers
+ * @param urlOption the option that takes the URL
+ * @param url the URL of a member that answers
  * @param access options for users and certificates; empty for none
  */
-public record Commands(String balsa, String url, List<String> access) implements Tools {
+public record Commands(String balsa, String urlOption, String url, List<String> access)
+    implements Tools {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+,=-]+");
   // Data that were kept before stay too.
   private static final String KEEP = "mv -T --backup=numbered ";
 
   public Commands {
     access = List.copyOf(access);
+  }
+
+  /** With a client URL. */
+  public Commands(String balsa, String url, List<String> access) {
+    this(balsa, "--endpoints", url, access);
   }
 
   /** The text as one word of a shell command. */
@@ -31,7 +38,7 @@ public record Commands(String balsa, String url, List<String> access) implements
 
   @Override
   public Tools at(String otherUrl) {
-    return new Commands(balsa, otherUrl, access);
+    return new Commands(balsa, urlOption, otherUrl, access);
   }
 
   @Override
@@ -91,7 +98,7 @@ public record Commands(String balsa, String url, List<String> access) implements
   }
 
   private Step client(String command, String name, String... more) {
-    List<String> words = new ArrayList<>(List.of(balsa, command, "--endpoints"));
+    List<String> words = new ArrayList<>(List.of(balsa, command, urlOption));
     Stream.concat(Stream.of(url), access.stream()).map(Commands::word).forEach(words::add);
     if (name.startsWith("-")) {
       words.add("--"); // No option follows.

@@ -36,6 +36,34 @@ public final class ClientSettings {
     return this;
   }
 
+  /**
+   * Makes the client reach the members on their peer port, with the {@linkplain #clusterSecret
+   * cluster secret} in place of endpoints, certificates and a user. It may then do everything, like
+   * an embedded member. It learns further members from the cluster.
+   *
+   * @param seeds as the members' setting: hosts or peer URLs, with port 2380 by default. A name
+   *     stands for all its addresses
+   */
+  public ClientSettings seeds(String... seeds) {
+    options.setSeeds(List.of(seeds));
+    return this;
+  }
+
+  /**
+   * Sets the cluster secret, for a client with {@link #seeds}. It is never sent. During a rotation,
+   * separate the secrets by commas, as for the members.
+   */
+  public ClientSettings clusterSecret(String secret) {
+    options.setClusterSecret(Objects.requireNonNull(secret, "secret"));
+    return this;
+  }
+
+  /** Sets a file with the {@link #clusterSecret}. It is read once. */
+  public ClientSettings clusterSecretFile(Path file) {
+    options.setClusterSecretFile(file.toString());
+    return this;
+  }
+
   /** Sets the request timeout, which includes retries; 7 s by default. */
   public ClientSettings requestTimeout(Duration timeout) {
     options.setRequestTimeoutMillis(timeout.toMillis());

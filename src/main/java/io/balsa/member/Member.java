@@ -291,13 +291,13 @@ public final class Member {
 
   private Future<Void> deployApis(MemberOptions options) {
     boolean hasClientUrls = !config.listenClientUrls().isEmpty();
-    if (!hasClientUrls && config.listenMetricsUrls().isEmpty()) {
+    if (!hasClientUrls && config.listenMetricsUrls().isEmpty() && tls.secretClients().isEmpty()) {
       return Future.succeededFuture();
     }
     int instances = hasClientUrls ? Runtime.getRuntime().availableProcessors() : 1;
     ApiOptions api = options.api(tls, instances, new PeerMetrics(life::peerStats));
     return clients
-        .deployApis(api, instances)
+        .deployApis(api, instances, tls.secretClients())
         .andThen(ifSucceeded(done -> tls.useForClients(clients.api()::renew)))
         .compose(done -> clients.deployMetrics(api, config.listenMetricsUrls()));
   }

@@ -12,6 +12,7 @@ import io.balsa.net.Certificates;
 import io.balsa.net.Expiries;
 import io.balsa.net.TlsMaterial;
 import io.balsa.net.TlsSources;
+import io.balsa.port.netty.SecretClients;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.AcceptedSecrets;
@@ -217,6 +218,11 @@ final class MemberTls {
   /** For all connections between members; empty without TLS. */
   Optional<PeerOptions.Tls> peer() {
     return secret != null ? Optional.of(secret.tls()) : config.peerTls().map(this::peer);
+  }
+
+  /** The clients that come to the peer port; empty without a cluster secret. */
+  Optional<SecretClients> secretClients() {
+    return Optional.ofNullable(secret).map(SecretGuard::clients);
   }
 
   /** Calls {@code renewed} with the options of the client port, now and after each change. */

@@ -6,8 +6,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -37,18 +37,25 @@ public final class HostLookup {
    * @return fails if it has none, or none is found within {@code timeoutMillis}
    */
   public Future<List<String>> find(String host, long timeoutMillis) {
+    return find(host, timeoutMillis, () -> List.of(InetAddress.getAllByName(host)));
+  }
+
+  /** The same past the JVM's cache, for a name whose instances are replaced within seconds. */
+  public Future<List<String>> findUncached(String host, long timeoutMillis) {
+    return find(host, timeoutMillis, () -> UncachedLookup.addresses(host));
+  }
+
+  private Future<List<String>> find(
+      String host, long timeoutMillis, Callable<List<InetAddress>> lookup) {
     if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
       return Future.succeededFuture(List.of(Endpoint.urlHost(host)));
     }
     return threads
-        .executeBlocking(() -> InetAddress.getAllByName(host), false)
+        .executeBlocking(lookup, false)
         .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
         .map(
             found ->
-                Arrays.stream(found)
-                    .map(InetAddress::getHostAddress)
-                    .map(Endpoint::urlHost)
-                    .toList());
+                found.stream().map(InetAddress::getHostAddress).map(Endpoint::urlHost).toList());
   }
 
   /** Gives the threads back. */

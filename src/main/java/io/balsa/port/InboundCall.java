@@ -8,6 +8,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.netty.ConnectionMemory;
 import io.balsa.port.netty.RequestHead;
+import io.balsa.port.netty.SecretClients;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
@@ -82,11 +83,15 @@ public abstract class InboundCall {
 
   /**
    * The user of a token, or else of the client certificate if clients must have one. As in etcd,
-   * the certificate alone is enough for gRPC. Other requests need a {@link KeyProof}.
+   * the certificate alone is enough for gRPC. Other requests need a {@link KeyProof}. A client with
+   * the cluster secret could act as a member, and so is trusted like one.
    *
    * @param token null if the request has none
    */
   protected final Credentials identify(String token, boolean isGrpc) {
+    if (hasClusterSecret(request)) {
+      return Credentials.TRUSTED;
+    }
     if (token != null
         || !request.isSSL()
         || loop.options().tls().getClientAuth() != ClientAuth.REQUIRED) {
@@ -95,6 +100,11 @@ public abstract class InboundCall {
     return isGrpc || client.isProvenBy(request.getHeader(KeyProof.HEADER))
         ? client.certified()
         : Credentials.NOBODY;
+  }
+
+  /** Whether a request came to the peer port, on a connection that has proved the secret. */
+  public static boolean hasClusterSecret(HttpServerRequest request) {
+    return SecretClients.hasProved(request);
   }
 
   /** Whether a request is gRPC, which only HTTP/2 can carry. */

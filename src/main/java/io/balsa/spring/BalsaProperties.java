@@ -55,6 +55,9 @@ final class BalsaProperties {
   static final List<String> CLIENT_NAMES =
       List.of(
           "endpoints",
+          "seeds",
+          "cluster-secret",
+          "cluster-secret-file",
           "request-timeout",
           "trusted-ca-file",
           "cert-file",
@@ -255,7 +258,8 @@ final class BalsaProperties {
 
   /** Whether a client is told where its cluster is. */
   boolean hasEndpoints() {
-    return client.get("endpoints", String::strip).isPresent();
+    return Stream.of("endpoints", SEEDS)
+        .anyMatch(name -> client.get(name, String::strip).isPresent());
   }
 
   /** The settings of a client, without its SSL bundle. */
@@ -264,6 +268,14 @@ final class BalsaProperties {
     client.withoutUnknown();
     ClientSettings settings = new ClientSettings();
     client.get("endpoints", urls -> urls.strip().split("\\s*,\\s*")).ifPresent(settings::endpoints);
+    if (client.isEmpty(SEEDS)) { // Otherwise the client would call localhost.
+      throw client.refused(SEEDS, "is empty: set it as for the members, or remove it");
+    }
+    client.get(SEEDS, text -> flagValue(SEEDS, text)).ifPresent(settings::seeds);
+    client
+        .get("cluster-secret", text -> flagValue("cluster-secret", text))
+        .ifPresent(settings::clusterSecret);
+    client.get("cluster-secret-file", Path::of).ifPresent(settings::clusterSecretFile);
     client.get("request-timeout", BalsaProperties::duration).ifPresent(settings::requestTimeout);
     client.get("trusted-ca-file", Path::of).ifPresent(settings::trustedCaFile);
     client

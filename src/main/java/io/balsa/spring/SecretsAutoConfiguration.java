@@ -27,12 +27,14 @@ final class SecretsAutoConfiguration {
   @Bean
   SanitizingFunction balsaSanitizingFunction(Environment environment) {
     List<String> secrets =
-        new PropertyGroup(environment, "balsa.member", BalsaProperties.MEMBER_NAMES)
-            .get("cluster-secret", Function.identity()).stream()
-                .flatMap(list -> Stream.of(list.split("[,\\r\\n]")))
-                .map(secret -> secret.replaceAll("^[\\s\"']+|[\\s\"']+$", ""))
-                .filter(secret -> !secret.isEmpty())
-                .toList();
+        Stream.of(
+                new PropertyGroup(environment, "balsa.member", BalsaProperties.MEMBER_NAMES),
+                new PropertyGroup(environment, "balsa.client", BalsaProperties.CLIENT_NAMES))
+            .flatMap(group -> group.get("cluster-secret", Function.identity()).stream())
+            .flatMap(list -> Stream.of(list.split("[,\\r\\n]")))
+            .map(secret -> secret.replaceAll("^[\\s\"']+|[\\s\"']+$", ""))
+            .filter(secret -> !secret.isEmpty())
+            .toList();
     return data ->
         isConfidential(data.getKey())
                 || secrets.stream().anyMatch(String.valueOf(data.getValue())::contains)

@@ -16,8 +16,9 @@
  *   <li>{@code balsa.member.*}: every flag of {@code balsa server}, except {@code config-file} and
  *       those for logging and tracing. {@code ssl.bundle} and {@code peer-ssl.bundle} name the SSL
  *       bundles of the client port and the peer port.
- *   <li>{@code balsa.client.*}: {@code endpoints}, {@code request-timeout} (7 s by default), {@code
- *       trusted-ca-file}, {@code cert-file}, {@code key-file}, {@code keystore-password}, {@code
+ *   <li>{@code balsa.client.*}: {@code endpoints}, {@code seeds}, {@code cluster-secret}, {@code
+ *       cluster-secret-file}, {@code request-timeout} (7 s by default), {@code trusted-ca-file},
+ *       {@code cert-file}, {@code key-file}, {@code keystore-password}, {@code
  *       truststore-password}, {@code ssl.bundle}, {@code user} and {@code password}.
  *   <li>{@code balsa.lock.ttl}: the TTL of the lock registry's locks; 10 s by default.
  *   <li>{@code balsa.health.timeout}: how long the health indicator waits for a quorum; 2 s by

@@ -9,17 +9,20 @@ import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.netty.ClientServer;
 import io.balsa.port.netty.PortServer;
+import io.balsa.port.netty.SecretClients;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The client port of one member, on one event loop: HTTP/1.1 and HTTP/2 on the same port. All
- * instances listen on the same addresses and share the connections.
+ * instances listen on the same addresses and share the connections, also those of the clients that
+ * come to the peer port.
  */
 public final class ApiVerticle extends VerticleBase {
   private static final String ADVICE =
@@ -28,6 +31,7 @@ public final class ApiVerticle extends VerticleBase {
   private final ApiOptions options;
   private final Addresses addresses;
   private final boolean isLazy;
+  private final Optional<SecretClients> secretClients;
   private final List<PortServer> servers = new ArrayList<>();
   private EventLoopState loop;
 
@@ -37,6 +41,16 @@ public final class ApiVerticle extends VerticleBase {
    * @param isLazy whether each API is loaded at its first request, and not before the port opens
    */
   public ApiVerticle(ApiOptions options, Addresses addresses, boolean isLazy) {
+    this(options, addresses, isLazy, Optional.empty());
+  }
+
+  /** The same for a member that may have a cluster secret. */
+  ApiVerticle(
+      ApiOptions options,
+      Addresses addresses,
+      boolean isLazy,
+      Optional<SecretClients> secretClients) {
+    this.secretClients = secretClients;
     this.isLazy = isLazy;
     this.options = options;
     this.addresses = addresses;
@@ -68,7 +82,22 @@ public final class ApiVerticle extends VerticleBase {
           ListenAddresses.listen(
               vertx, server, address.host(), address.port(), addresses.prefix(), ADVICE));
     }
+    secretClients.ifPresent(clients -> listening.add(take(clients, apis)));
     return Future.all(listening);
+  }
+
+  private Future<HttpServer> take(SecretClients clients, ClientApis apis) {
+    PortServer server =
+        ClientServer.forSecretClients(
+            vertx,
+            clients,
+            options.inFlight().maxStreams(),
+            options.timeouts().idleMillis(),
+            options.timeouts().stayMillis(),
+            options.memory().connections(),
+            loop::connected);
+    servers.add(server);
+    return server.requestHandler(apis).listen(Endpoint.ANY_PORT, "127.0.0.1");
   }
 
   /** Begins to close the ports that this instance bound for all. Any thread. */
@@ -89,7 +118,7 @@ public final class ApiVerticle extends VerticleBase {
   /** Uses other certificates from the next connection on. Any thread. */
   public Future<?> renew(ServerSSLOptions tls) {
     List<Future<?>> renewed = new ArrayList<>();
-    for (int i = 0; i < servers.size(); i++) {
+    for (int i = 0; i < options.listen().size(); i++) {
       if (options.listen().get(i).tls()) {
         renewed.add(servers.get(i).updateSSLOptions(tls));
       }
@@ -99,6 +128,6 @@ public final class ApiVerticle extends VerticleBase {
 
   /** The ports listened on once started, in the order of the options. */
   public List<Integer> ports() {
-    return servers.stream().map(HttpServer::actualPort).toList();
+    return servers.stream().limit(options.listen().size()).map(HttpServer::actualPort).toList();
   }
 }

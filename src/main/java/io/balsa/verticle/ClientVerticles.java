@@ -7,12 +7,14 @@ import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
+import io.balsa.port.netty.SecretClients;
 import io.balsa.watchdog.ErrorTrap;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Makes and deploys the verticles by which clients reach one member. They are undeployed before its
@@ -40,12 +42,17 @@ public final class ClientVerticles {
     return deployments.deploy(new EventBusApiVerticle(options, addresses, bookings));
   }
 
-  /** Deploys the client port, with its connections spread over {@code instances} event loops. */
-  public Future<Void> deployApis(ApiOptions options, int instances) {
+  /**
+   * Deploys the client port, with its connections spread over {@code instances} event loops.
+   *
+   * @param secretClients present if the member has a cluster secret
+   */
+  public Future<Void> deployApis(
+      ApiOptions options, int instances, Optional<SecretClients> secretClients) {
     return deployments
         .deploy(
             () -> {
-              ApiVerticle api = new ApiVerticle(options, addresses, isLazy);
+              ApiVerticle api = new ApiVerticle(options, addresses, isLazy, secretClients);
               apis.add(api);
               return api;
             },

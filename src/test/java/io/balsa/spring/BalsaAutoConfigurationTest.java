@@ -253,8 +253,8 @@ class BalsaAutoConfigurationTest {
       quoteCharacter = '"',
       textBlock =
           """
-          balsa.client.pasword=secret     | balsa.client.pasword: unknown property, expected one of
-          balsa.client.password=secret    | must be set together with balsa.client.password
+          balsa.client.pasword=sesame     | balsa.client.pasword: unknown property, expected one of
+          balsa.client.password=sesame    | must be set together with balsa.client.password
           balsa.client.key-file=ann.key   | balsa.client.key-file: needs balsa.client.cert-file
           balsa.client.ssl.bundle=web     | balsa.client.ssl.bundle: found 'web', but there is no SslBundles
           balsa.client.request-timeout=0s | balsa.client.request-timeout: found '0s', expected a positive
@@ -270,6 +270,6 @@ class BalsaAutoConfigurationTest {
                 assertThat(context)
                     .getFailure()
                     .hasMessageContaining(message)
-                    .hasMessageNotContaining("secret"));
+                    .hasMessageNotContaining("sesame"));
   }
 }

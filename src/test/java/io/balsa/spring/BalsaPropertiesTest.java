@@ -10,6 +10,7 @@ import io.balsa.config.Flag;
 import io.balsa.config.MadeUpHost;
 import io.balsa.config.MemberConfig;
 import io.balsa.jdk.SettingsAccess;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -220,6 +221,24 @@ class BalsaPropertiesTest {
                  "requestTimeoutMillis": 3000, "trustedCaFile": "ca.pem", "certFile": "ann.pem",
                  "keyFile": "ann.key", "user": "ann", "password": "a, ${b} "}
                 """));
+  }
+
+  @Test
+  void passesTheSeedsAndTheSecretOfAClientOn() {
+    PropertySource<?> source =
+        variables(
+            Map.of(
+                "BALSA_CLIENT_SEEDS", "a, b:2381",
+                "BALSA_CLIENT_CLUSTERSECRET", "old,new",
+                "BALSA_CLIENT_CLUSTER_SECRET_FILE", "secret"));
+
+    assertThat(SettingsAccess.options(of(source).client()).toJson().getMap())
+        .containsEntry("seeds", JsonArray.of("a, b:2381"))
+        .containsEntry("clusterSecret", "old,new")
+        .containsEntry("clusterSecretFile", "secret");
+    assertThatThrownBy(() -> of(variables(Map.of("BALSA_CLIENT_SEEDS", ""))).client())
+        .hasMessageContaining("balsa.client.seeds")
+        .hasMessageContaining("is empty");
   }
 
   @Test

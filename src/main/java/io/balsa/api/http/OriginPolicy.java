@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import io.balsa.data.Endpoint;
 import io.balsa.port.ApiOptions;
+import io.balsa.port.InboundCall;
 import io.balsa.port.WebAccess;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
@@ -65,7 +66,7 @@ final class OriginPolicy implements Handler<RoutingContext> {
    * @throws ProblemException if the origin or the host is not allowed
    */
   void check(HttpServerRequest request) {
-    if (!web.hosts().contains(WebAccess.ALL)) {
+    if (!web.hosts().contains(WebAccess.ALL) && !InboundCall.hasClusterSecret(request)) {
       checkHost(host(request));
     }
     String origin = request.getHeader(ORIGIN);

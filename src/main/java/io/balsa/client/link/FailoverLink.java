@@ -193,8 +193,10 @@ public abstract class FailoverLink<C> extends RemoteLink {
     if (fault.leavesEndpoint()) {
       leave(endpoint);
     }
-    // The only endpoint may be a load balancer.
-    if (fault.isOfMember() && endpoints.count() == 1 && connection != null && mayReplace()) {
+    if (fault.isOfMember()
+        && endpoints.standsForSeveral(endpoint)
+        && connection != null
+        && mayReplace()) {
       retire(connection);
     }
   }

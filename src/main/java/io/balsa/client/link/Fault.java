@@ -9,6 +9,7 @@ import io.balsa.net.TlsFailure;
 import io.balsa.protocol.Problem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Why one attempt at a request brought no result.
@@ -209,6 +210,18 @@ public record Fault(
   /** Whether a member has answered that it cannot serve now, as one without a leader does. */
   boolean isOfMember() {
     return leavesEndpoint() && (certainty == Certainty.REFUSED || certainty == Certainty.UNKNOWN);
+  }
+
+  /** Whether nothing was sent because a handshake was refused. */
+  boolean isOfTls() {
+    return certainty == Certainty.NOT_SENT && TlsFailure.reason(cause).isPresent();
+  }
+
+  /** Whether nothing was sent because the time for a connection ran out. */
+  boolean isConnectTimeout() {
+    return certainty == Certainty.NOT_SENT
+        && kind.equals(ErrorKinds.UNREACHABLE)
+        && (cause == null || cause instanceof TimeoutException);
   }
 
   /** Whether something answered, but not as Balsa does. */

@@ -69,6 +69,7 @@ final class LeaderPreference {
 
   /** The client fails over from an endpoint: being the leader must not bring it straight back. */
   synchronized void left(Endpoint endpoint, long nowNanos) {
+    failedNanos.values().removeIf(failed -> nowNanos - failed >= AVOIDED_NANOS);
     failedNanos.put(endpoint, nowNanos);
     if (endpoint.equals(leader)) {
       leader = null;

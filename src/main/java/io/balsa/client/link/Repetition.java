@@ -153,7 +153,8 @@ public final class Repetition {
   }
 
   private void note(Fault fault) {
-    last = fault;
+    // The last attempt may have had too little time to be refused again.
+    last = last != null && last.isOfTls() && fault.isConnectTimeout() ? last : fault;
     if (fault.isUncertain()) {
       uncertain = fault;
     }

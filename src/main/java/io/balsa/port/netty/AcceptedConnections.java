@@ -1,9 +1,11 @@
 package io.balsa.port.netty;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.bootstrap.ServerBootstrapConfig;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.internal.VertxInternal;
@@ -34,7 +36,41 @@ final class AcceptedConnections {
         new OrderlyServer(
             new Bootstraps(internal, server -> acceptor.configure((ServerBootstrap) server)),
             options,
-            acceptor.listening));
+            acceptor.listening,
+            () -> acceptor.listening.forEach(port -> port.config().setAutoRead(true))));
+  }
+
+  /**
+   * A server that opens no port, whatever address it is told to listen on. Until it is closed, it
+   * takes connections from {@code clients} to the event loop of the caller.
+   *
+   * @param accept whether a connection may stay; called on that loop
+   */
+  static PortServer withoutPort(
+      Vertx vertx, HttpServerOptions options, SecretClients clients, Predicate<Channel> accept) {
+    VertxInternal internal = (VertxInternal) vertx;
+    EventLoop loop = internal.getOrCreateContext().nettyEventLoop();
+    Acceptor acceptor = new Acceptor(accept, HeapSockets.appliesTo(vertx));
+    ServerBootstrap[] built = new ServerBootstrap[1];
+    Bootstraps bootstraps =
+        new Bootstraps(
+            internal,
+            server -> {
+              built[0] = (ServerBootstrap) server;
+              acceptor.configure(built[0]);
+            },
+            /* hasPorts= */ false);
+    Runnable offer =
+        () -> {
+          ServerBootstrapConfig config = built[0].config();
+          SecretClients.Taker taker =
+              new SecretClients.Taker(
+                  loop, config.childOptions(), acceptor::admit, config.childHandler());
+          clients.add(taker);
+          acceptor.listening.get(0).closeFuture().addListener(closed -> clients.remove(taker));
+        };
+    return new PortServer(
+        internal, new OrderlyServer(bootstraps, options, acceptor.listening, offer));
   }
 
   /** Runs before the handler of Netty that assigns a new connection to an event loop. */
@@ -64,14 +100,19 @@ final class AcceptedConnections {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       Channel accepted = (Channel) message;
-      if (accept.test(accepted)) {
-        if (isOnHeap) {
-          PiecewiseWrites.install(accepted);
-        }
+      if (admit(accepted)) {
         context.fireChannelRead(accepted);
       } else {
         accepted.unsafe().closeForcibly();
       }
+    }
+
+    boolean admit(Channel accepted) {
+      boolean mayStay = accept.test(accepted);
+      if (mayStay && isOnHeap) {
+        PiecewiseWrites.install(accepted);
+      }
+      return mayStay;
     }
   }
 }

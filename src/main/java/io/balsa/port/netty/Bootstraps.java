@@ -1,6 +1,7 @@
 package io.balsa.port.netty;
 
 import io.netty.bootstrap.AbstractBootstrap;
+import io.netty.channel.ChannelFactory;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.VertxWrapper;
 import io.vertx.core.spi.transport.Transport;
@@ -15,6 +16,13 @@ final class Bootstraps extends VertxWrapper {
 
   /** Calls {@code configure} after Vert.x has set its own options. */
   Bootstraps(VertxInternal vertx, Consumer<AbstractBootstrap<?, ?>> configure) {
+    this(vertx, configure, /* hasPorts= */ true);
+  }
+
+  /**
+   * @param hasPorts false for servers that listen on {@link NoPort}
+   */
+  Bootstraps(VertxInternal vertx, Consumer<AbstractBootstrap<?, ?>> configure, boolean hasPorts) {
     super(vertx);
     this.transport =
         (Transport)
@@ -22,6 +30,9 @@ final class Bootstraps extends VertxWrapper {
                 Transport.class.getClassLoader(),
                 new Class<?>[] {Transport.class},
                 (proxy, method, arguments) -> {
+                  if (!hasPorts && method.getName().equals("serverChannelFactory")) {
+                    return (ChannelFactory<NoPort>) NoPort::new;
+                  }
                   Object result = invoke(vertx.transport(), method, arguments);
                   if (arguments != null
                       && arguments[arguments.length - 1] instanceof AbstractBootstrap<?, ?> last) {

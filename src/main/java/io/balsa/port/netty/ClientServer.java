@@ -66,6 +66,28 @@ public final class ClientServer {
         connected);
   }
 
+  /**
+   * The same for the clients that come to the peer port with the cluster secret. It takes them once
+   * it listens, on any address with port 0, and opens no port.
+   */
+  public static PortServer forSecretClients(
+      Vertx vertx,
+      SecretClients clients,
+      long streamsMax,
+      long idleMillis,
+      long stayMillis,
+      ConnectionMemory memory,
+      Handler<HttpConnection> connected) {
+    PortServer server =
+        AcceptedConnections.withoutPort(
+            vertx,
+            options(null, streamsMax, idleMillis),
+            clients,
+            channel ->
+                DescriptorReserve.PROCESS.hasRoom() && limit(channel, memory, true, stayMillis));
+    return handling(server, /* logsFailures= */ false, connected);
+  }
+
   static PortServer create(
       Vertx vertx,
       HttpServerOptions options,
@@ -79,8 +101,13 @@ public final class ClientServer {
             vertx,
             options,
             channel -> descriptors.hasRoom() && accept(channel, memory, secure, stayMillis));
+    return handling(server, /* logsFailures= */ !secure, connected); // Else REFUSED.watch does.
+  }
+
+  private static PortServer handling(
+      PortServer server, boolean logsFailures, Handler<HttpConnection> connected) {
     server
-        .exceptionHandler(secure ? logged -> {} : REFUSED) // By REFUSED.watch.
+        .exceptionHandler(logsFailures ? REFUSED : logged -> {})
         .invalidRequestHandler(ClientServer::refuseUndecodable)
         .connectionHandler(connection -> connected.handle(prepare(connection)));
     return server;
@@ -88,16 +115,24 @@ public final class ClientServer {
 
   private static boolean accept(
       Channel channel, ConnectionMemory memory, boolean secure, long stayMillis) {
-    if (!memory.tryAccept(channel, secure)) {
+    if (!limit(channel, memory, secure, stayMillis)) {
       return false;
     }
-    ReadShare.install(channel);
-    LastRequests.install(channel, stayMillis);
     if (secure) {
       REFUSED.watch(channel);
     } else {
       UpgradeOffers.install(channel);
     }
+    return true;
+  }
+
+  private static boolean limit(
+      Channel channel, ConnectionMemory memory, boolean secure, long stayMillis) {
+    if (!memory.tryAccept(channel, secure)) {
+      return false;
+    }
+    ReadShare.install(channel);
+    LastRequests.install(channel, stayMillis);
     return true;
   }
 

@@ -1,27 +1,48 @@
 package io.balsa.port.netty;
 
+import io.balsa.net.SecretCertificates;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 
-/** An HTTP server that tells TLS from plain text by the first byte of each connection. */
+/**
+ * An HTTP server that tells TLS from plain text by the first byte of each connection. It passes
+ * connections that ask for {@link SecretCertificates#CLIENT_SERVER_NAME} to {@link SecretClients}.
+ */
 public final class OptionalTlsServer {
   private static final byte HANDSHAKE_RECORD = 22; // RFC 8446 §5.1. No HTTP request begins so.
+  private static final byte MAJOR_VERSION = 3;
+  private static final int RECORD_HEAD_BYTES = 5;
+  private static final int RECORD_BYTES_MAX = 1 << 14;
+  private static final byte[] CLIENT_NAME =
+      SecretCertificates.CLIENT_SERVER_NAME.getBytes(StandardCharsets.US_ASCII);
 
   /** The owner's decisions. Called on event loops. */
   public interface Policy {
     /** A server's engine for one connection. */
     SSLEngine engine();
+
+    /** Whether an established session has proved the secret. */
+    boolean accepts(SSLSession session);
+
+    /** Takes the connections of clients. */
+    SecretClients clients();
 
     /**
      * Whether a connection in plain text may stay.
@@ -64,16 +85,7 @@ public final class OptionalTlsServer {
       Channel channel = context.channel();
       String host = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
       if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-        SslHandler tls = new SslHandler(policy.engine());
-        tls.handshakeFuture()
-            .addListener(
-                handshake -> {
-                  if (!handshake.isSuccess()) {
-                    policy.handshakeFailed(host, handshake.cause());
-                  }
-                });
-        context.pipeline().addAfter(context.name(), null, new QuietHandshake(tls));
-        context.pipeline().replace(this, null, tls);
+        decodeTls(context, bytes, host);
         return;
       }
       // This context lies below the HTTP/2 handler, which would wait for the open streams.
@@ -81,6 +93,73 @@ public final class OptionalTlsServer {
         context.pipeline().remove(this);
       } else {
         bytes.skipBytes(bytes.readableBytes());
+        context.close();
+      }
+    }
+
+    private void decodeTls(ChannelHandlerContext context, ByteBuf bytes, String host) {
+      if (isRecordIncomplete(bytes)) {
+        return;
+      }
+      // The name only routes the connection, so it needs no parser.
+      if (ByteBufUtil.indexOf(Unpooled.wrappedBuffer(CLIENT_NAME), bytes) >= 0) {
+        ByteBuf hello = bytes.readRetainedSlice(bytes.readableBytes());
+        policy.clients().take(context.channel(), hello, pipeline -> secureClient(pipeline, host));
+        return;
+      }
+      SslHandler tls = tls(host);
+      context.pipeline().addAfter(context.name(), null, new QuietHandshake(tls));
+      context.pipeline().replace(this, null, tls);
+    }
+
+    /** False also for what is no record, which the handshake then refuses. */
+    private static boolean isRecordIncomplete(ByteBuf bytes) {
+      if (bytes.readableBytes() < RECORD_HEAD_BYTES) {
+        return true;
+      }
+      int length = bytes.getUnsignedShort(bytes.readerIndex() + 3);
+      return bytes.getByte(bytes.readerIndex() + 1) == MAJOR_VERSION
+          && length <= RECORD_BYTES_MAX
+          && bytes.readableBytes() < RECORD_HEAD_BYTES + length;
+    }
+
+    private SslHandler tls(String host) {
+      SslHandler tls = new SslHandler(policy.engine());
+      tls.handshakeFuture()
+          .addListener(
+              handshake -> {
+                if (!handshake.isSuccess()) {
+                  policy.handshakeFailed(host, handshake.cause());
+                }
+              });
+      return tls;
+    }
+
+    private void secureClient(ChannelPipeline pipeline, String host) {
+      SslHandler tls = tls(host);
+      pipeline.addLast(tls, new QuietHandshake(tls), new ProofGate(tls, policy));
+    }
+  }
+
+  /** Lets the bytes of a client pass once its session has proved the secret. */
+  private static final class ProofGate extends ChannelInboundHandlerAdapter {
+    private final SslHandler tls;
+    private final Policy policy;
+
+    ProofGate(SslHandler tls, Policy policy) {
+      this.tls = tls;
+      this.policy = policy;
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for a close.
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      if (policy.accepts(tls.engine().getSession())) {
+        SecretClients.proved(context.channel());
+        context.pipeline().remove(this);
+        context.fireChannelRead(bytes);
+      } else {
+        ReferenceCountUtil.release(bytes);
         context.close();
       }
     }

@@ -23,11 +23,14 @@ import java.util.List;
 final class OrderlyServer extends TcpHttpServer {
   private final VertxInternal vertx;
   private final List<Channel> listening;
+  private final Runnable accept;
 
   /**
    * @param listening gets the port, which does not accept yet, if this is the server that binds it
+   * @param accept begins to accept connections
    */
-  OrderlyServer(VertxInternal vertx, HttpServerOptions options, List<Channel> listening) {
+  OrderlyServer(
+      VertxInternal vertx, HttpServerOptions options, List<Channel> listening, Runnable accept) {
     super(
         vertx,
         new HttpServerConfig(options),
@@ -37,12 +40,12 @@ final class OrderlyServer extends TcpHttpServer {
         false);
     this.vertx = vertx;
     this.listening = listening;
+    this.accept = accept;
   }
 
   @Override
   public synchronized Future<HttpServer> listen(ContextInternal context, SocketAddress address) {
-    return super.listen(context, address)
-        .andThen(ifSucceeded(bound -> listening.forEach(port -> port.config().setAutoRead(true))));
+    return super.listen(context, address).andThen(ifSucceeded(bound -> accept.run()));
   }
 
   @Override

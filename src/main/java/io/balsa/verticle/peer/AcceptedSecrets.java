@@ -1,6 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.ClusterVersion;
+import io.balsa.net.SecretCertificates;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -9,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * so may read other secrets from the same text. Those count until the cluster version rules that
  * release out. Any thread.
  */
-public final class AcceptedSecrets {
+public final class AcceptedSecrets implements SecretCertificates.Secrets {
   private final List<String> current;
   private final List<String> former;
   private final AtomicInteger clusterVersion = new AtomicInteger(ClusterVersion.FIRST);
@@ -38,22 +39,19 @@ public final class AcceptedSecrets {
     return mayNeedFormer() && clusterVersion.get() > ClusterVersion.FIRST;
   }
 
-  List<String> current() {
+  @Override
+  public List<String> current() {
     return current;
   }
 
-  /** The secret that a member of release 0.5.0 presents with the same settings. */
-  String firstFormer() {
+  @Override
+  public String firstFormer() {
     return (former.isEmpty() ? current : former).get(0);
   }
 
-  /**
-   * The former secrets that a peer may prove.
-   *
-   * @param provesBoth whether the peer has former secrets too. Members of a new cluster must not
-   *     meet by those, because they would lose each other once it is founded
-   */
-  List<String> former(boolean provesBoth) {
+  /** Members of a new cluster must not meet by those: they would lose each other once founded. */
+  @Override
+  public List<String> former(boolean provesBoth) {
     return (provesBoth ? needsFormer() : mayNeedFormer()) ? former : List.of();
   }
 }

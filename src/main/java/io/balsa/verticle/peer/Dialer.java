@@ -3,6 +3,7 @@ package io.balsa.verticle.peer;
 import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.net.HostLookup;
+import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
 import io.balsa.port.netty.HeapSockets;

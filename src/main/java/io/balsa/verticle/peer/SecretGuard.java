@@ -1,8 +1,10 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
 import io.balsa.port.netty.OptionalTlsServer;
+import io.balsa.port.netty.SecretClients;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -32,6 +34,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   private static final String NO_SECRET = "it speaks plain text, without the cluster secret";
 
   private final SecretCertificates certificates;
+  private final SecretClients clients = new SecretClients();
   private final Warnings warnings = new Warnings(LOG); // Guarded by this, as the next three.
   private final Set<Runnable> plainConnections = new HashSet<>();
   private Supplier<Future<?>> keepSeal = Future::succeededFuture;
@@ -150,6 +153,16 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   @Override
   public SSLEngine engine() {
     return certificates.serverEngine();
+  }
+
+  @Override
+  public boolean accepts(SSLSession session) {
+    return certificates.accepts(session);
+  }
+
+  @Override
+  public SecretClients clients() {
+    return clients;
   }
 
   @Override

@@ -25,9 +25,10 @@
  * client for every connection.
  *
  * <p>A cluster secret takes the place of the authority: see {@link
- * io.balsa.verticle.peer.SecretCertificates}. A member's one {@link
- * io.balsa.verticle.peer.SecretGuard} outlives its ports and transports, and knows whether plain
- * text is still allowed. {@link io.balsa.engine.membership.TlsTransition} decides when that ends.
+ * io.balsa.net.SecretCertificates}. A member's one {@link io.balsa.verticle.peer.SecretGuard}
+ * outlives its ports and transports, and knows whether plain text is still allowed. {@link
+ * io.balsa.engine.membership.TlsTransition} decides when that ends. Connections of clients leave
+ * the port before their handshake: see {@link io.balsa.port.netty.SecretClients}.
  *
  * <p>A lost stream is opened again immediately. If the connection is refused, the process at the
  * other end has ended, and raft is told: if it was the leader, an election starts without a

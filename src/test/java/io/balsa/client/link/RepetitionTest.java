@@ -9,7 +9,9 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Fault.Certainty;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +39,18 @@ class RepetitionTest {
     assertThat(repetition.after(refused(429, "too-many-requests"), START, random).failure())
         .isNull();
     assertThat(repetition.after(refused(503, "stopping"), START, random).failure()).isNull();
+  }
+
+  @Test
+  void aLastAttemptThatHadNoTimeDoesNotHideARefusedHandshake() {
+    Repetition repetition = of(Effect.WRITE, 1);
+    repetition.after(
+        Fault.notSent("another secret").because(new SSLHandshakeException("refused")),
+        START,
+        random);
+
+    assertThat(repetition.giveUp(Fault.notSent("7 ms").because(new TimeoutException())))
+        .hasMessageContaining("another secret");
   }
 
   @ParameterizedTest

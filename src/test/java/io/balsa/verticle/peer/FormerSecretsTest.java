@@ -2,6 +2,7 @@ package io.balsa.verticle.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.net.SecretCertificates;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -15,6 +15,7 @@ import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempVertx;
+import io.balsa.net.SecretCertificates;
 import io.balsa.wire.proto.DescribeRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -148,6 +148,11 @@ final class Batches {
     send(endpoint, calls, limitMillis, headers -> onHeaders.accept(endpoint, headers));
   }
 
+  /** Forgets all other endpoints. */
+  void retain(List<Endpoint> endpoints) {
+    supports.keySet().retainAll(endpoints);
+  }
+
   /** Sends an empty batch; {@code then} takes the headers if a member answers it. */
   void probe(Endpoint endpoint, Consumer<MultiMap> then) {
     send(endpoint, List.of(), PROBE_MILLIS, then)

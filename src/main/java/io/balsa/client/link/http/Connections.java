@@ -11,6 +11,7 @@ import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
 import io.balsa.net.HostLookup;
 import io.balsa.net.RefusedHandshakes;
+import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
 import io.balsa.port.netty.HeapSockets;
@@ -31,8 +32,11 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.SocketAddress;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -78,7 +82,9 @@ final class Connections {
   private final HttpClientAgent http1;
   private final CleartextVersions versions; // Null if HTTP/2 is not wanted.
   private final ClientCertificates certificates; // Null if the options name none.
+  private final SecretTls secret; // Null unless the endpoints are peer URLs.
   private final KeyProofs proofs; // Null if a user logs in.
+  private final Set<EndpointPool> draining = ConcurrentHashMap.newKeySet();
   private final HostLookup hosts;
   private final EndpointAddresses addresses;
   private final Traffic renewals;
@@ -92,6 +98,7 @@ final class Connections {
   /**
    * Connects when it is used.
    *
+   * @param seeds null unless the options have them
    * @param base the version of HTTP, the longest wait for a connection, and certificates that are
    *     no files
    * @param onSilence takes a connection whose peer is silent, and must {@link #retire} it
@@ -101,6 +108,7 @@ final class Connections {
   Connections(
       Vertx vertx,
       BalsaClientOptions options,
+      SeedOptions seeds,
       HttpClientOptions base,
       BiConsumer<Endpoint, HttpConnection> onSilence,
       Consumer<Endpoint> onClose) {
@@ -132,14 +140,19 @@ final class Connections {
             1,
             connection -> {});
     versions =
-        base.getProtocolVersion() == HttpVersion.HTTP_2
+        base.getProtocolVersion() == HttpVersion.HTTP_2 && seeds == null
             ? new CleartextVersions(vertx, connectMillis)
             : null;
     if (certificates != null) {
       certificates.start();
     }
     hosts = new HostLookup(vertx);
-    addresses = new EndpointAddresses(hosts::find, System::nanoTime);
+    addresses =
+        seeds == null
+            ? new EndpointAddresses(hosts::find, System::nanoTime)
+            : new EndpointAddresses(hosts::findUncached, System::nanoTime)
+                .startingAt(ThreadLocalRandom.current().nextInt());
+    secret = seeds == null ? null : new SecretTls(owner, seeds, this::use);
   }
 
   Traffic trafficOf(Effect effect) {
@@ -150,7 +163,7 @@ final class Connections {
     };
   }
 
-  /** Synchronized with {@link #close} and {@link #renew}, so that they miss no pool. */
+  /** Synchronized with {@link #close} and {@link #use}, so that they miss no pool. */
   private synchronized EndpointPool newPool(PoolKey key) {
     long openingMillis = connectMillis + ClientLimits.quietMillis(requestTimeoutMillis);
     return pools.computeIfAbsent(
@@ -232,12 +245,15 @@ final class Connections {
     LOG.debug("connection or stream failed reason=\"{}\"", Fault.reason(failure));
   }
 
-  private synchronized Future<?> renew(TlsMaterial pem) {
+  private Future<?> renew(TlsMaterial pem) {
+    proveKey(pem.keyManagers());
+    return use(TlsMaterial.client(pem.keyCert(), pem.trust()));
+  }
+
+  private synchronized Future<?> use(ClientSSLOptions tls) {
     if (isClosed) {
       return Future.succeededFuture();
     }
-    ClientSSLOptions tls = TlsMaterial.client(pem.keyCert(), pem.trust());
-    proveKey(pem.keyManagers());
     renewedTls = tls;
     return Future.join(
         Future.join(pools.values().stream().map(pool -> pool.renew(tls)).toList()),
@@ -263,9 +279,9 @@ final class Connections {
     RequestOptions request =
         new RequestOptions()
             .setMethod(ask.method())
-            .setHost(endpoint.urlHost())
+            .setHost(secret == null ? endpoint.urlHost() : SecretCertificates.CLIENT_SERVER_NAME)
             .setPort(endpoint.port())
-            .setSsl(endpoint.tls())
+            .setSsl(hasTls(endpoint))
             .setURI(target)
             .setHeaders(ask.headers())
             .setConnectTimeout(timeoutMillis);
@@ -274,7 +290,7 @@ final class Connections {
           .compose(address -> connect(traffic, endpoint, request.setServer(address)))
           .map(connected -> connected.exceptionHandler(Connections::broke))
           .map(connected -> endpoint.tls() && proofs != null ? proofs.addTo(connected) : connected)
-          .recover(failure -> Future.failedFuture(TlsFailure.ofConnecting(endpoint.tls(), failure)))
+          .recover(failure -> Future.failedFuture(explained(endpoint, failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure))
           .onFailure(unreachable -> addresses.forget(endpoint));
     } catch (IllegalStateException e) { // Closed.
@@ -282,8 +298,22 @@ final class Connections {
     }
   }
 
+  /** The peer port has TLS, though its URLs are http. */
+  boolean hasTls(Endpoint endpoint) {
+    return secret != null || endpoint.tls();
+  }
+
+  private Throwable explained(Endpoint endpoint, Throwable failure) {
+    return secret == null
+        ? TlsFailure.ofConnecting(endpoint.tls(), failure)
+        : SecretTls.explained(failure);
+  }
+
   /** The address to connect to, once the certificates for it are in use. */
   private Future<SocketAddress> find(Endpoint endpoint, long timeoutMillis) {
+    if (secret != null) {
+      return secret.ready().compose(none -> addresses.find(endpoint, timeoutMillis));
+    }
     return certificates == null || !endpoint.tls()
         ? addresses.find(endpoint, timeoutMillis)
         : certificates.ready().compose(none -> addresses.find(endpoint, timeoutMillis));
@@ -332,6 +362,18 @@ final class Connections {
     connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
   }
 
+  /** Gives up the connections to all other endpoints, once their requests have ended. */
+  synchronized void retain(List<Endpoint> endpoints) {
+    addresses.retain(endpoints);
+    for (PoolKey key : List.copyOf(pools.keySet())) {
+      if (!isClosed && !endpoints.contains(key.endpoint)) {
+        EndpointPool pool = pools.remove(key);
+        draining.add(pool);
+        pool.drain(requestTimeoutMillis).onComplete(done -> draining.remove(pool));
+      }
+    }
+  }
+
   Future<Void> close() {
     synchronized (this) {
       isClosed = true;
@@ -342,6 +384,7 @@ final class Connections {
     // Vert.x 5.2.3 closes the sockets, but never says so if a pool is just opening a connection.
     return Future.join(
             Future.join(pools.values().stream().map(EndpointPool::close).toList()),
+            Future.join(draining.stream().map(EndpointPool::close).toList()),
             http1.close(),
             versions == null ? Future.succeededFuture() : versions.close(),
             hosts.close())

@@ -80,6 +80,17 @@ final class EndpointAddresses {
     known.values().removeIf(each -> each.address().host().equals(silent.hostAddress()));
   }
 
+  /** Makes the first choice among a host's addresses random, so that clients spread. */
+  EndpointAddresses startingAt(int random) {
+    turn.set(random);
+    return this;
+  }
+
+  /** Forgets all other endpoints. */
+  void retain(List<Endpoint> endpoints) {
+    known.keySet().retainAll(endpoints);
+  }
+
   /** Has the endpoint looked up for the next request. */
   void forget(Endpoint endpoint) {
     known.remove(endpoint);

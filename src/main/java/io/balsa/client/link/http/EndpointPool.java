@@ -90,6 +90,11 @@ final class EndpointPool {
     return client.updateSSLOptions(tls);
   }
 
+  /** Closes the connections when their requests have ended, or after this time. */
+  synchronized Future<Void> drain(long millis) {
+    return client.shutdown(millis, TimeUnit.MILLISECONDS).eventually(this::close);
+  }
+
   Future<Void> close() {
     List<HttpClientAgent> all;
     synchronized (this) {

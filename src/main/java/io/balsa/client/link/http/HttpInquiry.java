@@ -129,7 +129,7 @@ public final class HttpInquiry implements Inquiry {
   }
 
   private Attempt<HttpAnswer> start(Endpoint member, Ask ask) {
-    long limitMillis = member.tls() ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
+    long limitMillis = link.connections.hasTls(member) ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
     return new AnswerAttempt<>(link.vertx, member, limitMillis, false, reply -> reply)
         .start(
             link.connections.request(Traffic.REQUEST, member, ask, ask.target(), limitMillis),

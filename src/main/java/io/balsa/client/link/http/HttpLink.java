@@ -26,6 +26,7 @@ import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
@@ -33,24 +34,29 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * A cluster over the network: its HTTP API at any of several endpoints. Calls about keys and
  * machines travel in {@link Batches}. Every write is sent as a POST, which proxies do not repeat.
+ * With seeds, the endpoints are the members' peer ports, and a {@link MemberFollower} adds to them.
  */
 public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;
   private static final long CLUSTER_ID_MILLIS = 2_000;
+  private static final long MEMBERS_MILLIS = 5_000;
 
   final Vertx vertx;
   final Connections connections;
   final Login login; // Null for nobody in particular.
   private final Batches batches; // Null if each call goes alone, to the current endpoint.
+  private final MemberFollower members; // Null if only the options name endpoints.
 
   /**
    * Connects when it is used.
@@ -76,18 +82,30 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       ClientLimits limits,
       HttpClientOptions base,
       boolean usesBatches) {
+    this(vertx, options, SeedOptions.of(options), limits, base, usesBatches);
+  }
+
+  private HttpLink(
+      Vertx vertx,
+      BalsaClientOptions options,
+      SeedOptions seeds,
+      ClientLimits limits,
+      HttpClientOptions base,
+      boolean usesBatches) {
     super(
         () -> VertxScheduler.current(vertx),
         options.getRequestTimeoutMillis(),
         limits,
-        Endpoints.of(options.getEndpoints(), ClientCertificates.areNamedIn(options)),
+        seeds == null
+            ? Endpoints.of(options.getEndpoints(), ClientCertificates.areNamedIn(options))
+            : Endpoints.ofSeeds(seeds.seeds()),
         options.getUser() != null);
     this.vertx = vertx;
     if (requestTimeoutMillis < 1) {
       throw new IllegalArgumentException(
           "requestTimeoutMillis: found " + requestTimeoutMillis + ", expected 1 or more");
     }
-    connections = new Connections(vertx, options, base, this::onSilence, this::disconnected);
+    connections = new Connections(vertx, options, seeds, base, this::onSilence, this::onClose);
     login = Login.of(vertx, connections, options);
     batches =
         usesBatches
@@ -97,6 +115,33 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
                     request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
                 this::noteLeadership)
             : null;
+    // A command, which uses no batches, ends too soon to follow the members.
+    members = seeds == null || !usesBatches ? null : follow(seeds.seeds());
+  }
+
+  private MemberFollower follow(List<Endpoint> seeds) {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    endpoints.use(seeds.get(random.nextInt(seeds.size())));
+    return new MemberFollower(
+        endpoints,
+        this::askMembers,
+        all -> {
+          connections.retain(all);
+          batches.retain(all);
+        },
+        System::nanoTime,
+        random.nextInt());
+  }
+
+  private Future<JsonObject> askMembers(Endpoint endpoint) {
+    LinkCall<Membership> call = LinkCalls.members();
+    JsonObject document = call.remote().document().get();
+    Ask ask = HttpForm.ask(call, document);
+    return attempt(endpoint, MEMBERS_MILLIS, false, HttpForm.reader(call.kind(), document))
+        .start(
+            connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), MEMBERS_MILLIS),
+            ask.body())
+        .outcome();
   }
 
   @Override
@@ -303,16 +348,38 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     connections.retire(connection);
   }
 
+  private void onClose(Endpoint endpoint) {
+    disconnected(endpoint);
+    if (members != null) {
+      members.doubt(endpoint);
+    }
+  }
+
+  private Future<Void> onCaller(Future<Void> shared) {
+    if (shared.succeeded()) {
+      return shared;
+    }
+    Promise<Void> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    shared.onComplete(here);
+    return here.future();
+  }
+
   private void onSilence(Endpoint endpoint, HttpConnection connection) {
     silent(endpoint, connection);
+    if (members != null) {
+      members.doubt(endpoint);
+    }
     if (login != null) {
       login.abandon(endpoint, connection);
     }
   }
 
-  /** Takes the headers of an answer. Only members since 0.3.0 say there whether they lead. */
+  /**
+   * Takes the headers of an answer. Only members since 0.3.0 say there whether they lead. Clients
+   * with seeds stay spread over the members: they may be too many for the leader.
+   */
   private void noteLeadership(Endpoint endpoint, MultiMap headers) {
-    if (batches != null && headers.contains(BatchJson.LEADER_HEADER)) {
+    if (batches != null && members == null && headers.contains(BatchJson.LEADER_HEADER)) {
       answeredWrite(endpoint, isLeader(headers));
     }
   }
@@ -379,6 +446,14 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   /** A request that can be sent, with the token of the user if there is one. */
   private Future<HttpClientRequest> request(
       Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
+    if (members != null) {
+      Future<Void> admitted = members.admit(endpoint);
+      // A late renewal loses its lease, and one that reaches another cluster renews nothing.
+      if (traffic != Traffic.RENEWAL) {
+        return onCaller(admitted)
+            .compose(none -> connections.request(traffic, endpoint, ask, target, limitMillis));
+      }
+    }
     if (login == null) {
       return connections.request(traffic, endpoint, ask, target, limitMillis);
     }

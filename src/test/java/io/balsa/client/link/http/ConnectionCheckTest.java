@@ -43,6 +43,7 @@ class ConnectionCheckTest {
         new Connections(
             vertx,
             options,
+            /* seeds= */ null,
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false),

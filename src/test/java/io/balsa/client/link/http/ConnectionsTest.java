@@ -32,6 +32,7 @@ class ConnectionsTest {
         new Connections(
             neverConfirming(VertxInternal.class, (VertxInternal) vertx),
             new BalsaClientOptions(),
+            /* seeds= */ null,
             new HttpClientOptions(),
             (endpoint, silent) -> {},
             endpoint -> {});

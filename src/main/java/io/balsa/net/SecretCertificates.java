@@ -1,9 +1,8 @@
-package io.balsa.verticle.peer;
+package io.balsa.net;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.net.SingleKeyManager;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.ByteArrayInputStream;
@@ -34,7 +33,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Mutual TLS 1.3 from a shared secret. A member draws a P-256 key, and signs its own certificate.
+ * Mutual TLS 1.3 from a shared secret. Each end draws a P-256 key, and signs its own certificate.
  * The subject is the HMAC-SHA256 of a label and the public key, under the secret. The other end
  * recomputes it, and TLS proves possession of the private key. Any thread.
  *
@@ -42,9 +41,12 @@ import javax.security.auth.x500.X500Principal;
  * 0.5.0 reads another secret from the member's settings: that release checks only the subject, so
  * the subject is under its secret. No other field counts.
  */
-final class SecretCertificates {
-  static final String PROTOCOL = "TLSv1.3";
-  static final String OTHER_SECRET = "it presents another cluster secret";
+public final class SecretCertificates {
+  public static final String PROTOCOL = "TLSv1.3";
+  public static final String OTHER_SECRET = "it presents another cluster secret";
+
+  /** The server name (SNI) by which a client, unlike a member, opens its handshake. */
+  public static final String CLIENT_SERVER_NAME = "clients.balsa.invalid";
 
   // All releases must compute the same subject.
   private static final byte[] LABEL = "balsa peer key v1\0".getBytes(US_ASCII);
@@ -57,13 +59,29 @@ final class SecretCertificates {
   private static final int GENERALIZED_TIME = 0x18;
   private static final int SEQUENCE = 0x30;
 
-  private final AcceptedSecrets secrets;
+  private final Secrets secrets;
   private final KeyCertOptions key;
   private final TrustOptions trust;
   private final SSLContext server;
 
+  /** The secrets of a member or a client. */
+  public interface Secrets {
+    /** The first is presented, and all are accepted. */
+    List<String> current();
+
+    /** The secret that a member of release 0.5.0 presents with the same settings. */
+    String firstFormer();
+
+    /**
+     * The secrets that a peer may prove, as release 0.5.0 reads them.
+     *
+     * @param provesBoth whether the peer has such secrets too
+     */
+    List<String> former(boolean provesBoth);
+  }
+
   /** Draws the key, which takes too long for an event loop. */
-  SecretCertificates(AcceptedSecrets secrets) throws GeneralSecurityException {
+  public SecretCertificates(Secrets secrets) throws GeneralSecurityException {
     this.secrets = secrets;
     KeyPair pair = newKey();
     String subject = subject(secrets.firstFormer(), pair.getPublic());
@@ -76,15 +94,15 @@ final class SecretCertificates {
     server.init(keys.getKeyManagers(), new TrustManager[] {verifier}, null);
   }
 
-  KeyCertOptions key() {
+  public KeyCertOptions key() {
     return key;
   }
 
-  TrustOptions trust() {
+  public TrustOptions trust() {
     return trust;
   }
 
-  SSLEngine serverEngine() {
+  public SSLEngine serverEngine() {
     SSLEngine engine = server.createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = engine.getSSLParameters();
@@ -96,7 +114,7 @@ final class SecretCertificates {
   }
 
   /** Checks an established session again: a resumed one has not passed the trust manager. */
-  boolean accepts(SSLSession session) {
+  public boolean accepts(SSLSession session) {
     try {
       return accepts((X509Certificate) session.getPeerCertificates()[0]);
     } catch (SSLPeerUnverifiedException e) {
@@ -121,13 +139,13 @@ final class SecretCertificates {
         .anyMatch(expected -> MessageDigest.isEqual(expected, shown));
   }
 
-  static KeyPair newKey() throws GeneralSecurityException {
+  public static KeyPair newKey() throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));
     return generator.generateKeyPair();
   }
 
-  static String subject(String secret, PublicKey key) {
+  public static String subject(String secret, PublicKey key) {
     try {
       Mac mac = Mac.getInstance(HMAC);
       mac.init(new SecretKeySpec(secret.getBytes(UTF_8), HMAC));
@@ -139,7 +157,7 @@ final class SecretCertificates {
   }
 
   /** A self-signed certificate of version 1 that never expires (RFC 5280 §4.1). */
-  static X509Certificate certificate(KeyPair pair, String subject, String issuer)
+  public static X509Certificate certificate(KeyPair pair, String subject, String issuer)
       throws GeneralSecurityException {
     byte[] signed =
         der(
@@ -183,7 +201,7 @@ final class SecretCertificates {
     return value.toByteArray();
   }
 
-  static KeyManagerFactory keys(KeyPair pair, X509Certificate certificate) {
+  public static KeyManagerFactory keys(KeyPair pair, X509Certificate certificate) {
     return SingleKeyManager.factory(pair.getPrivate(), List.of(certificate));
   }
 

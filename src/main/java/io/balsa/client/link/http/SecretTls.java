@@ -1,0 +1,74 @@
+package io.balsa.client.link.http;
+
+import io.balsa.net.SecretCertificates;
+import io.balsa.net.TlsFailure;
+import io.balsa.net.TlsMaterial;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.ClientSSLOptions;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.Set;
+import java.util.function.Function;
+import javax.net.ssl.SSLHandshakeException;
+
+/** The TLS by which a client and a member prove the cluster secret to each other. Any thread. */
+final class SecretTls {
+  private final ContextInternal owner;
+  private final Future<?> inUse;
+
+  /**
+   * Begins to draw the client's key.
+   *
+   * @param use takes the options for all connections
+   */
+  SecretTls(
+      ContextInternal owner,
+      SecretCertificates.Secrets secrets,
+      Function<ClientSSLOptions, Future<?>> use) {
+    this.owner = owner;
+    // The application's workers may all be waiting for this client.
+    this.inUse = owner.executeBlockingInternal(() -> options(secrets)).compose(use::apply);
+  }
+
+  private static ClientSSLOptions options(SecretCertificates.Secrets secrets)
+      throws GeneralSecurityException {
+    SecretCertificates own = new SecretCertificates(secrets);
+    return TlsMaterial.client(own.key(), own.trust())
+        .setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL));
+  }
+
+  /** Completes on the caller's context when the options are in use. */
+  Future<?> ready() {
+    if (inUse.succeeded()) {
+      return Future.succeededFuture();
+    }
+    Promise<Object> here = owner.owner().getOrCreateContext().promise();
+    inUse.onComplete(here::succeed, here::fail);
+    return here.future();
+  }
+
+  /** A failure to connect, in terms of the secret. */
+  static Throwable explained(Throwable failure) {
+    if (failure instanceof SSLHandshakeException && !isOfTls(failure.getCause())) {
+      // Vert.x reports a connection that is lost during the handshake as a failure of TLS.
+      return new IOException(
+          "closed before the handshake: it is starting or stopping", failure.getCause());
+    }
+    if (TlsFailure.mayBeClosingPort(failure)) {
+      return new SSLHandshakeException(
+          "it does not accept this client's cluster secret, or is stopping");
+    }
+    return TlsFailure.reason(failure)
+        .filter(reason -> !reason.contains(SecretCertificates.OTHER_SECRET))
+        .<Throwable>map(
+            reason ->
+                new SSLHandshakeException("it is no peer port with a cluster secret: " + reason))
+        .orElse(failure);
+  }
+
+  private static boolean isOfTls(Throwable cause) {
+    return cause == null || TlsFailure.reason(cause).isPresent();
+  }
+}

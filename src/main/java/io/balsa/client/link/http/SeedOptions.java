@@ -1,0 +1,76 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.config.BadSettingException;
+import io.balsa.config.SeedAccess;
+import io.balsa.config.Setting;
+import io.balsa.data.Endpoint;
+import io.balsa.net.SecretCertificates;
+import java.util.List;
+import java.util.Optional;
+
+/** The options of a client that reaches the members on their peer port. */
+record SeedOptions(SeedAccess access) implements SecretCertificates.Secrets {
+  /**
+   * Null if the client uses endpoints.
+   *
+   * @throws IllegalArgumentException naming the option that breaks a rule
+   */
+  static SeedOptions of(BalsaClientOptions options) {
+    Optional<Setting> secret = setting("clusterSecret", options.getClusterSecret());
+    Optional<Setting> file = setting("clusterSecretFile", options.getClusterSecretFile());
+    if (options.getSeeds() == null) {
+      if (secret.isPresent() || file.isPresent()) {
+        throw new IllegalArgumentException(
+            secret.or(() -> file).get().origin()
+                + ": needs seeds, because only the members' peer port takes it");
+      }
+      return null;
+    }
+    refuseIf(!options.getEndpoints().equals(List.of(BalsaClientOptions.ENDPOINT)), "endpoints");
+    refuseIf(options.getUser() != null, "a user");
+    refuseIf(ClientCertificates.areNamedIn(options), "certificates");
+    try {
+      return new SeedOptions(
+          SeedAccess.read(
+              new Setting("seeds", String.join(",", options.getSeeds()), true),
+              secret,
+              file,
+              "clusterSecret or clusterSecretFile"));
+    } catch (BadSettingException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private static Optional<Setting> setting(String name, String value) {
+    return Optional.ofNullable(value).map(text -> new Setting(name, text, true));
+  }
+
+  private static void refuseIf(boolean isGiven, String other) {
+    if (isGiven) {
+      throw new IllegalArgumentException(
+          "seeds: cannot be combined with "
+              + other
+              + ": the cluster secret takes the place of client URLs, certificates and users");
+    }
+  }
+
+  List<Endpoint> seeds() {
+    return access.seeds();
+  }
+
+  @Override
+  public List<String> current() {
+    return access.secrets();
+  }
+
+  @Override
+  public String firstFormer() {
+    return current().get(0);
+  }
+
+  @Override
+  public List<String> former(boolean provesBoth) {
+    return List.of(); // Release 0.5.0 serves no client on its peer port.
+  }
+}

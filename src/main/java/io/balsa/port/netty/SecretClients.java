@@ -1,0 +1,111 @@
+package io.balsa.port.netty;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Moves the connections of clients from a member's peer port to the event loops of its client port,
+ * before their TLS handshake. So they fall under that port's limits, and the raft loop spends only
+ * one read on each. Any thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for a close.
+public final class SecretClients {
+  private static final AttributeKey<Boolean> PROVED = AttributeKey.valueOf("balsa.secret");
+
+  private final List<Taker> takers = new CopyOnWriteArrayList<>();
+  private final AtomicInteger turn = new AtomicInteger();
+
+  /**
+   * A server without a port, on one event loop.
+   *
+   * @param accept whether a connection may stay
+   * @param initializer gives a connection to Vert.x
+   */
+  record Taker(
+      EventLoop loop,
+      Map<ChannelOption<?>, Object> options,
+      Predicate<Channel> accept,
+      ChannelHandler initializer) {}
+
+  /** Whether the connection of a request has proved the cluster secret. */
+  public static boolean hasProved(HttpServerRequest request) {
+    return request.connection() instanceof ConnectionBase base && base.channel().hasAttr(PROVED);
+  }
+
+  /** Call this when the connection's handshake has proved the secret. */
+  static void proved(Channel channel) {
+    channel.attr(PROVED).set(true);
+  }
+
+  void add(Taker taker) {
+    takers.add(taker);
+  }
+
+  void remove(Taker taker) {
+    takers.remove(taker);
+  }
+
+  /**
+   * Takes a connection from its server, or closes it while no client is served. On its event loop.
+   *
+   * @param hello the bytes that were read, which this releases
+   * @param secure adds the {@link SslHandler} to the new pipeline
+   */
+  void take(Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
+    List<Taker> now = List.copyOf(takers);
+    if (now.isEmpty()) {
+      hello.release();
+      channel.close();
+      return;
+    }
+    Taker taker = now.get(Math.floorMod(turn.getAndIncrement(), now.size()));
+    channel.config().setAutoRead(false);
+    while (channel.pipeline().last() != null) {
+      channel.pipeline().removeLast();
+    }
+    channel
+        .deregister()
+        .addListener(
+            left ->
+                taker
+                    .loop()
+                    .register(channel)
+                    .addListener(
+                        arrived -> {
+                          if (arrived.isSuccess() && takers.contains(taker)) {
+                            serve(taker, channel, hello, secure);
+                          } else {
+                            hello.release();
+                            channel.close();
+                          }
+                        }));
+  }
+
+  private static void serve(
+      Taker taker, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
+    channel.config().setOptions(taker.options());
+    if (!channel.isActive() || !taker.accept().test(channel)) {
+      hello.release();
+      channel.close();
+      return;
+    }
+    secure.accept(channel.pipeline());
+    channel.pipeline().addLast(taker.initializer());
+    channel.pipeline().fireChannelRead(hello).fireChannelReadComplete();
+    channel.config().setAutoRead(true);
+  }
+}
