@@ -1,0 +1,132 @@
+package io.balsa.cluster;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.JobOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Many clients with the secret, and a few members without a client port. */
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+class FleetClientsTest {
+  private static final int CLIENTS = Integer.getInteger("fleet.clients", 300);
+  private static final int JOBS = 10;
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  private final List<BalsaClient> clients = new ArrayList<>();
+  private EmbeddedFleet fleet;
+  // With a thread each, the clients would take the cores from the members.
+  private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+  @TempDir Path directory;
+
+  @AfterEach
+  void close() {
+    try {
+      await(Future.join(clients.stream().map(BalsaClient::close).toList()), LIMIT);
+    } finally {
+      fleet.close();
+      await(vertx.close());
+    }
+  }
+
+  private void deploy(int members) {
+    fleet =
+        new EmbeddedFleet(
+            directory, it -> it.set("max-voters", members).set("min-instances", members));
+    fleet.add(members);
+  }
+
+  private BalsaClient connect() {
+    BalsaClient client =
+        BalsaClient.create(
+            vertx,
+            new BalsaClientOptions()
+                .setSeeds(List.of(fleet.seeds()))
+                .setClusterSecret(EmbeddedFleet.SECRET));
+    clients.add(client);
+    return client;
+  }
+
+  @Test
+  void loseNoLockAndRunTheirJobsThroughARolloutOfFiveMembers() {
+    deploy(5);
+    List<Throwable> losses = new CopyOnWriteArrayList<>();
+    Map<String, Long> lastPeriods = new ConcurrentHashMap<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      BalsaClient client = connect();
+      String job = "job-" + i % JOBS;
+      await(client.lock("of-" + i), LIMIT).ended().onFailure(losses::add);
+      client
+          .job(job, new JobOptions().setPeriodMillis(5_000))
+          .schedule(
+              run -> {
+                lastPeriods.merge(job, run.periodStartMillis(), Math::max);
+                return Future.succeededFuture();
+              });
+    }
+
+    for (int i = 0; i < 5; i++) {
+      fleet.add(1);
+      fleet.stopOldest();
+      // After the last stop, for longer than a lease lasts without a renewal.
+      long later = System.currentTimeMillis() + (i < 4 ? 0 : 11_000);
+      until(
+          "each job has run again",
+          LIMIT,
+          () -> lastPeriods.values().stream().filter(start -> start > later).count() == JOBS);
+    }
+
+    assertThat(losses).isEmpty();
+    assertThat(fleet.members().get(0).list("balsa/lock/")).hasSize(CLIENTS);
+  }
+
+  @Test
+  void aFloodOfCallsCausesNoElection() {
+    deploy(3);
+    long term = fleet.members().get(0).status().term();
+    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicInteger applied = new AtomicInteger();
+    for (int i = 0; i < 20; i++) {
+      BalsaClient client = connect();
+      await(client.put("k", "v"), LIMIT);
+      vertx.runOnContext(
+          none -> IntStream.range(0, 1_000).forEach(call -> flood(client, applied, isOver)));
+    }
+
+    until("many writes are applied", LIMIT, () -> applied.get() > 200_000);
+    isOver.set(true);
+
+    assertThat(fleet.members()).allMatch(member -> member.status().term() == term);
+  }
+
+  private void flood(BalsaClient client, AtomicInteger applied, AtomicBoolean isOver) {
+    if (!isOver.get()) {
+      client
+          .put("k", "v")
+          .onSuccess(done -> applied.incrementAndGet())
+          .onComplete(done -> vertx.runOnContext(none -> flood(client, applied, isOver)));
+    }
+  }
+}
