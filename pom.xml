@@ -26,6 +26,12 @@
   </scm>
 
   <properties>
+    <!-- What only the project's owner can supply for Maven Central: these three, and above a groupId
+         whose namespace the owner has verified there. Both artifacts take them from here. -->
+    <release.url/>
+    <release.scm/>
+    <release.developer/>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
@@ -57,15 +63,9 @@
     <libraries.skip>false</libraries.skip>
     <archive.skip>false</archive.skip>
     <maven.test.skip>false</maven.test.skip>
-    <!-- When the sources and Javadoc jars are built: only for those who install or publish them. -->
-    <documentation.phase>install</documentation.phase>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
     <deploy.id>balsa</deploy.id>
-    <!-- Maven Central requires these; profile release must be given them. -->
-    <release.url/>
-    <release.scm/>
-    <release.developer/>
     <!-- Not run by mvn verify: see src/test/suites. -->
     <excludedGroups>extended,slow</excludedGroups>
     <!-- Heap of the unit tests; the state explorer needs more. -->
@@ -857,12 +857,44 @@
         <version>3.5.0</version>
       </plugin>
       <plugin>
+        <!-- Maven Central reads the POM without resolving its properties. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>deploy</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>ossrh</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- See profile signed. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-gpg-plugin</artifactId>
+        <version>3.2.8</version>
+      </plugin>
+      <plugin>
+        <!-- After the two plugins above. A default execution runs first. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
         <version>3.2.0</version>
         <executions>
           <execution>
             <id>default-deploy</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>plain</id>
+            <goals>
+              <goal>deploy</goal>
+            </goals>
             <configuration>
               <altDeploymentRepository>${deploy.id}::${deploy.url}</altDeploymentRepository>
             </configuration>
@@ -981,7 +1013,7 @@
         <version>3.4.0</version>
         <executions>
           <execution>
-            <phase>${documentation.phase}</phase>
+            <phase>install</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -989,7 +1021,7 @@
           <execution>
             <!-- The other classes of the shaded jar have other names than their sources. -->
             <id>shaded</id>
-            <phase>${documentation.phase}</phase>
+            <phase>install</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -1033,7 +1065,7 @@
         <executions>
           <execution>
             <id>plain</id>
-            <phase>${documentation.phase}</phase>
+            <phase>install</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -1063,7 +1095,7 @@
           </execution>
           <execution>
             <id>shaded</id>
-            <phase>${documentation.phase}</phase>
+            <phase>install</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -1077,7 +1109,7 @@
           </execution>
           <execution>
             <id>testkit</id>
-            <phase>${documentation.phase}</phase>
+            <phase>install</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -1371,6 +1403,7 @@
                 </javac>
                 <java classname="io.balsa.build.Inventory" classpath="${project.build.directory}/build-classes" fork="true" failonerror="true">
                   <arg file="${project.build.directory}/balsa.cdx.json"/>
+                  <arg value="${project.groupId}"/>
                   <arg value="${project.version}"/>
                   <arg file="${project.build.directory}/licenses/THIRD-PARTY.txt"/>
                 </java>
@@ -1448,6 +1481,7 @@
                   <arg pathref="maven.runtime.classpath"/>
                   <arg file="${project.build.directory}/${project.build.finalName}-testkit.jar"/>
                   <arg file="${shaded.name}-testkit.jar"/>
+                  <arg value="${project.groupId}"/>
                 </java>
                 <copy file="src/main/build/shaded-pom.xml" tofile="${shaded.directory}/pom.xml" encoding="UTF-8" overwrite="true">
                   <filterchain>
@@ -1569,11 +1603,13 @@
       </properties>
     </profile>
     <profile>
-      <!-- Signs both artifacts, and writes the values that Maven Central requires into their POMs. -->
-      <id>release</id>
-      <properties>
-        <documentation.phase>pre-integration-test</documentation.phase> <!-- Before signing. -->
-      </properties>
+      <!-- With -Dgpg.keyname=KEY, mvn deploy signs both artifacts, and insists on the owner's values. -->
+      <id>signed</id>
+      <activation>
+        <property>
+          <name>gpg.keyname</name>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>
@@ -1591,17 +1627,17 @@
                     <requireProperty>
                       <property>release.url</property>
                       <regex>https?://.+</regex>
-                      <regexMessage>pass -Drelease.url=URL, the project's home page</regexMessage>
+                      <regexMessage>set release.url in pom.xml to the project's home page</regexMessage>
                     </requireProperty>
                     <requireProperty>
                       <property>release.scm</property>
                       <regex>scm:.+</regex>
-                      <regexMessage>pass -Drelease.scm=scm:git:URL, the repository</regexMessage>
+                      <regexMessage>set release.scm in pom.xml to the repository, as scm:git:URL</regexMessage>
                     </requireProperty>
                     <requireProperty>
                       <property>release.developer</property>
                       <regex>[^&lt;&amp;]+</regex>
-                      <regexMessage>pass -Drelease.developer=NAME, without &lt; or &amp;</regexMessage>
+                      <regexMessage>set release.developer in pom.xml to a name without &lt; or &amp;</regexMessage>
                     </requireProperty>
                   </rules>
                 </configuration>
@@ -1609,30 +1645,12 @@
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.8.0</version>
-            <executions>
-              <execution>
-                <phase>process-resources</phase>
-                <goals>
-                  <goal>flatten</goal>
-                </goals>
-                <configuration>
-                  <flattenMode>ossrh</flattenMode>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
             <executions>
               <execution>
                 <id>plain</id>
-                <phase>verify</phase>
+                <phase>deploy</phase>
                 <goals>
                   <goal>sign</goal>
                 </goals>

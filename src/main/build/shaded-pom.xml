@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <groupId>io.balsa</groupId>
+  <groupId>${project.groupId}</groupId>
   <artifactId>balsa-shaded</artifactId>
   <version>${project.version}</version>
   <name>Balsa, shaded</name>

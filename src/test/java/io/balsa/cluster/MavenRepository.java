@@ -28,13 +28,19 @@ record MavenRepository(Path directory) {
 
   /** With what the manual's {@code mvn install} installs, which builds a copy of the sources. */
   static MavenRepository withInstalledArtifacts(Path parent) throws IOException {
+    MavenProject clone = copyOfSources(parent);
+    clone.maven("-DskipTests", "install");
+    return clone.repository();
+  }
+
+  /** A copy of Balsa's sources, with a repository that has none of its artifacts. */
+  static MavenProject copyOfSources(Path parent) throws IOException {
     MavenRepository repository = withoutBalsa(parent);
     Path clone = Files.createDirectories(parent.resolve("balsa"));
     for (String path : List.of("pom.xml", ".mvn", "LICENSE", "src")) {
       Servers.copyAll(Path.of(path), clone.resolve(path));
     }
-    new MavenProject(clone, repository).maven("-DskipTests", "install");
-    return repository;
+    return new MavenProject(clone, repository);
   }
 
   private static MavenRepository withoutBalsa(Path parent) throws IOException {

@@ -42,11 +42,14 @@ public final class Inventory {
 
   private Inventory() {}
 
-  /** Writes the server's SBOM. Takes that file, the version, and its {@code THIRD-PARTY.txt}. */
+  /**
+   * Writes the server's SBOM. Takes that file, its group and version, and its {@code
+   * THIRD-PARTY.txt}.
+   */
   public static void main(String[] arguments) throws IOException {
-    List<Artifact> libraries = libraries(Files.readString(Path.of(arguments[2])));
+    List<Artifact> libraries = libraries(Files.readString(Path.of(arguments[3])));
     Files.write(
-        Path.of(arguments[0]), sbom(new Artifact("io.balsa", "balsa", arguments[1]), libraries));
+        Path.of(arguments[0]), sbom(new Artifact(arguments[1], "balsa", arguments[2]), libraries));
   }
 
   /**
@@ -54,8 +57,8 @@ public final class Inventory {
    *
    * @param thirdParty its {@code THIRD-PARTY.txt}
    */
-  static Map<String, byte[]> of(String version, String thirdParty) {
-    Artifact self = new Artifact("io.balsa", "balsa-shaded", version);
+  static Map<String, byte[]> of(String group, String version, String thirdParty) {
+    Artifact self = new Artifact(group, "balsa-shaded", version);
     List<Artifact> artifacts = new ArrayList<>(libraries(thirdParty));
     Map<String, byte[]> files = new TreeMap<>();
     files.put("META-INF/sbom/balsa-shaded.cdx.json", sbom(self, artifacts));

@@ -42,8 +42,8 @@ public final class ShadedJar {
 
   /**
    * Takes the jar to write, the version, the time of its entries, the {@code THIRD-PARTY.txt} of
-   * {@code balsa.jar}, Balsa's plain jar, the class path of its libraries, the plain test kit, and
-   * the shaded kit to write.
+   * {@code balsa.jar}, Balsa's plain jar, the class path of its libraries, the plain test kit, the
+   * shaded kit to write, and the group.
    */
   public static void main(String[] arguments) throws IOException {
     Path target = Path.of(arguments[0]);
@@ -61,7 +61,7 @@ public final class ShadedJar {
     List<Library> all = new ArrayList<>(libraries);
     all.add(balsa);
     Classes classes = new Classes(all);
-    write(target, content(classes, balsa, libraries, version, thirdParty), time);
+    write(target, content(classes, balsa, libraries, arguments[8], version, thirdParty), time);
     long bytes = Files.size(target);
     if (bytes > BYTES_MAX) {
       Files.delete(target);
@@ -71,7 +71,12 @@ public final class ShadedJar {
   }
 
   private static Map<String, byte[]> content(
-      Classes classes, Library balsa, List<Library> libraries, String version, String thirdParty) {
+      Classes classes,
+      Library balsa,
+      List<Library> libraries,
+      String group,
+      String version,
+      String thirdParty) {
     Map<String, byte[]> files = new LinkedHashMap<>();
     String manifest =
         "Manifest-Version: 1.0\r\nImplementation-Title: Balsa\r\nImplementation-Version: "
@@ -96,7 +101,7 @@ public final class ShadedJar {
       }
     }
     files.putAll(Notices.of(balsa, bundled, thirdParty));
-    files.putAll(Inventory.of(version, new String(files.get(Notices.THIRD_PARTY), UTF_8)));
+    files.putAll(Inventory.of(group, version, new String(files.get(Notices.THIRD_PARTY), UTF_8)));
     files.put("module-info.class", Descriptor.of(classes, files.keySet(), libraries, version));
     return files;
   }
