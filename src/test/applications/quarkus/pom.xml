@@ -27,6 +27,10 @@
       <artifactId>quarkus-rest</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-smallrye-health</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-shaded</artifactId>
       <version>0.6.0</version>
