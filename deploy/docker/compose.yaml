@@ -22,7 +22,7 @@ x-member: &member
     start_period: 60s
   restart: unless-stopped
   stop_grace_period: 45s
-  mem_limit: 3200m
+  mem_limit: 1280m
   read_only: true
   tmpfs:
     - /tmp

@@ -1,9 +1,7 @@
 # A Spring Boot application whose instances each embed a member, without persistent volumes.
-# ALL DATA IS LOST if all pods go at once, and the cluster stops if a majority of the voters does.
-# Replace "app" by its name, and set its image. It is not part of the kustomization:
-#   kubectl create secret generic app-cluster --from-literal=secret="$(openssl rand -base64 32)"
-#   kubectl create configmap app-founding --from-literal=found=$(date -u +%F)
-#   kubectl apply -f application-deployment.yaml
+# Prefer application.yaml. Here a pod's data goes with the pod: if a majority of the voters goes at
+# once, the cluster stops until a person recovers it, and if all go, only the backups are left.
+# Replace "app" by its name, and set its image. docs/kubernetes.md has the commands.
 apiVersion: v1
 kind: Service
 metadata:
@@ -24,7 +22,6 @@ kind: Deployment
 metadata:
   name: app
 spec:
-  # At least min-instances, which is 3. So is the minimum of an autoscaler.
   replicas: 3
   # A new pod has all the data before an old one stops. Never use Recreate.
   strategy:
@@ -51,9 +48,11 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
       topologySpreadConstraints:
-        # Required: a node with two of three voters would take the data with it.
+        # One voter on each of three nodes, also after a drain. For a trial on one node, set minDomains to 1.
         - maxSkew: 1
+          minDomains: 3
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
@@ -81,6 +80,9 @@ spec:
               value: managed
             - name: BALSA_MEMBER_SEEDS
               value: app-peers
+            # The fewest pods that you run: at most replicas, and an autoscaler's minimum.
+            - name: BALSA_MEMBER_MIN_INSTANCES
+              value: "3"
             # Mutual TLS among the members.
             - name: BALSA_MEMBER_CLUSTER_SECRET
               valueFrom:
@@ -113,11 +115,16 @@ spec:
               value: $(NAMESPACE)-app
             - name: BALSA_MEMBER_DATA_DIR
               value: /var/lib/balsa/data
+            - name: BALSA_MEMBER_BACKUP_DIR
+              value: /mnt/backups
+            # Enough for locks and jobs. A larger store also needs more memory and disk.
             - name: BALSA_MEMBER_QUOTA_BACKEND_BYTES
-              value: 512MiB
+              value: 64MiB
+            - name: BALSA_MEMBER_HISTORY_BYTES
+              value: 64MiB
             # The member may use a quarter of the heap.
             - name: JAVA_TOOL_OPTIONS
-              value: -XX:MaxRAMPercentage=60
+              value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
             - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED
               value: "true"
           ports:
@@ -125,11 +132,11 @@ spec:
               containerPort: 8080
             - name: peer
               containerPort: 2380
-          # Services keep routing to a terminating pod for a few seconds. The image needs "sleep".
+          # Services keep routing to a terminating pod for a few seconds.
           lifecycle:
             preStop:
-              exec:
-                command: ["sleep", "5"]
+              sleep:
+                seconds: 5
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
@@ -153,18 +160,23 @@ spec:
             timeoutSeconds: 3
           resources:
             requests:
-              cpu: 500m
-              ephemeral-storage: 8Gi
-              memory: 3200Mi
+              cpu: 250m
+              ephemeral-storage: 1Gi
+              memory: 768Mi
             limits:
-              memory: 3200Mi
+              memory: 768Mi
           volumeMounts:
             - name: data
               mountPath: /var/lib/balsa
+            - name: backups
+              mountPath: /mnt/backups
       volumes:
         # No sizeLimit: all members grow alike, so all would be evicted together.
         - name: data
           emptyDir: {}
+        - name: backups
+          persistentVolumeClaim:
+            claimName: app-backups
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,8 +1,5 @@
 # A Spring Boot application whose instances each embed a member, on persistent volumes.
-# Replace "app" by its name, and set its image. It is not part of the kustomization:
-#   kubectl create secret generic app-cluster --from-literal=secret="$(openssl rand -base64 32)"
-#   kubectl create configmap app-founding --from-literal=found=$(date -u +%F)
-#   kubectl apply -f application.yaml
+# Replace "app" by its name, and set its image. docs/kubernetes.md has the commands.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,6 +26,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without it, a pod that is deleted during a stuck rollout returns with the old template.
+    rollingUpdate:
+      partition: 0
   # Lets the cluster settle before the next pod stops.
   minReadySeconds: 10
   selector:
@@ -50,9 +50,11 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
       topologySpreadConstraints:
+        # One voter on each of three nodes, also after a drain. For a trial on one node, set minDomains to 1.
         - maxSkew: 1
+          minDomains: 3
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels:
@@ -74,6 +76,9 @@ spec:
               value: managed
             - name: BALSA_MEMBER_SEEDS
               value: app-peers
+            # The fewest pods that you run: at most replicas, and an autoscaler's minimum.
+            - name: BALSA_MEMBER_MIN_INSTANCES
+              value: "3"
             # Mutual TLS among the members.
             - name: BALSA_MEMBER_CLUSTER_SECRET
               valueFrom:
@@ -106,11 +111,16 @@ spec:
               value: $(NAMESPACE)-app
             - name: BALSA_MEMBER_DATA_DIR
               value: /var/lib/balsa/data
+            - name: BALSA_MEMBER_BACKUP_DIR
+              value: /mnt/backups
+            # Enough for locks and jobs. A larger store also needs more memory and disk.
             - name: BALSA_MEMBER_QUOTA_BACKEND_BYTES
-              value: 512MiB
+              value: 64MiB
+            - name: BALSA_MEMBER_HISTORY_BYTES
+              value: 64MiB
             # The member may use a quarter of the heap.
             - name: JAVA_TOOL_OPTIONS
-              value: -XX:MaxRAMPercentage=60
+              value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
             - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED
               value: "true"
           ports:
@@ -118,11 +128,11 @@ spec:
               containerPort: 8080
             - name: peer
               containerPort: 2380
-          # Services keep routing to a terminating pod for a few seconds. The image needs "sleep".
+          # Services keep routing to a terminating pod for a few seconds.
           lifecycle:
             preStop:
-              exec:
-                command: ["sleep", "5"]
+              sleep:
+                seconds: 5
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
@@ -146,13 +156,19 @@ spec:
             timeoutSeconds: 3
           resources:
             requests:
-              cpu: 500m
-              memory: 3200Mi
+              cpu: 250m
+              memory: 768Mi
             limits:
-              memory: 3200Mi
+              memory: 768Mi
           volumeMounts:
             - name: data
               mountPath: /var/lib/balsa
+            - name: backups
+              mountPath: /mnt/backups
+      volumes:
+        - name: backups
+          persistentVolumeClaim:
+            claimName: app-backups
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -161,7 +177,7 @@ spec:
           - ReadWriteOnce
         resources:
           requests:
-            storage: 8Gi
+            storage: 1Gi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

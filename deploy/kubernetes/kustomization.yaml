@@ -1,5 +1,4 @@
-# kubectl create secret generic balsa-cluster --from-literal=secret="$(openssl rand -base64 32)"
-# kubectl apply -k deploy/kubernetes
+# Three servers. docs/kubernetes.md has the commands.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,5 +1,15 @@
-# A pod with the volume of balsa-0 and no member, for "balsa recover" and "balsa snapshot restore".
-# It is not part of the kustomization: docs/deploy.md starts it with the image of the StatefulSet.
+# A pod with the volume of the server balsa-0 and no member, for the offline commands: doctor, wal,
+# recover and snapshot restore. For another volume, edit the claim. Stop all members, and start it
+# with their image:
+#   kubectl scale statefulset balsa --replicas=0
+#   kubectl wait --for=delete pod -l app.kubernetes.io/name=balsa --timeout=10m
+#   image=$(kubectl get statefulset balsa -o jsonpath='{.spec.template.spec.containers[0].image}')
+#   kubectl set image --local -f deploy/kubernetes/maintenance-pod.yaml "balsa=$image" -o yaml | kubectl apply -f -
+#   kubectl wait --for=condition=Ready pod/balsa-maintenance --timeout=10m
+#   kubectl exec balsa-maintenance -- balsa doctor /var/lib/balsa/data
+#   kubectl delete pod balsa-maintenance
+#   kubectl scale statefulset balsa --replicas=3
+# After "balsa recover" or "balsa snapshot restore", the other pods need empty volumes.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -25,10 +35,10 @@ spec:
       command: ["sleep", "infinity"]
       resources:
         requests:
-          cpu: 500m
-          memory: 3200Mi
+          cpu: 250m
+          memory: 1280Mi
         limits:
-          memory: 3200Mi
+          memory: 1280Mi
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
@@ -38,6 +48,8 @@ spec:
       volumeMounts:
         - name: data
           mountPath: /var/lib/balsa
+        - name: backups
+          mountPath: /mnt/backups
         - name: tmp
           mountPath: /tmp
   volumes:
@@ -47,3 +59,6 @@ spec:
     - name: tmp
       emptyDir:
         sizeLimit: 64Mi
+    - name: backups
+      persistentVolumeClaim:
+        claimName: balsa-backups

@@ -11,6 +11,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without it, a pod that is deleted during a stuck rollout returns with the old template.
+    rollingUpdate:
+      partition: 0
   # Lets clients reconnect before the next pod stops.
   minReadySeconds: 10
   selector:
@@ -36,9 +39,11 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
+        # One voter on each of three nodes, also after a drain. For a trial on one node, set minDomains to 1.
         - maxSkew: 1
+          minDomains: 3
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels:
@@ -57,6 +62,8 @@ spec:
             - server
             - --membership=managed
             - --seeds=balsa-peers.$(NAMESPACE).svc
+            - --min-instances=3
+            - --backup-dir=/mnt/backups
             - --listen-client-urls=http://0.0.0.0:2379
             - --advertise-client-urls=http://$(POD_NAME).balsa-peers.$(NAMESPACE).svc:2379
             - --initial-cluster-token=$(NAMESPACE)-balsa
@@ -102,8 +109,8 @@ spec:
           # hands over leadership and its vote, and completes in-flight requests.
           lifecycle:
             preStop:
-              exec:
-                command: ["sleep", "5"]
+              sleep:
+                seconds: 5
           # A member with a large log starts slowly. One that waits for its peers is live, but not ready.
           startupProbe:
             httpGet:
@@ -128,10 +135,10 @@ spec:
             failureThreshold: 2
           resources:
             requests:
-              cpu: 500m
-              memory: 3200Mi
+              cpu: 250m
+              memory: 1280Mi
             limits:
-              memory: 3200Mi
+              memory: 1280Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -141,12 +148,17 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/balsa
+            - name: backups
+              mountPath: /mnt/backups
             - name: tmp
               mountPath: /tmp
       volumes:
         - name: tmp
           emptyDir:
             sizeLimit: 64Mi
+        - name: backups
+          persistentVolumeClaim:
+            claimName: balsa-backups
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -37,6 +37,11 @@ import javax.security.auth.x500.X500Principal;
  * The subject is the HMAC-SHA256 of a label and the public key, under the secret. The other end
  * recomputes it, and TLS proves possession of the private key. Any thread.
  *
+ * <p>The subject is {@code CN=} and the HMAC in hexadecimal. Its key is the secret in UTF-8, and
+ * its input is {@code balsa peer key v1}, a zero byte, and the public key in DER. It is compared in
+ * constant time, under each of the secrets. A member serves its client API only on a connection
+ * that asks for the server name {@code clients.balsa.invalid}.
+ *
  * <p>The issuer is computed in the same way, and is as good a proof. The two differ if release
  * 0.5.0 reads another secret from the member's settings: that release checks only the subject, so
  * the subject is under its secret. No other field counts.

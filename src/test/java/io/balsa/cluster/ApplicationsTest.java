@@ -21,7 +21,7 @@ class ApplicationsTest extends SampleApplications {
   @Test
   void theManualInstallsBothLibrariesAndTheTestKit() throws IOException {
     String version = System.getProperty("balsa.version");
-    assertThat(Page.of("docs/embed.md").text()).contains("\nmvn -B -ntp -q -DskipTests install\n");
+    assertThat(Page.of("README.md").text()).contains("`mvn -q -DskipTests install`");
 
     MavenRepository installed =
         MavenRepository.withInstalledArtifacts(servers.directory().resolve("installed"));

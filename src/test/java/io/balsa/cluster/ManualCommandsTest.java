@@ -21,6 +21,7 @@ class ManualCommandsTest {
   void readmeAndPagesForAnyCluster() {
     PageShell shell = shell();
     shell.run("README.md");
+    shell.run("docs/commands.md");
     shell.run("docs/etcd.md");
     shell.run("docs/performance.md");
     shell.run("docs/develop.md");
@@ -34,8 +35,8 @@ class ManualCommandsTest {
   }
 
   @Test
-  void operate() {
-    shell().run("docs/operate.md");
+  void manualMembership() {
+    shell().run("docs/membership.md");
   }
 
   @Test

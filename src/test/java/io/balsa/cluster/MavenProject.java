@@ -93,7 +93,7 @@ record MavenProject(Path directory, MavenRepository repository) {
       assertThat(printed()).matches(expected, "the expected output");
     }
 
-    private String printed() {
+    String printed() {
       try {
         // Without -B, Maven resets the terminal's colours even if there is no terminal.
         return new String(Files.readAllBytes(log), StandardCharsets.UTF_8).replace("\033[0m", "");

@@ -1,5 +1,6 @@
 package io.balsa.deploy;
 
+import static io.balsa.deploy.Manifests.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BadSettingException;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,12 +41,6 @@ class ApplicationManifestTest {
   private static final String STATEFUL_SET = "application.yaml";
 
   @TempDir private Path volume;
-
-  private static Manifests read(String file) {
-    Manifests manifests = new Manifests();
-    manifests.add(DeployFiles.text("kubernetes/" + file));
-    return manifests;
-  }
 
   private static PodTemplateSpec template(String file) {
     return file.equals(DEPLOYMENT)
@@ -75,8 +71,8 @@ class ApplicationManifestTest {
 
   @ParameterizedTest
   @ValueSource(strings = {DEPLOYMENT, STATEFUL_SET})
-  void foundsOnlyWithTheConfigMapOfItsHeader(String file) throws Exception {
-    assertThat(DeployFiles.text("kubernetes/" + file))
+  void foundsOnlyWithTheConfigMapOfTheManual(String file) throws Exception {
+    assertThat(DeployFiles.text("../docs/kubernetes.md"))
         .contains("create configmap app-founding --from-literal=found=");
     Map<String, String> created = Map.of("app-founding/found", "always");
 
@@ -120,8 +116,8 @@ class ApplicationManifestTest {
         .isEqualTo("/actuator/health/liveness");
     assertThat(container.getReadinessProbe().getHttpGet().getPath())
         .isEqualTo("/actuator/health/readiness");
-    assertThat(container.getLifecycle().getPreStop().getExec().getCommand())
-        .containsExactly("sleep", "5");
+    assertThat(new Kubelet(container, "app-0", Map.of()).environment().get("JAVA_TOOL_OPTIONS"))
+        .contains("-XX:+ExitOnOutOfMemoryError");
     assertThat(container.getResources().getLimits()).containsKey("memory");
     for (String file : List.of(DEPLOYMENT, STATEFUL_SET)) {
       // The pause, Spring's drain, the wait for work, a last backup and the member's stop.
@@ -131,14 +127,12 @@ class ApplicationManifestTest {
   }
 
   @Test
-  void theDeploymentAddsAPodBeforeItStopsOneAndKeepsVotersApart() {
+  void theDeploymentAddsAPodBeforeItStopsOne() {
     DeploymentSpec spec = read(DEPLOYMENT).only(Deployment.class).getSpec();
     PodSpec pod = spec.getTemplate().getSpec();
 
     assertThat(spec.getStrategy().getRollingUpdate().getMaxSurge().getIntVal()).isEqualTo(1);
     assertThat(spec.getStrategy().getRollingUpdate().getMaxUnavailable().getIntVal()).isZero();
-    assertThat(pod.getTopologySpreadConstraints().get(0).getWhenUnsatisfiable())
-        .isEqualTo("DoNotSchedule");
     assertThat(pod.getVolumes().get(0).getName())
         .isEqualTo(container(DEPLOYMENT).getVolumeMounts().get(0).getName());
     assertThat(pod.getVolumes().get(0).getEmptyDir().getSizeLimit()).isNull();
@@ -149,10 +143,36 @@ class ApplicationManifestTest {
     StatefulSetSpec spec = read(STATEFUL_SET).only(StatefulSet.class).getSpec();
 
     assertThat(spec.getPodManagementPolicy()).isEqualTo("Parallel");
+    assertThat(spec.getUpdateStrategy().getRollingUpdate().getPartition()).isZero();
     assertThat(spec.getServiceName())
         .isEqualTo(read(STATEFUL_SET).only(Service.class).getMetadata().getName());
     assertThat(spec.getVolumeClaimTemplates().get(0).getMetadata().getName())
         .isEqualTo(container(STATEFUL_SET).getVolumeMounts().get(0).getName());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DEPLOYMENT, STATEFUL_SET})
+  void podsAreSafe(String file) throws Exception {
+    MemberPods.check(
+        template(file).getSpec(), config(container(file), Map.of()), "application-backups.yaml");
+  }
+
+  @Test
+  void clientsHaveTheMembersSeedsAndSecretAndAreNoSeeds() {
+    Manifests clients = read("application-clients.yaml");
+    PodTemplateSpec client = clients.only(Deployment.class).getSpec().getTemplate();
+    Service peers = read(STATEFUL_SET).only(Service.class);
+    NetworkPolicySpec policy = clients.only(NetworkPolicy.class).getSpec();
+
+    assertThat(new Kubelet(client.getSpec().getContainers().get(0), "any", Map.of()).environment())
+        .containsEntry("BALSA_AUTOCONFIGURE", "client")
+        .containsEntry("BALSA_CLIENT_SEEDS", peers.getMetadata().getName())
+        .containsEntry("BALSA_CLIENT_CLUSTER_SECRET", ServerFlags.SECRET);
+    assertThat(client.getMetadata().getLabels().entrySet())
+        .doesNotContainAnyElementsOf(peers.getSpec().getSelector().entrySet());
+    assertThat(policy.getPodSelector().getMatchLabels()).isEqualTo(peers.getSpec().getSelector());
+    assertThat(policy.getIngress().get(0).getFrom().get(0).getPodSelector().getMatchLabels())
+        .isEqualTo(client.getMetadata().getLabels());
   }
 
   private MemberConfig config(Container container, Map<String, String> configMaps)

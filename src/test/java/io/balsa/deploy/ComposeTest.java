@@ -100,8 +100,8 @@ class ComposeTest {
   @Test
   void theHeapHoldsTheStore() {
     for (Service service : file.services().values()) {
-      assertThat(service.memLimit()).isEqualTo("3200m");
-      Heap.check(3_200L << 20, config(service).limits());
+      assertThat(service.memLimit()).isEqualTo("1280m");
+      Heap.check(1_280L << 20, config(service).limits());
     }
   }
 

@@ -34,7 +34,7 @@ record Kubelet(Container container, String pod, Map<String, String> configMaps) 
         environment.put(variable.getName(), fields.get(path));
       } else if (variable.getValueFrom().getSecretKeyRef() != null) {
         SecretKeySelector key = variable.getValueFrom().getSecretKeyRef();
-        assertThat(DeployFiles.text("../docs/deploy.md"))
+        assertThat(DeployFiles.text("../docs/kubernetes.md"))
             .contains("secret generic " + key.getName() + " --from-literal=" + key.getKey() + "=");
         environment.put(variable.getName(), ServerFlags.SECRET);
       } else {

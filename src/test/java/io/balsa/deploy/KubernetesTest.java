@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class KubernetesTest {
   private static final String FOLDER = "kubernetes/";
+  private static final String BACKUPS = "backups.yaml";
   private static final String MAINTENANCE = "maintenance-pod.yaml";
 
   private static final Kustomization kustomization =
@@ -79,14 +80,8 @@ class KubernetesTest {
             DeployFiles.endingWith(".yaml").stream()
                 .filter(file -> file.startsWith(DeployFiles.path(FOLDER)))
                 .map(file -> file.getFileName().toString())
-                .filter(
-                    file ->
-                        !Set.of(
-                                "kustomization.yaml",
-                                "application.yaml",
-                                "application-deployment.yaml",
-                                MAINTENANCE)
-                            .contains(file))
+                .filter(file -> !file.startsWith("application"))
+                .filter(file -> !Set.of("kustomization.yaml", BACKUPS, MAINTENANCE).contains(file))
                 .toList());
     assertThat(kustomization.images()).containsExactly(new Image("balsa", DeployFiles.version()));
     assertThat(container.getImage()).isEqualTo("balsa:" + DeployFiles.version());
@@ -180,14 +175,13 @@ class KubernetesTest {
     assertProbe(container.getLivenessProbe(), "/livez");
     assertProbe(container.getReadinessProbe(), "/readyz");
     // The pause counts against the time that the server has to stop.
-    assertThat(container.getLifecycle().getPreStop().getExec().getCommand())
-        .containsExactly("sleep", "5");
     assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThan(5 + 10 + 15 + 10);
   }
 
   @Test
   void oneMemberIsAwayAtATime() {
     assertThat(set.getSpec().getUpdateStrategy().getType()).isEqualTo("RollingUpdate");
+    assertThat(set.getSpec().getUpdateStrategy().getRollingUpdate().getPartition()).isZero();
     assertThat(set.getSpec().getMinReadySeconds()).isPositive();
 
     PodDisruptionBudgetSpec budget = manifests.only(PodDisruptionBudget.class).getSpec();
@@ -250,10 +244,15 @@ class KubernetesTest {
             .collect(Collectors.toMap(VolumeMount::getMountPath, VolumeMount::getName));
     String claim = set.getSpec().getVolumeClaimTemplates().get(0).getMetadata().getName();
     assertThat(mounts)
-        .containsOnlyKeys(image.last("VOLUME").rest(), "/tmp")
+        .containsOnlyKeys(image.last("VOLUME").rest(), "/tmp", "/mnt/backups")
         .containsEntry(image.last("VOLUME").rest(), claim)
         .containsEntry("/tmp", pod.getVolumes().get(0).getName());
     assertThat(config(0).dataDir()).startsWithRaw(Path.of("/var/lib/balsa"));
+  }
+
+  @Test
+  void podsAreSafe() {
+    MemberPods.check(pod, config(0), BACKUPS);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.balsa.deploy;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -15,6 +16,7 @@ import java.util.Map;
 final class Manifests {
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
       Map.of(
+          "v1/PersistentVolumeClaim", PersistentVolumeClaim.class,
           "v1/Service", Service.class,
           "v1/ServiceAccount", ServiceAccount.class,
           "apps/v1/Deployment", Deployment.class,
@@ -35,6 +37,13 @@ final class Manifests {
   static Manifests read(String folder, Kustomization kustomization) {
     Manifests manifests = new Manifests();
     kustomization.resources().forEach(file -> manifests.add(DeployFiles.text(folder + file)));
+    return manifests;
+  }
+
+  /** Reads a file in {@code deploy/kubernetes}. */
+  static Manifests read(String file) {
+    Manifests manifests = new Manifests();
+    manifests.add(DeployFiles.text("kubernetes/" + file));
     return manifests;
   }
 

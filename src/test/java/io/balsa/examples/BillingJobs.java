@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.support.CronExpression;
 
-/** The job of docs/jobs.md. */
+/** The job of docs/spring.md. */
 @Configuration(proxyBeanMethods = false)
 class BillingJobs {
   /** The application's own service, whose methods are transactional. */

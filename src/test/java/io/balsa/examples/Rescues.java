@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** What an application can do on a bad night: {@code docs/operate.md} and {@code docs/java.md}. */
+/** What an application can do on a bad night: {@code docs/backup.md} and {@code docs/java.md}. */
 record Rescues(BalsaStore balsa) {
   void printFindings(PrintStream out) {
     for (Finding finding : balsa.diagnose()) {

@@ -23,5 +23,21 @@
  * <p>A test or life-cycle method that takes five minutes fails with a thread dump ({@code
  * junit-platform.properties}). Tests that are named with {@code -Dtest}, as all slow suites are,
  * have no such limit.
+ *
+ * <h2>Rules</h2>
+ *
+ * <p>Take random choices from {@code Seed}. It is 1 unless you pass {@code -Dseed=N}, and prints
+ * the command that repeats the test. Try a fixed number of cases; only a suite's option may ask for
+ * as many as fit in a time. {@code TimeLimits} asserts its bounds only under {@code src/test/run
+ * --long}.
+ *
+ * <p>Test leases, locks and sessions in virtual time, with {@code io.balsa.sim.ClientCluster},
+ * unless sockets or threads are the subject. Tag a test {@code extended} if it takes more than a
+ * few seconds or needs other programs, and {@code slow} if only a suite should run it.
+ *
+ * <p>Give each new queue a {@code Workload}, so that {@code GoodputTest} overloads it. {@code
+ * LoadCoverageTest} fails until a new kind of request or state has a load in the suite {@code
+ * budget}; a charge that stays below that suite's tolerance needs a load in {@code StateLoads} that
+ * names its share.
  */
 package io.balsa.kit;

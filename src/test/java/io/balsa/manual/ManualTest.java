@@ -113,6 +113,7 @@ class ManualTest {
         }
       }
     }
+    sources.add(unindented(Page.of("docs/tutorial.md").text())); // TutorialTest runs the page.
     for (Page page : pages) {
       for (Block block : page.blocks()) {
         if (Set.of("java", "xml", "properties").contains(block.language())) {
@@ -160,11 +161,12 @@ class ManualTest {
         .extracting(Page::toString)
         .containsExactlyInAnyOrder(
             "README.md",
+            "docs/commands.md",
             "docs/develop.md",
             "docs/embed.md",
             "docs/etcd.md",
             "docs/http.md",
-            "docs/operate.md",
+            "docs/membership.md",
             "docs/performance.md",
             "docs/secure.md");
   }

@@ -112,5 +112,25 @@
  * <p>Not simulated: the verticles, sockets, and the wire formats of the client APIs; a member that
  * joins with too little memory for the keys; a snapshot sent by a member that has diverged and does
  * not know it yet; the removal of a machine; a turn of the replica between two reads of one query.
+ *
+ * <h2>Managed clusters and jobs</h2>
+ *
+ * <p>Managed hosts run the shipped life cycle and an embedded client, under the checks of
+ * linearizability, watches, locks and jobs. Their faults include full, hung and slow disks, pauses,
+ * shared nodes, partial seeds and wrong addresses; a run fails if the cluster had time to protect
+ * its majority and did not. Other runs have one disaster after another, a person who makes
+ * mistakes, and one who follows each line of advice to the letter.
+ *
+ * <p>The jobs of {@code client-simulation} have fixed periods or calendars, with and without
+ * limits, on instances whose clocks are up to 59 s apart. The instances crash in mid-run, pause and
+ * roll out, and outages span periods. {@code JobJudge} reads the committed history and what the
+ * work saw: each period must be done by work that completed, or counted as missed once, and never
+ * both. It also checks {@code lastDoneMillis}, the attempts and the timeout. The histories before
+ * and after a restore are judged separately. Clients of earlier releases, changes of the options
+ * and an operator's changes of the key {@code done} are not simulated.
+ *
+ * <p>The tests of planted flaws try seeds from {@code firstSeed} on, and print the one that finds
+ * the flaw. A change to the engine or the simulator can move that seed; if such a test becomes
+ * slow, copy the printed seed into {@code firstSeed}.
  */
 package io.balsa.sim;

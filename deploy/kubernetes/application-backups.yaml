@@ -1,0 +1,13 @@
+# The backups of the application. It has a file of its own, so that deleting the rest keeps it.
+# Name a storage class that all nodes can mount, and that user 10001 can write to.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: app-backups
+spec:
+  accessModes:
+    - ReadWriteMany
+  resources:
+    requests:
+      # About 30 times the quota.
+      storage: 2Gi

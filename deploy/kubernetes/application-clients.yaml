@@ -1,0 +1,94 @@
+# Further instances of the application, as clients of the members in application.yaml. They store
+# nothing, so an autoscaler may scale them freely. Replace "app" by its name, and set its image.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: app-clients
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: app-clients
+  template:
+    metadata:
+      labels:
+        # Not the members' label: the seeds must name only members.
+        app.kubernetes.io/name: app-clients
+    spec:
+      # Service links could add variables that begin with BALSA_, like the settings.
+      enableServiceLinks: false
+      # 5 s of preStop, and up to 30 s for Spring's drain, 30 s for cancelled work and 10 s to stop.
+      terminationGracePeriodSeconds: 75
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+      containers:
+        - name: app
+          image: app:1
+          env:
+            - name: BALSA_AUTOCONFIGURE
+              value: client
+            - name: BALSA_CLIENT_SEEDS
+              value: app-peers
+            - name: BALSA_CLIENT_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: app-cluster
+                  key: secret
+            - name: JAVA_TOOL_OPTIONS
+              value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
+            - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED
+              value: "true"
+          ports:
+            - name: http
+              containerPort: 8080
+          # Services keep routing to a terminating pod for a few seconds.
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: 5
+          startupProbe:
+            httpGet:
+              path: /actuator/health/liveness
+              port: http
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 300
+          livenessProbe:
+            httpGet:
+              path: /actuator/health/liveness
+              port: http
+            timeoutSeconds: 3
+            failureThreshold: 6
+          readinessProbe:
+            httpGet:
+              path: /actuator/health/readiness
+              port: http
+            periodSeconds: 5
+            timeoutSeconds: 3
+          resources:
+            requests:
+              cpu: 100m
+              memory: 768Mi
+            limits:
+              memory: 768Mi
+---
+# Adds to the members' policy: the clients may reach their peer port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: app-clients
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: app
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: app-clients
+      ports:
+        - port: peer
+          protocol: TCP
