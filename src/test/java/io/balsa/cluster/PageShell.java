@@ -83,6 +83,9 @@ final class PageShell implements AutoCloseable {
       String first = "127.0.0.1:" + ports.get("2379");
       environment.put("BALSA_ENDPOINTS", "http://" + first);
       environment.put("ETCDCTL_ENDPOINTS", first);
+      // The default dial timeout of 2 s includes the login, whose bcrypt is slow on busy cores.
+      environment.put("ETCDCTL_DIAL_TIMEOUT", "20s");
+      environment.put("ETCDCTL_COMMAND_TIMEOUT", "20s");
       environment.put("BALSA_LISTEN_PEER_URLS", "http://127.0.0.1:" + ports.get("2380"));
       shell = builder.start();
       input = shell.outputWriter(StandardCharsets.UTF_8);
