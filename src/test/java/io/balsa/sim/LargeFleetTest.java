@@ -49,6 +49,23 @@ class LargeFleetTest {
 
   @Test
   @Tag("extended")
+  void joinersThatWaitForTheirSnapshotsDoNotSearchTheFleet() {
+    deploy(3);
+    world.snapshotNanos = 40 * Timeline.SECONDS;
+    List<SimHost> joiners = world.add(15);
+    world.run(15);
+
+    assertThat(questionsDuring(() -> world.run(20)) / 15)
+        .as("of one joiner in 20 s")
+        .isBetween(1L, 24L);
+    assertThat(joiners).noneMatch(SimHost::isReady);
+
+    world.snapshotNanos = 0;
+    world.settle();
+  }
+
+  @Test
+  @Tag("extended")
   void learnersFindVotersThatReturnAtOtherAddresses() {
     deploy(12);
 

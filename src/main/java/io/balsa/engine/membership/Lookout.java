@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * <p>Without a leader it asks all in sight, because every address that it knows may have changed;
  * in a large fleet, as often as {@link SeedRounds} allows. It also follows {@link Referrals},
  * because the leader need not be in sight. The transport dials each member that answers, and that
- * one calls back. If the cluster has forgotten it, it enrolls again with its data.
+ * one calls back. If the cluster has forgotten it, it enrolls again with its data. A member that
+ * only has to catch up, as in the queue for a snapshot, asks a large fleet once, and then few.
  *
  * <p>With a leader it asks only the seeds at which no member is listed. They may lead to another
  * cluster, or to a member that cannot be reached at its advertised address. The transport then uses
@@ -49,6 +50,7 @@ public final class Lookout implements Joining {
   private List<String> seeds = List.of(); // Those of the last round.
   private boolean hasDescribed; // Whether the last round looked for members.
   private boolean wasLeaderless; // When the last round began.
+  private boolean hasAskedAll; // Since it last had a leader.
   private Map<Long, List<String>> sighted = Map.of();
   private OptionalLong askedNanos = OptionalLong.empty();
   private final LostQuorum lost;
@@ -125,6 +127,7 @@ public final class Lookout implements Joining {
     if (!isSearching) {
       rounds.postponeFull(nowNanos);
       rounds.resetPauses();
+      hasAskedAll = false;
     }
     if (own.isLed()) {
       return needsSight(nowNanos)
@@ -138,10 +141,10 @@ public final class Lookout implements Joining {
             .map(ours::get)
             .anyMatch(
                 cluster -> cluster.member(self).isPresent() || cluster.removed().contains(self))) {
-      return search(
-          DiscoveredJoining.urlsOf(sight.others(place)),
-          newest.filter(any -> isSearching),
-          nowNanos);
+      List<String> inSight = DiscoveredJoining.urlsOf(sight.others(place));
+      return hasAskedAll && !sponsors.isEmpty() && inSight.size() > SeedRounds.FEW
+          ? keepInTouch(inSight, sponsors.get(0), newest.orElseThrow(), nowNanos)
+          : search(inSight, newest.filter(any -> isSearching), nowNanos);
     }
     if (own.hadLeader()) {
       return new JoinStep.Forgotten();
@@ -164,6 +167,7 @@ public final class Lookout implements Joining {
     boolean isFull = mustSeeAll() || rounds.isFullDue(inSight, nowNanos);
     if (isFull) {
       rounds.postponeFull(nowNanos);
+      hasAskedAll = true;
     }
     List<String> asked = isFull ? inSight : rounds.sample(inSight);
     JoinStep step =
@@ -173,6 +177,26 @@ public final class Lookout implements Joining {
             referrer.map(cluster -> referrals.next(cluster, asked)).orElse(List.of()),
             lost.line());
     wasSample = !isFull;
+    return step;
+  }
+
+  /**
+   * A round while the cluster has a leader that this member has not caught up with. If many such
+   * members kept searching, their TLS handshakes would starve the snapshots that they wait for.
+   *
+   * @param sponsor the address of a member that has a leader
+   */
+  private JoinStep keepInTouch(
+      List<String> inSight, String sponsor, ClusterDescription cluster, long nowNanos) {
+    rounds.postponeFull(nowNanos);
+    List<String> asked = List.of(sponsor);
+    JoinStep step =
+        describe(
+            rounds.fullPauseMillis(inSight, PAUSE_MILLIS),
+            asked,
+            referrals.next(cluster, asked),
+            lost.line());
+    wasSample = true;
     return step;
   }
 
