@@ -76,6 +76,8 @@ class ReleasedProgramsTest extends SampleApplications {
     List<String> java = new ArrayList<>(List.of(tool("java"), "-cp", classPath));
     java.addAll(MavenProject.QUICK_JVM);
     java.add("-Dtest.fork=" + System.getProperty("test.fork"));
+    // One of them closes a client whose work never ends, and a close waits 30 s for that.
+    java.add("-Dawait.seconds=60");
     java.add(Runner.class.getName());
     try (Stream<Path> files = Files.list(checkout().resolve("src/test/java/io/balsa/examples"))) {
       for (Path source : files.sorted().toList()) {

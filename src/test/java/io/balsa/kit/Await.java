@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * unless one is given, each wait throws an {@link AssertionError}.
  */
 public final class Await {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("await.seconds", 30));
   private static final long POLL_MILLIS_MAX = 20;
 
   private Await() {}
