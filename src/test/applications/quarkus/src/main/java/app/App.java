@@ -65,7 +65,12 @@ public class App implements QuarkusApplication {
 
   /** Follows the announcement, and precedes the member's close. */
   void checkEarlyStop(@Observes ShutdownEvent event) throws Exception {
-    Checks.await(() -> peers.get(0).status().roster(), "first.*stopp");
+    Checks.await(
+        () ->
+            peers.get(0).status().roster().stream()
+                .filter(member -> member.name().equals("first"))
+                .toList(),
+        "stopp");
     peers.forEach(BalsaMember::close);
     hasStoppedEarly = true;
   }
