@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class NoClientPortTest {
   private static final List<String> NONE = List.of("none");
+  private static final Pattern AILING = Pattern.compile("n[23] (is|hangs)");
 
   @TempVertx private Vertx vertx;
   @TempDir private Path directory;
@@ -78,7 +80,8 @@ class NoClientPortTest {
           .containsExactly("n1");
     }
     until("all report their status", () -> run("status").exitCode() == 0);
-    assertThat(run("doctor").out()).doesNotContain("n2 is", "n2 hangs", "n3 is", "n3 hangs");
+    // A status has the links of up to a second ago, when the peers may not have listened yet.
+    until("doctor finds both well", () -> !AILING.matcher(run("doctor").out()).find());
 
     members.get(2).stop();
 
