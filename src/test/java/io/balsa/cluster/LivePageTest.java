@@ -537,6 +537,26 @@ class LivePageTest {
         .isEqualTo(0L);
   }
 
+  /** Chromium does so only at times, so the first stream is changed on its way into the page. */
+  @Test
+  void resumesAWatchWhoseTimeoutIsReportedAsAnAbort() {
+    browser.go(cluster.members().get(0).endpoint().base() + "/#/watch");
+    browser.await("Not watching");
+    browser.script(
+        """
+    const real = fetch;
+    window.fetch = async () => {
+      window.fetch = real;
+      return new Response(new ReadableStream({
+        pull: stream => stream.error(new DOMException("BodyStreamBuffer was aborted", "AbortError")) }));
+    };
+    """);
+
+    browser.append("[name=prefix]", "aborted/\n");
+
+    browser.await("Received all changes");
+  }
+
   @Test
   @Tag("slow")
   void saysWhenItsMemberIsCutOffOrFrozenAndResumesTheWatch() {

@@ -189,13 +189,10 @@ public final class Lookout implements Joining {
   private JoinStep keepInTouch(
       List<String> inSight, String sponsor, ClusterDescription cluster, long nowNanos) {
     rounds.postponeFull(nowNanos);
-    List<String> asked = List.of(sponsor);
+    List<String> referred = new ArrayList<>(List.of(sponsor)); // It need not be a seed.
+    referred.addAll(referrals.next(cluster, List.of(sponsor)));
     JoinStep step =
-        describe(
-            rounds.fullPauseMillis(inSight, PAUSE_MILLIS),
-            asked,
-            referrals.next(cluster, asked),
-            lost.line());
+        describe(rounds.fullPauseMillis(inSight, PAUSE_MILLIS), List.of(), referred, lost.line());
     wasSample = true;
     return step;
   }

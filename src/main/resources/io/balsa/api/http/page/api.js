@@ -18,9 +18,12 @@ export class Problem extends Error {
   }
 }
 
-/** Reports a lost connection or a timeout as a problem; an abort by the page stays what it is. */
-function lost(failure) {
-  throw failure.name === "AbortError" ? failure : new Problem(0, NO_ANSWER, "This member does not respond.");
+/**
+ * Reports a lost connection or a timeout as a problem. A caller that has aborted asks its own signal:
+ * Chromium may report a timeout during the body as an AbortError too.
+ */
+function lost() {
+  throw new Problem(0, NO_ANSWER, "This member does not respond.");
 }
 
 /** A signal that also fires after a time: a frozen member accepts requests, and never answers. */
@@ -30,7 +33,7 @@ function within(millis, signal) {
 
 /** The document of an error response. A proxy that reaches no member sends a page of its own. */
 function problemOf(response) {
-  return response.json().catch((failure) => (PROXY_FAILURES.includes(response.status) ? lost(failure) : {}));
+  return response.json().catch(() => (PROXY_FAILURES.includes(response.status) ? lost() : {}));
 }
 
 async function send(path, options) {
