@@ -16,6 +16,7 @@ import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Severity;
 import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class ConditionChecks {
   private static final long ENTRIES_BEHIND_MAX = 10_000;
   private static final String NO_VOTER = "the member is not a voter"; // A learner may stay one.
   static final String NO_DISCOVERY = "no-discovery";
+  private static final String IMPAIRED = "member-impaired";
 
   private static final String MORE_HEAP =
       "Delete keys and compact, or do a rolling restart with a larger heap (-Xmx) and, if set, a larger memory-budget-bytes";
@@ -45,6 +47,8 @@ final class ConditionChecks {
       }
     }
     return warned.entrySet().stream()
+        // The impaired member's own warning names the cause, and has the better steps.
+        .sorted(Comparator.comparing(each -> each.getKey().name().equals(IMPAIRED)))
         .flatMap(each -> warning(facts, tools, each.getKey(), each.getValue()).stream())
         .toList();
   }
@@ -89,7 +93,7 @@ final class ConditionChecks {
               warning,
               names,
               "Finish the rolling restart with membership=managed. Until then, members are added and replaced by hand");
-      case "member-impaired" ->
+      case IMPAIRED ->
           finding(
               WARNING,
               warning,

@@ -165,6 +165,16 @@ class ClusterDoctorTest {
   }
 
   @Test
+  void aFullDiskStandsBeforeWhatTheOthersSayOfIt() {
+    cluster.process("n1").warnings = List.of(new Warning("member-impaired", "n2 takes no writes"));
+    cluster.process("n2").warnings = List.of(new Warning("disk-full", "0 MiB free"));
+
+    assertThat(cluster.findings())
+        .extracting(Finding::text)
+        .containsExactly("n2: 0 MiB free", "n1: n2 takes no writes");
+  }
+
+  @Test
   void findsTheClockThatIsWrong() {
     cluster.process("n2").clockAheadMillis = Optional.of(3_600_000L);
 

@@ -122,7 +122,8 @@ public final class Redundancy {
   private static String faultAndCure(Impairment fault) {
     return switch (fault) {
       case DISK_FULL -> "has a full disk: free space on it, or enlarge it";
-      case DISK_HUNG -> "has a disk that hangs: check the volume and its free space";
+      case DISK_HUNG -> // Also when the log waits for space.
+          "has a disk that takes no writes: check the volume and its free space";
       case LAGGING -> "does not keep up with the log: check its disk, CPU and network";
       case NONE, SLOW, CATCHING_UP, SILENT ->
           throw new IllegalArgumentException("not a fault: " + fault);
