@@ -19,6 +19,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogType;
 
 /** A real browser without a window. */
 final class Browser implements AutoCloseable {
@@ -83,8 +84,22 @@ final class Browser implements AutoCloseable {
     try {
       until("the page shows " + text, LIMIT, () -> text().contains(text));
     } catch (AssertionError late) {
-      throw new AssertionError(late.getMessage() + "; it shows:\n" + text(), late);
+      throw new AssertionError(
+          "%s; it shows:%n%s%n%s".formatted(late.getMessage(), text(), requests()), late);
     }
+  }
+
+  /** The page has one message for a timeout, a lost connection and a bad body; these differ. */
+  private String requests() {
+    Object last =
+        script(
+            """
+            return performance.getEntriesByType("resource").slice(-5).map(each =>
+              `${each.name}: status ${each.responseStatus}, ${each.encodedBodySize} bytes`
+                + ` in ${Math.round(each.duration)} ms`).join("\\n");
+            """);
+    return "Last recorded requests:%n%s%nConsole: %s"
+        .formatted(last, driver.manage().logs().get(LogType.BROWSER).getAll());
   }
 
   /** What the page shows, as a person reads it. */
