@@ -58,6 +58,7 @@ public abstract class InboundCall {
   private long copiedBytes; // Included in heldBytes; a long call keeps them.
   private long keptBytes; // Of a long call's request.
   private long slowBytes; // Included in heldBytes: the rest of the request has yet to arrive.
+  private long answerBytes; // Held in the ResponsePool until the call is over.
   private Awaited awaited = Awaited.NOTHING;
   private long awaitedSinceNanos;
   private Runnable atEnd; // Null for none.
@@ -297,9 +298,19 @@ public abstract class InboundCall {
   /** Closes the call without a complete answer. A client that is still there is told so. */
   public abstract void breakOff();
 
-  /** Runs a step when the call is closed, and closes it if its client disconnects. */
+  /**
+   * Runs a step when the call is closed, after those given earlier, and closes the call if its
+   * client disconnects.
+   */
   public final void whenOver(Runnable step) {
-    atEnd = step;
+    Runnable earlier = atEnd;
+    atEnd =
+        earlier == null
+            ? step
+            : () -> {
+              earlier.run();
+              step.run();
+            };
     if (canAnswer()) {
       response.closeHandler(none -> breakOff());
     } else {
@@ -444,15 +455,17 @@ public abstract class InboundCall {
   }
 
   /**
-   * Holds what an answer is made of in the {@link ResponsePool}, until the call is over.
+   * Holds what an answer is made of in the {@link ResponsePool}, until the call is over. Further
+   * calls add to it.
    *
    * @throws ProblemException if there is no room
    */
   public final void holdAnswer(long bytes) {
-    if (!loop.responses().tryHoldAnswer(bytes)) {
+    if (!loop.responses().tryHoldMore(answerBytes, bytes)) {
       throw new ProblemException(
           Problem.tooManyRequests("other large responses are using the memory"));
     }
+    answerBytes += bytes;
     whenOver(() -> loop.responses().releaseAnswer(bytes));
   }
 

@@ -23,6 +23,7 @@ public final class ResponsePool {
 
   private static final int BULK_SHARE = 4; // The rest of the streams' room is for short messages.
   private static final int ENCODED_SHARE = 16;
+  private static final long GROWING_BYTES_MAX = 4 << 20;
   private static final long STALLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private record WaitingAnswer(long bytes, Runnable step) {}
@@ -55,7 +56,16 @@ public final class ResponsePool {
 
   /** Counts an answer until {@link #releaseAnswer}; false if there is no room. */
   boolean tryHoldAnswer(long bytes) {
-    boolean hasRoom = fits(bytes, memory.answerBytesMax);
+    return tryHoldMore(0, bytes);
+  }
+
+  /**
+   * The same for an answer that holds so many bytes already. If it is the only one, it may grow
+   * past the limit: on a machine with many cores, that is less than a page of jobs needs.
+   */
+  boolean tryHoldMore(long heldBytes, long bytes) {
+    boolean mayGrow = answerBytes == heldBytes && heldBytes < GROWING_BYTES_MAX;
+    boolean hasRoom = mayGrow || fits(bytes, memory.answerBytesMax);
     answerBytes += hasRoom ? bytes : 0;
     return hasRoom;
   }

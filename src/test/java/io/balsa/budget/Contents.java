@@ -1,5 +1,6 @@
 package io.balsa.budget;
 
+import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -38,6 +39,7 @@ final class Contents {
     member.callAll(4, i -> put(BIG + "+".repeat(i), SIZES.get(0), 0));
     member.callAll(10_000, i -> grant(LEASE + i));
     member.callAll(2_000, i -> put("leased/" + i + "k".repeat(500), 0, LEASE));
+    member.callAll(1_000, i -> put(RecipeKeys.JOBS + i + "/done", 0, 0));
     member.callAll(1_000, i -> new Request.Auth(new AuthCommand.RoleAdd(i + "r".repeat(200))));
     member.callAll(
         1_000, i -> new Request.Auth(new AuthCommand.UserAdd(i + "u".repeat(200), "", true)));

@@ -80,6 +80,7 @@ class HeapBudgetTest {
         Contents.fill(member);
       }
       measure(load);
+      member.awaitNoAnswers(load);
       if (load.isState() || !member.becomesIdle()) { // A lock wait outlives its client.
         stop();
       }

@@ -155,6 +155,11 @@ final class MeasuredMember implements AutoCloseable {
         () -> !flood.send() && status() != null && condition.getAsBoolean());
   }
 
+  /** Fails if responses stay booked after their clients have gone. */
+  void awaitNoAnswers(Load load) {
+    until(load + " releases its responses", () -> booked("answers"::equals) == 0);
+  }
+
   /** Whether all that requests have booked is released soon. */
   boolean becomesIdle() {
     return repeat(Duration.ofSeconds(1), () -> booked(TRANSIENT::contains) == 0);

@@ -56,6 +56,16 @@ class ResponsePoolTest {
   }
 
   @Test
+  void onlyALoneAnswerGrowsPastTheLimitAndNotWithoutBound() {
+    assertThat(pool.tryHoldMore(0, 150)).isTrue();
+    assertThat(pool.tryHoldAnswer(10)).isTrue();
+    assertThat(pool.tryHoldMore(150, 4 << 20)).isFalse();
+    pool.releaseAnswer(10);
+    assertThat(pool.tryHoldMore(150, 4 << 20)).isTrue();
+    assertThat(pool.tryHoldMore(150 + (4 << 20), 1)).isFalse();
+  }
+
+  @Test
   void manyThatHaveGivenUpMakeRoomAtOnce() {
     wait("first", 100);
     for (int i = 0; i < 100_000; i++) {

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.JobInfo;
@@ -10,13 +11,17 @@ import io.balsa.kit.TestJobs;
 import io.balsa.kit.TestMember;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /v1/jobs}, with one member. */
 class JobsResourceTest {
+  private static final String NO_ANSWERS = "balsa_memory_share_used_bytes{share=\"answers\"} 0.0";
+
   @TempMember private static TestMember member;
   private final TestJobs jobs = new TestJobs(member.client());
 
@@ -73,6 +78,46 @@ class JobsResourceTest {
               assertThat(job.lastSuccess()).isNotNull();
               assertThat(job.holder()).hasSize(16_384);
             });
+  }
+
+  /** A page books memory for each of its reads, and again while it is sent in parts. */
+  @Test
+  void aLongPageReleasesAllThatItHasBooked() {
+    jobs.succeed("cleanup");
+    jobs.copy("cleanup", 1_000);
+    put("balsa/job/billing/export-1", "x".repeat(100_000));
+    put("balsa/job/billing/export-2", "x".repeat(200_000));
+
+    for (JsonObject page = page(""); page.containsKey("next"); ) {
+      page = page("?after=" + page.getString("next"));
+    }
+
+    until(
+        "no response is booked",
+        () -> Http.get(member.port(), "/metrics").body().lines().anyMatch(NO_ANSWERS::equals));
+  }
+
+  @Test
+  void aLonePageHasRoomInTheSmallestShare(@TempDir Path directory) {
+    TestMember small =
+        TestMember.start(
+            member.vertx(),
+            TestMember.options(directory)
+                .setMaxRequestBytes(100_000)
+                .setMemoryBudgetBytes(16 << 20));
+    try {
+      small.awaitReady();
+      TestJobs many = new TestJobs(small.client());
+      many.succeed("cleanup");
+      many.copy("cleanup", 1_000);
+
+      HttpResponse<String> answer = Http.get(small.port(), "/v1/jobs");
+
+      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+      assertThat(jobsOf(new JsonObject(answer.body()))).hasSizeGreaterThan(100);
+    } finally {
+      small.stop();
+    }
   }
 
   @Test
