@@ -164,8 +164,8 @@ class EnvironmentsTest {
     List<Integer> ports = IntStream.range(0, 3).mapToObj(i -> Ports.freeWithNext()).toList();
     String list = ports.stream().map(String::valueOf).collect(Collectors.joining(","));
     Job dev = start("exec ./balsa dev --data-dir dev --ports " + list);
-    await(dev, () -> dev.output().contains("three members serve"));
-    assertThat(dev.output()).contains(":" + ports.get(0));
+    await(dev, () -> dev.output().contains("Ctrl-C stops them")); // Its last line.
+    assertThat(dev.output()).contains("three members serve", ":" + ports.get(0));
     dev.stop();
   }
 
