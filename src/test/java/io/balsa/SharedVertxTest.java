@@ -12,6 +12,7 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.Scope;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Expiring;
+import io.balsa.examples.Stock;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
@@ -24,6 +25,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -253,5 +255,27 @@ class SharedVertxTest {
 
     await(member.stop());
     assertThat(Await.failure(member.client().get("k"))).hasMessageContaining("closed");
+  }
+
+  /** With so few loops, some verticles are first given one of the application's. */
+  @Test
+  void aStoppedMemberLeavesTheHeapThoughItsVertxGoesOn() {
+    createVertx(3);
+
+    WeakReference<Stock> machine = machineOfAStoppedMember();
+
+    until(
+        "the member is collected",
+        () -> {
+          System.gc();
+          return machine.refersTo(null);
+        });
+  }
+
+  /** A member refers to its machines for as long as it is in the heap. */
+  private WeakReference<Stock> machineOfAStoppedMember() {
+    Stock machine = new Stock();
+    TestMember.start(vertx, TestMember.small(directory).addMachine(machine)).stop();
+    return new WeakReference<>(machine);
   }
 }

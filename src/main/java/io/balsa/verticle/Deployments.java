@@ -8,8 +8,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Verticles that are undeployed one after the other, the last deployed first. Any thread. */
@@ -34,43 +34,52 @@ final class Deployments {
     return deploy(verticle, PLACEMENTS_MAX);
   }
 
-  /** Vert.x takes its loops in turn, and lets nobody choose one. */
+  /**
+   * Vert.x takes its loops in turn, and lets nobody choose one. A misplaced attempt deploys nothing
+   * and is undeployed. It must not fail: Vert.x keeps failed deployments, and with them the member.
+   */
   private Future<Void> deploy(Deployable verticle, int attempts) {
-    AtomicBoolean isMisplaced = new AtomicBoolean();
-    Deployable placed =
-        preceded(
-            verticle,
-            context -> {
-              if (attempts > 1 && !placement.allows(context)) {
-                isMisplaced.set(true);
-                throw new IllegalStateException("the event loop is the application's");
-              }
-            });
-    return deploy(() -> placed, new DeploymentOptions())
-        .recover(
-            failure ->
-                isMisplaced.get() ? deploy(verticle, attempts - 1) : Future.failedFuture(failure));
+    Guarded attempt = new Guarded(verticle, context -> attempts == 1 || placement.allows(context));
+    return vertx
+        .deployVerticle(attempt)
+        .compose(
+            deployment ->
+                attempt.isPlaced
+                    ? Future.succeededFuture(add(() -> vertx.undeploy(deployment)))
+                    : vertx.undeploy(deployment).compose(none -> deploy(verticle, attempts - 1)));
   }
 
   Future<Void> deploy(Supplier<Deployable> verticle, DeploymentOptions options) {
     return vertx
-        .deployVerticle(() -> preceded(verticle.get(), guard), options)
+        .deployVerticle(() -> new Guarded(verticle.get(), context -> true), options)
         .map(deployment -> add(() -> vertx.undeploy(deployment)));
   }
 
-  private static Deployable preceded(Deployable verticle, Consumer<Context> step) {
-    return new Deployable() {
-      @Override
-      public Future<?> deploy(Context context) throws Exception {
-        step.accept(context);
-        return verticle.deploy(context);
-      }
+  /** Runs a verticle after the guard, if its context is allowed. */
+  private final class Guarded implements Deployable {
+    private final Deployable verticle;
+    private final Predicate<Context> allows;
+    private volatile boolean isPlaced;
 
-      @Override
-      public Future<?> undeploy(Context context) throws Exception {
-        return verticle.undeploy(context);
+    Guarded(Deployable verticle, Predicate<Context> allows) {
+      this.verticle = verticle;
+      this.allows = allows;
+    }
+
+    @Override
+    public Future<?> deploy(Context context) throws Exception {
+      isPlaced = allows.test(context);
+      if (!isPlaced) {
+        return Future.succeededFuture();
       }
-    };
+      guard.accept(context);
+      return verticle.deploy(context);
+    }
+
+    @Override
+    public Future<?> undeploy(Context context) throws Exception {
+      return isPlaced ? verticle.undeploy(context) : Future.succeededFuture();
+    }
   }
 
   /** Adds a step that precedes the undeployment of all so far. */
