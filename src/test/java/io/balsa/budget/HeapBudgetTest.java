@@ -80,7 +80,6 @@ class HeapBudgetTest {
         Contents.fill(member);
       }
       measure(load);
-      member.awaitNoAnswers(load);
       if (load.isState() || !member.becomesIdle()) { // A lock wait outlives its client.
         stop();
       }
@@ -107,6 +106,7 @@ class HeapBudgetTest {
       member.resume();
       compare(load + ", unread", flood, before);
     }
+    member.awaitNoAnswers(load);
   }
 
   private void compare(String what, Flood flood, Heap before) {
