@@ -94,10 +94,8 @@ class UnreadWatchesTest {
     long freeRate = put(0, 3);
     long cutOffBefore = server.watchesCutOff();
     try (UnreadWatches watches =
-        new UnreadWatches(vertx, server.endpoint(), way, WATCHES, perCall)) {
-      GoodClient good = GoodClient.start(server.endpoint(), "good");
-      servers.closeLater(good);
-
+            new UnreadWatches(vertx, server.endpoint(), way, WATCHES, perCall);
+        GoodClient good = GoodClient.start(server.endpoint(), "good")) {
       put(0, ROUNDS_IN_HISTORY);
       until("most are cut off", LIMIT, () -> server.watchesCutOff() - cutOffBefore >= CUT_OFF_MIN);
       watches.readAll(ROUNDS_IN_HISTORY, READ_LIMIT);

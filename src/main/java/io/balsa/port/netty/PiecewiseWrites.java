@@ -99,10 +99,18 @@ final class PiecewiseWrites extends ChannelDuplexHandler {
     sendNext(context);
   }
 
+  /**
+   * Netty reports this change only in a later task, when it may have been undone. HTTP/2's flow
+   * control would see none then, and never wake a stream whose window opened in between.
+   */
   private void updateWritability(ChannelHandlerContext context) {
     ChannelOutboundBuffer queue = context.channel().unsafe().outboundBuffer(); // Null once closed.
     if (queue != null) {
+      boolean wasWritable = queue.isWritable();
       queue.setUserDefinedWritability(WRITABILITY_INDEX, waiting.size() <= 1);
+      if (wasWritable && !queue.isWritable()) {
+        context.fireChannelWritabilityChanged();
+      }
     }
   }
 }

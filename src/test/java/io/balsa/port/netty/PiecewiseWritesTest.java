@@ -7,12 +7,20 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayOutputStream;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
@@ -29,6 +37,11 @@ class PiecewiseWritesTest {
     public void write(ChannelHandlerContext context, Object piece, ChannelPromise promise) {
       given.writeBytes(ByteBufUtil.getBytes((ByteBuf) piece));
       untaken.add(promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+      // An EmbeddedChannel would run the tasks that are meant for later.
     }
   }
 
@@ -57,6 +70,46 @@ class PiecewiseWritesTest {
     untaken.remove().setSuccess();
     assertThat(second.isSuccess()).isTrue();
     assertThat(given.toByteArray()).isEqualTo(bytes);
+  }
+
+  /** Vert.x holds back the writes of a stream until Netty says that it is writable. */
+  @Test
+  void aStreamWhoseWindowOpensDuringAShortBacklogIsToldThatItMayWrite() throws Http2Exception {
+    Http2Connection connection = new DefaultHttp2Connection(true);
+    Http2RemoteFlowController flow = new DefaultHttp2RemoteFlowController(connection);
+    List<Boolean> told = new ArrayList<>();
+    flow.listener(changed -> told.add(flow.isWritable(changed)));
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelWritabilityChanged(ChannelHandlerContext context)
+                  throws Http2Exception {
+                flow.channelWritabilityChanged();
+              }
+            });
+    flow.channelHandlerContext(channel.pipeline().lastContext());
+    Http2Stream stream = connection.remote().createStream(3, false);
+    flow.incrementWindowSize(stream, -flow.windowSize(stream));
+    assertThat(told).endsWith(false);
+
+    // In one task of the event loop, as when a connection is read.
+    channel
+        .eventLoop()
+        .submit(
+            () -> {
+              channel.pipeline().writeAndFlush(Unpooled.wrappedBuffer(new byte[200_000]));
+              flow.incrementWindowSize(stream, 1_000);
+              while (!untaken.isEmpty()) {
+                untaken.remove().setSuccess();
+              }
+              return null;
+            });
+    channel.runPendingTasks();
+
+    assertThat(given.size()).isEqualTo(200_000);
+    assertThat(told).endsWith(true);
   }
 
   @Test
