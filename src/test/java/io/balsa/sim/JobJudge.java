@@ -186,7 +186,7 @@ final class JobJudge {
         work.lastDone,
         lastDone);
     long least = startsBefore(start.revision(), work.period).filter(Start::mustCount).count();
-    long most = startsBefore(start.revision(), work.period).filter(Start::mayCount).count();
+    long most = startsBefore(start.revision(), work.period).filter(this::mayCount).count();
     require(job.allowsMoreThan(least), "%s exceeds the limit, after %d others", work, least);
     require(
         work.attempt > least && work.attempt <= most + 1,
@@ -194,6 +194,16 @@ final class JobJudge {
         work,
         least,
         most);
+  }
+
+  /** A backup that was taken during a run lacks its withdrawal. */
+  private boolean mayCount(Start start) {
+    boolean isLastInBackup =
+        !history.hasMade(start.revision())
+            && records.stream()
+                .filter(stored -> stored.revision() > start.revision())
+                .allMatch(stored -> history.hasMade(stored.revision()));
+    return isLastInBackup || start.mayCount();
   }
 
   private Stream<Start> startsBefore(long revision, long period) {
@@ -225,7 +235,7 @@ final class JobJudge {
     Long lastDone = history.doneAt(job, revision);
     // A client whose clock is ahead may have left this period behind.
     boolean isOvertaken = lastOpened(revision) > period;
-    long attempts = startsBefore(revision + 1, period).filter(Start::mayCount).count();
+    long attempts = startsBefore(revision + 1, period).filter(this::mayCount).count();
     boolean mayBackOff = idle.isRoutine() && job.maxAttempts() > 0 && attempts > 0;
     return (!job.isCalendar() || (!records.isEmpty() && period >= firstPeriod()))
         && (lastDone == null || lastDone < period)

@@ -56,6 +56,12 @@ class JobSimulationTest {
     assertThat(first.judges()).anyMatch(judge -> judge.missedCount() > 0);
   }
 
+  @Test
+  @Tag("extended")
+  void anAttemptCountsIfARestoreHasLostItsWithdrawal() {
+    assertThat(violation(846_163_887, JobFlaw.NONE)).isEmpty();
+  }
+
   /** It finds the flaw early in its run. */
   private static long firstSeed(JobFlaw flaw) {
     return switch (flaw) {
