@@ -94,21 +94,16 @@ class PiecewiseWritesTest {
     flow.incrementWindowSize(stream, -flow.windowSize(stream));
     assertThat(told).endsWith(false);
 
-    // In one task of the event loop, as when a connection is read.
-    channel
-        .eventLoop()
-        .submit(
-            () -> {
-              channel.pipeline().writeAndFlush(Unpooled.wrappedBuffer(new byte[200_000]));
-              flow.incrementWindowSize(stream, 1_000);
-              while (!untaken.isEmpty()) {
-                untaken.remove().setSuccess();
-              }
-              return null;
-            });
+    // Unlike the channel, its pipeline runs no pending task.
+    ChannelFuture large =
+        channel.pipeline().writeAndFlush(Unpooled.wrappedBuffer(new byte[200_000]));
+    flow.incrementWindowSize(stream, 1_000);
+    while (!untaken.isEmpty()) {
+      untaken.remove().setSuccess();
+    }
     channel.runPendingTasks();
 
-    assertThat(given.size()).isEqualTo(200_000);
+    assertThat(large.isSuccess()).isTrue();
     assertThat(told).endsWith(true);
   }
 
