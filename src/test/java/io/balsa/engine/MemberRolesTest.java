@@ -63,6 +63,25 @@ class MemberRolesTest {
     assertThat(learners()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "m4"})
+  void theNextLeaderWaitsForSlowMembersBeforeItJudgesTheDemotion(String successor)
+      throws StorageException {
+    start(3);
+    addLearner("m4");
+    EngineMember leader = cluster.leader();
+    String name = "m" + leader.id;
+    // The others hear only the old leader, for half an election timeout.
+    cluster.loses = message -> message.from() != leader.id && message.to() != leader.id;
+    long call = cluster.ask(leader, new Request.MemberDemote(name, successor), 7_000);
+    cluster.ticks(5);
+    assertThat(cluster.leader()).isNotSameAs(leader);
+    cluster.loses = message -> false;
+
+    assertThat(learners()).contains(name);
+    assertThat(cluster.reply(call)).isInstanceOf(Reply.Members.class);
+  }
+
   @Test
   void aLearnerTakesTheVoteOfADeadVoter() throws StorageException {
     start(3);

@@ -16,6 +16,7 @@ final class Activity {
   private final int electionTicks;
   private final Map<Long, Long> heardAt = new HashMap<>();
   private long ticks;
+  private long electedAt;
 
   Activity(long self, int electionTicks) {
     this.self = self;
@@ -35,6 +36,19 @@ final class Activity {
 
   void heard(long member) {
     heardAt.put(member, ticks);
+  }
+
+  /** This member has won an election. */
+  void elected() {
+    electedAt = ticks;
+  }
+
+  /**
+   * Whether this leader was elected within an election timeout. A follower hears only its leader,
+   * so until then a member that is not active may well be alive.
+   */
+  boolean isNewLeader() {
+    return ticks - electedAt <= electionTicks;
   }
 
   /** Whether the member is active; always true for this one. */

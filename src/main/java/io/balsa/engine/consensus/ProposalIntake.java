@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 
 /**
@@ -44,7 +43,7 @@ final class ProposalIntake {
   private final long uncommittedBytesMax;
   private final Handover handover;
   private final FullDisks disks;
-  private final LongPredicate isActive;
+  private final Activity activity;
   private final Outbox out;
   private final Consumer<Message> toPeers;
   private final Logger logger;
@@ -57,7 +56,7 @@ final class ProposalIntake {
       RawNode node,
       Handover handover,
       FullDisks disks,
-      LongPredicate isActive,
+      Activity activity,
       Outbox out,
       Consumer<Message> toPeers,
       Logger logger) {
@@ -66,7 +65,7 @@ final class ProposalIntake {
     this.disks = disks;
     this.node = node;
     this.handover = handover;
-    this.isActive = isActive;
+    this.activity = activity;
     this.out = out;
     this.toPeers = toPeers;
     this.logger = logger;
@@ -247,8 +246,8 @@ final class ProposalIntake {
     } catch (MalformedException e) {
       throw new InvariantException("raft loop: proposed change cannot be read: " + e.getMessage());
     }
-    Health health = Health.of(node.status(), isActive);
-    Result.Refused refusal = ChangeGuard.judge(health, change, asked);
+    Health health = Health.of(node.status(), activity::isActive);
+    Result.Refused refusal = ChangeGuard.judge(health, activity.isNewLeader(), change, asked);
     if (refusal == null && ChangeGuard.deposesLeader(health, change) && handover.beforeRemoval()) {
       return new Result.Refused(
           Refusal.NO_LEADER, "the leader transfers leadership before it loses its vote");

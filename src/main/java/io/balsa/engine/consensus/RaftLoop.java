@@ -139,8 +139,7 @@ public final class RaftLoop {
         new Handover(
             options, node, priorities, activity::isActive, disks::isFull, outgoing::add, logger);
     this.intake =
-        new ProposalIntake(
-            options, node, handover, disks, activity::isActive, out, outgoing::add, logger);
+        new ProposalIntake(options, node, handover, disks, activity, out, outgoing::add, logger);
     this.shortcuts = new Shortcuts(options, node, log::configuration, out);
     this.snapshots = new SnapshotQueue(options, node, outgoing::add, onChange, logger);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
@@ -680,6 +679,7 @@ public final class RaftLoop {
       if (leads != leading) {
         leading = leads;
         if (leads) {
+          activity.elected();
           handover.elected();
           shortcuts.elected();
         }

@@ -24,10 +24,12 @@ public final class ChangeGuard {
   /**
    * Judges a change.
    *
+   * @param isNewLeader whether members may not have had the time to answer this leader
    * @param asked the context of the change
    * @return null if it may be proposed
    */
-  public static Result.Refused judge(Health health, ConfChange change, Envelope.Change asked) {
+  public static Result.Refused judge(
+      Health health, boolean isNewLeader, ConfChange change, Envelope.Change asked) {
     if (health.configuration().isJoint()) {
       return new Result.Refused(Refusal.NO_LEADER, JOINT);
     }
@@ -43,7 +45,9 @@ public final class ChangeGuard {
           return new Result.Refused(Refusal.CONFLICT, Promotion.limitReached(asked.votersMax()));
         }
         Result.Refused refusal =
-            health.configuration().learners().contains(id) ? judgePromotion(id, member) : null;
+            health.configuration().learners().contains(id)
+                ? judgePromotion(id, member, isNewLeader)
+                : null;
         if (refusal != null) {
           return refusal;
         }
@@ -74,7 +78,7 @@ public final class ChangeGuard {
     return alive >= quorum
         ? null
         : new Result.Refused(
-            Refusal.CONFLICT,
+            isNewLeader ? Refusal.NO_LEADER : Refusal.CONFLICT,
             Text.format(
                 "the change would lose quorum: %d of %d voters respond, %d are needed",
                 alive, voters.size(), quorum));
@@ -91,7 +95,11 @@ public final class ChangeGuard {
         || operation.type() == OperationType.ADD_LEARNER;
   }
 
-  private static Result.Refused judgePromotion(long id, Health.Member learner) {
+  private static Result.Refused judgePromotion(
+      long id, Health.Member learner, boolean isNewLeader) {
+    if (isNewLeader && learner.replication() == ProgressState.PROBE) {
+      return stillProbing(id); // Its silence and its lag mean nothing yet.
+    }
     if (!learner.responds()) {
       return new Result.Refused(
           Refusal.CONFLICT, Text.format("learner %x does not respond: start it first", id));
@@ -103,11 +111,15 @@ public final class ChangeGuard {
               "learner %x is %d entries behind, at most %d are allowed",
               id, learner.lagEntries(), Health.LAG_ENTRIES_MAX));
     }
-    if (learner.replication() != ProgressState.REPLICATE) { // It has just begun to answer.
-      return new Result.Refused(
-          Refusal.NO_LEADER,
-          Text.format("the leader has yet to find where the log of learner %x ends", id));
+    if (learner.replication() != ProgressState.REPLICATE) {
+      return stillProbing(id); // It has just begun to answer.
     }
     return null;
+  }
+
+  private static Result.Refused stillProbing(long learner) {
+    return new Result.Refused(
+        Refusal.NO_LEADER,
+        Text.format("the leader has yet to find where the log of learner %x ends", learner));
   }
 }

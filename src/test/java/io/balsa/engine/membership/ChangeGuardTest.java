@@ -23,6 +23,7 @@ class ChangeGuardTest {
   private final TreeMap<Long, Progress> progress = new TreeMap<>();
   private ConfState members =
       new ConfState(List.of(1L, 2L, 3L), List.of(), List.of(4L), List.of(), false);
+  private boolean isNewLeader;
 
   ChangeGuardTest() {
     for (long id = 1; id <= 4; id++) {
@@ -52,7 +53,10 @@ class ChangeGuardTest {
     Status status = new Status(1, 7, 1, 5_000, 5_000, 1, Role.LEADER, 0, members, progress);
     Set<Long> active = Set.of(answering);
     return ChangeGuard.judge(
-        Health.of(status, active::contains), ConfChange.of(type, asked.member().id()), asked);
+        Health.of(status, active::contains),
+        isNewLeader,
+        ConfChange.of(type, asked.member().id()),
+        asked);
   }
 
   @Test
@@ -64,6 +68,25 @@ class ChangeGuardTest {
   void refusesToRemoveWhatTheQuorumNeedsUnlessForced() {
     assertThat(judge(OperationType.REMOVE, 2, false, 1L, 2L).refusal()).isEqualTo(Refusal.CONFLICT);
     assertThat(judge(OperationType.REMOVE, 2, true, 1L, 2L)).isNull();
+  }
+
+  @Test
+  void aNewLeaderRefusesNothingForGoodOnWhatItHasYetToHear() {
+    isNewLeader = true;
+    probes(3, 0);
+    probes(4, 0);
+    assertThat(
+            List.of(
+                judge(OperationType.REMOVE, 2, false, 1L, 2L),
+                judge(OperationType.ADD_VOTER, 4, false, 1L, 2L),
+                judge(OperationType.ADD_VOTER, 4, false, 1L, 2L, 4L)))
+        .extracting(Result.Refused::refusal)
+        .containsOnly(Refusal.NO_LEADER);
+
+    replicates(4, 3_999);
+    assertThat(judge(OperationType.ADD_VOTER, 4, false, 1L, 2L, 4L).refusal())
+        .as("the lag is known")
+        .isEqualTo(Refusal.CONFLICT);
   }
 
   @Test
