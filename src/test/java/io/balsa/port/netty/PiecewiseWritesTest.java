@@ -104,6 +104,7 @@ class PiecewiseWritesTest {
     channel.runPendingTasks();
 
     assertThat(large.isSuccess()).isTrue();
+    assertThat(given.size()).isEqualTo(200_000);
     assertThat(told).endsWith(true);
   }
 
