@@ -35,6 +35,8 @@
  * <table>
  *   <caption>The limits of the client port, in the order in which a call meets them</caption>
  *   <tr><th>limit</th><th>where</th><th>protects</th><th>the client sees</th></tr>
+ *   <tr><td>16 waiting handshakes per loop, of clients with the secret</td>
+ *       <td>{@code SecretClients}</td><td>leases</td><td>a new connection is closed</td></tr>
  *   <tr><td>150 file descriptors stay free</td><td>{@code DescriptorReserve}</td>
  *       <td>the member's own files</td><td>a new connection is closed</td></tr>
  *   <tr><td>connections: a quarter of the budget</td><td>{@code ConnectionMemory}</td>

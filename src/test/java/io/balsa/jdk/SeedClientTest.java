@@ -16,12 +16,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +33,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -212,6 +217,43 @@ class SeedClientTest {
     }
 
     assertThat(member.get("k")).isEmpty();
+  }
+
+  @Test
+  void aMemberClosesTheConnectionsThatItsHandshakesWouldReachTooLate() throws Exception {
+    start(alone(port, OLD));
+    byte[] hello = clientHello();
+    List<Socket> crowd = new ArrayList<>();
+    List<Integer> firstBytes = new ArrayList<>();
+    try {
+      for (int i = 0; i < 200; i++) {
+        crowd.add(new Socket(InetAddress.getLoopbackAddress(), port));
+      }
+      for (Socket socket : crowd) {
+        socket.getOutputStream().write(hello);
+      }
+      for (Socket socket : crowd) {
+        firstBytes.add(socket.getInputStream().read());
+      }
+    } finally {
+      for (Socket socket : crowd) {
+        socket.close();
+      }
+    }
+
+    int handshakeRecord = hello[0];
+    assertThat(firstBytes).containsOnly(handshakeRecord, -1);
+    assertThat(Collections.frequency(firstBytes, handshakeRecord)).isGreaterThanOrEqualTo(16);
+    assertThat(connect(client(OLD)).get("k")).isEmpty();
+  }
+
+  private static byte[] clientHello() throws Exception {
+    SSLEngine engine =
+        SSLContext.getDefault().createSSLEngine(SecretCertificates.CLIENT_SERVER_NAME, 0);
+    engine.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    return Arrays.copyOf(hello.array(), hello.position());
   }
 
   private Socket withoutCertificate() throws Exception {

@@ -65,7 +65,11 @@ final class AcceptedConnections {
           ServerBootstrapConfig config = built[0].config();
           SecretClients.Taker taker =
               new SecretClients.Taker(
-                  loop, config.childOptions(), acceptor::admit, config.childHandler());
+                  loop,
+                  new PacedTasks(loop),
+                  config.childOptions(),
+                  acceptor::admit,
+                  config.childHandler());
           clients.add(taker);
           acceptor.listening.get(0).closeFuture().addListener(closed -> clients.remove(taker));
         };

@@ -21,9 +21,15 @@ import java.util.function.Predicate;
  * Moves the connections of clients from a member's peer port to the event loops of its client port,
  * before their TLS handshake. So they fall under that port's limits, and the raft loop spends only
  * one read on each. Any thread.
+ *
+ * <p>When a member stops, all its clients come at once. Their handshakes take turns with the calls
+ * of the connected ones, which would otherwise fail over too. Connections beyond a short queue are
+ * closed, so that they go to another member.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for a close.
 public final class SecretClients {
+  // On each event loop. At 10 ms each, the last ends long before its client would try elsewhere.
+  private static final int HANDSHAKES_WAITING_MAX = 16;
   private static final AttributeKey<Boolean> PROVED = AttributeKey.valueOf("balsa.secret");
 
   private final List<Taker> takers = new CopyOnWriteArrayList<>();
@@ -32,11 +38,13 @@ public final class SecretClients {
   /**
    * A server without a port, on one event loop.
    *
+   * @param handshakes those that have yet to begin
    * @param accept whether a connection may stay
    * @param initializer gives a connection to Vert.x
    */
   record Taker(
       EventLoop loop,
+      PacedTasks handshakes,
       Map<ChannelOption<?>, Object> options,
       Predicate<Channel> accept,
       ChannelHandler initializer) {}
@@ -95,10 +103,22 @@ public final class SecretClients {
                         }));
   }
 
-  private static void serve(
+  private void serve(
       Taker taker, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
     channel.config().setOptions(taker.options());
-    if (!channel.isActive() || !taker.accept().test(channel)) {
+    if (!channel.isActive()
+        || taker.handshakes().size() >= HANDSHAKES_WAITING_MAX
+        || !taker.accept().test(channel)) {
+      hello.release();
+      channel.close();
+      return;
+    }
+    taker.handshakes().add(() -> shakeHands(taker, channel, hello, secure));
+  }
+
+  private void shakeHands(
+      Taker taker, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
+    if (!channel.isActive() || !takers.contains(taker)) {
       hello.release();
       channel.close();
       return;

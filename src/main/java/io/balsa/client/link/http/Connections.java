@@ -19,6 +19,7 @@ import io.balsa.port.netty.Http2Channel;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
@@ -91,6 +93,7 @@ final class Connections {
   private final int connectMillis;
   private final long requestTimeoutMillis;
   private final BiConsumer<Endpoint, HttpConnection> onSilence;
+  private final Consumer<Endpoint> onOpen;
   private final Consumer<Endpoint> onClose;
   private volatile ClientSSLOptions renewedTls; // Null until the certificates were read.
   private volatile boolean isClosed;
@@ -102,6 +105,7 @@ final class Connections {
    * @param base the version of HTTP, the longest wait for a connection, and certificates that are
    *     no files
    * @param onSilence takes a connection whose peer is silent, and must {@link #retire} it
+   * @param onOpen takes the endpoint of a new HTTP/2 connection
    * @param onClose takes the endpoint of an HTTP/2 connection that has ended
    * @throws IllegalArgumentException naming the option that breaks a rule
    */
@@ -111,7 +115,9 @@ final class Connections {
       SeedOptions seeds,
       HttpClientOptions base,
       BiConsumer<Endpoint, HttpConnection> onSilence,
+      Consumer<Endpoint> onOpen,
       Consumer<Endpoint> onClose) {
+    this.onOpen = onOpen;
     this.onSilence = onSilence;
     this.onClose = onClose;
     this.vertx = vertx;
@@ -185,6 +191,7 @@ final class Connections {
               connection -> {
                 Http2Channel.of(connection).ifPresent(channel -> check(key, connection, channel));
                 opened.handle(connection);
+                onOpen.accept(key.endpoint);
               });
       ClientSSLOptions tls = renewedTls;
       if (tls != null) {
@@ -325,12 +332,34 @@ final class Connections {
       return http1.request(request);
     }
     PoolKey key = new PoolKey(traffic, endpoint);
+    if (secret != null) {
+      return connectToMember(pool(key), request);
+    }
     if (versions == null || endpoint.tls()) {
       return pool(key).request(request);
     }
     return versions
         .speaksHttp2(endpoint, (SocketAddress) request.getServer())
         .compose(speaks -> speaks ? tryHttp2(key, request) : http1.request(request));
+  }
+
+  /**
+   * Not for client URLs, where a second connection may get past a load balancer's silent member.
+   */
+  private Future<HttpClientRequest> connectToMember(EndpointPool pool, RequestOptions request) {
+    Future<Void> opened = pool.open(request);
+    if (opened.succeeded()) {
+      return pool.request(request);
+    }
+    Promise<Void> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    long millis = request.getConnectTimeout();
+    Scheduler.Pending timer =
+        VertxScheduler.current(vertx)
+            .after(
+                millis,
+                () -> here.tryFail(new TimeoutException("no connection within " + millis + " ms")));
+    opened.onComplete(here::tryComplete, here::tryFail);
+    return here.future().andThen(done -> timer.cancel()).compose(none -> pool.request(request));
   }
 
   /** A proxy may have taken the place of a member since the endpoint was asked. */
@@ -345,6 +374,12 @@ final class Connections {
               versions.useHttp1(key.endpoint);
               return http1.request(request);
             });
+  }
+
+  /** Whether an HTTP/2 connection to the endpoint is open, and not retired. */
+  boolean isConnected(Endpoint endpoint) {
+    return pools.entrySet().stream()
+        .anyMatch(pool -> pool.getKey().endpoint.equals(endpoint) && pool.getValue().isConnected());
   }
 
   private EndpointPool pool(PoolKey key) {

@@ -4,10 +4,12 @@ import io.balsa.port.netty.Http2Channel;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.Address;
 import io.vertx.core.net.ClientSSLOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,8 @@ import java.util.function.Function;
  * can overlook that the peer has closed the socket. Replacing the client ends such an attempt.
  */
 final class EndpointPool {
+  private record Opening(Address server, long sinceNanos, Future<Void> outcome) {}
+
   private final Function<Handler<HttpConnection>, HttpClientAgent> clients;
   private final long openingNanosMax;
   private final List<HttpConnection> connections = new ArrayList<>(); // Some may be closed.
@@ -30,6 +34,7 @@ final class EndpointPool {
   // Replaced, and closed as soon as that ends no request on a retired connection.
   private final List<HttpClientAgent> stuck = new ArrayList<>();
   private HttpClientAgent client;
+  private Opening opening; // The last that open has begun; null before.
   private Long waitingSinceNanos; // Since then, requests have only timed out; else null.
 
   /**
@@ -50,8 +55,7 @@ final class EndpointPool {
       long now = System.nanoTime();
       if (waitingSinceNanos == null) {
         waitingSinceNanos = now;
-      } else if (now - waitingSinceNanos > openingNanosMax
-          && connections.stream().noneMatch(Http2Channel::isOpen)) {
+      } else if (now - waitingSinceNanos > openingNanosMax && !isConnected()) {
         stuck.add(client);
         client = clients.apply(this::opened);
         waitingSinceNanos = now;
@@ -64,6 +68,39 @@ final class EndpointPool {
     }
     unused.forEach(HttpClientAgent::close);
     return used.request(request).andThen(outcome -> ended(used, outcome));
+  }
+
+  /**
+   * Completes on any thread when there is a connection. All callers for one address share a
+   * handshake, which outlasts their timeouts. Vert.x may begin one for each request, and discards
+   * it when no request waits any longer.
+   */
+  Future<Void> open(RequestOptions request) {
+    Promise<Void> opened = Promise.promise();
+    synchronized (this) {
+      if (isConnected()) {
+        return Future.succeededFuture();
+      }
+      long now = System.nanoTime();
+      if (opening != null
+          && !opening.outcome.isComplete()
+          && opening.server.equals(request.getServer())
+          && now - opening.sinceNanos < openingNanosMax) { // Its timer ends with its verticle.
+        return opening.outcome;
+      }
+      opening = new Opening(request.getServer(), now, opened.future());
+    }
+    long millisMax = TimeUnit.NANOSECONDS.toMillis(openingNanosMax);
+    Future.succeededFuture(new RequestOptions(request).setConnectTimeout(millisMax))
+        .compose(this::request)
+        .onSuccess(unsent -> unsent.exceptionHandler(reset -> {}).reset(Attempt.CANCEL))
+        .<Void>mapEmpty()
+        .onComplete(opened);
+    return opened.future();
+  }
+
+  synchronized boolean isConnected() {
+    return connections.stream().anyMatch(Http2Channel::isOpen);
   }
 
   private synchronized void opened(HttpConnection connection) {

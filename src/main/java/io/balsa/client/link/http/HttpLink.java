@@ -105,7 +105,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       throw new IllegalArgumentException(
           "requestTimeoutMillis: found " + requestTimeoutMillis + ", expected 1 or more");
     }
-    connections = new Connections(vertx, options, seeds, base, this::onSilence, this::onClose);
+    connections =
+        new Connections(vertx, options, seeds, base, this::onSilence, this::onOpen, this::onClose);
     login = Login.of(vertx, connections, options);
     batches =
         usesBatches
@@ -346,6 +347,16 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   @Override
   protected final void retire(HttpConnection connection) {
     connections.retire(connection);
+  }
+
+  /**
+   * When many clients fail over at once, handshakes outlast the attempts that began them. A client
+   * returns to the member whose handshake ends first, or it would only ever begin further ones.
+   */
+  private void onOpen(Endpoint endpoint) {
+    if (members != null && !connections.isConnected(endpoints.current())) {
+      endpoints.use(endpoint);
+    }
   }
 
   private void onClose(Endpoint endpoint) {

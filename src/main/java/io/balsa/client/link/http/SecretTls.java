@@ -54,7 +54,7 @@ final class SecretTls {
     if (failure instanceof SSLHandshakeException && !isOfTls(failure.getCause())) {
       // Vert.x reports a connection that is lost during the handshake as a failure of TLS.
       return new IOException(
-          "closed before the handshake: it is starting or stopping", failure.getCause());
+          "closed before the handshake: it is starting, stopping or busy", failure.getCause());
     }
     if (TlsFailure.mayBeClosingPort(failure)) {
       return new SSLHandshakeException(

@@ -48,6 +48,7 @@ class ConnectionCheckTest {
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false),
             (endpoint, silent) -> silences.incrementAndGet(),
+            opened -> {},
             endpoint -> {});
     Endpoint endpoint = Endpoint.parse(relay.url()).orElseThrow();
     List<Future<Integer>> statuses =

@@ -35,6 +35,7 @@ class ConnectionsTest {
             /* seeds= */ null,
             new HttpClientOptions(),
             (endpoint, silent) -> {},
+            opened -> {},
             endpoint -> {});
     Endpoint nobody = Endpoint.parse(Ports.freeUrl()).orElseThrow();
     for (Traffic traffic : Traffic.values()) { // Each has a client of its own.

@@ -1,0 +1,100 @@
+package io.balsa.client.link;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.http.HttpLink;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.MemberSettings;
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client with the secret whose handshakes outlast its attempts, as when a fleet fails over. */
+@Tag("extended")
+class SlowHandshakeTest {
+  private static final String SECRET = "slow-0123456789abcdefghijklmnopqrstuvwxyz";
+
+  @TempVertx private static Vertx vertx;
+  private final int port = Ports.free();
+  private final List<FaultyProxy> seeds = new ArrayList<>();
+  private BalsaMember member;
+  private FailoverLink<?> link;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    member =
+        BalsaMember.start(
+            new MemberSettings()
+                .dataDir(directory)
+                .listenClientUrls("none")
+                .listenPeerUrl("http://127.0.0.1:" + port)
+                .set("cluster-secret", SECRET));
+  }
+
+  @AfterEach
+  void stop() {
+    await(link.close());
+    seeds.forEach(FaultyProxy::stop);
+    member.close();
+  }
+
+  private void connectToFrozenSeeds(int count) {
+    for (int i = 0; i < count; i++) {
+      seeds.add(FaultyProxy.start(vertx, port));
+    }
+    seeds.forEach(FaultyProxy::freeze);
+    link =
+        new HttpLink(
+            vertx,
+            new BalsaClientOptions()
+                .setSeeds(seeds.stream().map(FaultyProxy::url).toList())
+                .setClusterSecret(SECRET)
+                .setRequestTimeoutMillis(60_000));
+  }
+
+  /** The deadline is beyond the longest wait of an attempt for a connection. */
+  private Future<?> call() {
+    long millis = ClientLimits.CONNECT_MILLIS_MAX + 500;
+    return link.send(LinkCalls.members().until(Deadline.in(millis, VertxScheduler.current(vertx))));
+  }
+
+  @Test
+  void laterAttemptsUseTheHandshakeOfTheFirst() {
+    connectToFrozenSeeds(1);
+    FaultyProxy seed = seeds.get(0);
+
+    assertThat(failure(call())).hasMessageContaining("no connection within");
+
+    assertThat(seed.ends()).isEqualTo(2);
+    seed.thaw();
+    await(link.send(LinkCalls.members()));
+    assertThat(seed.ends()).isEqualTo(2);
+  }
+
+  @Test
+  void returnsToTheMemberWhoseHandshakeEndsFirst() {
+    connectToFrozenSeeds(2);
+    failure(call());
+    int other = 1 - link.endpoints.all().indexOf(link.endpoints.current());
+
+    seeds.get(other).thaw();
+
+    until(() -> link.endpoints.current().equals(link.endpoints.all().get(other)));
+  }
+}
