@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.JobOptions;
+import io.balsa.client.LockOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -20,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,13 +34,21 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class FleetClientsTest {
   private static final int CLIENTS = Integer.getInteger("fleet.clients", 300);
+  private static final int CLIENT_LOOPS = 5;
   private static final int JOBS = 10;
+  // Two cores do about 40 handshakes a second for both ends, and a stop needs up to 300. That takes
+  // longer than a lease with the default of 10 s can wait for its renewal.
+  private static final long TTL_SECONDS = Long.getLong("fleet.ttl", 20);
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   private final List<BalsaClient> clients = new ArrayList<>();
   private EmbeddedFleet fleet;
-  // With a thread each, the clients would take the cores from the members.
-  private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+  // With a thread each, the clients would take the cores from the members. With one for all, their
+  // own half of the handshakes would queue for longer than a lease lasts.
+  private final List<Vertx> loops =
+      Stream.generate(() -> Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)))
+          .limit(CLIENT_LOOPS)
+          .toList();
   @TempDir Path directory;
 
   @AfterEach
@@ -47,7 +57,7 @@ class FleetClientsTest {
       await(Future.join(clients.stream().map(BalsaClient::close).toList()), LIMIT);
     } finally {
       fleet.close();
-      await(vertx.close());
+      loops.forEach(loop -> await(loop.close()));
     }
   }
 
@@ -58,7 +68,7 @@ class FleetClientsTest {
     fleet.add(members);
   }
 
-  private BalsaClient connect() {
+  private BalsaClient connect(Vertx vertx) {
     BalsaClient client =
         BalsaClient.create(
             vertx,
@@ -75,11 +85,13 @@ class FleetClientsTest {
     List<Throwable> losses = new CopyOnWriteArrayList<>();
     Map<String, Long> lastPeriods = new ConcurrentHashMap<>();
     for (int i = 0; i < CLIENTS; i++) {
-      BalsaClient client = connect();
+      BalsaClient client = connect(loops.get(i % CLIENT_LOOPS));
       String job = "job-" + i % JOBS;
-      await(client.lock("of-" + i), LIMIT).ended().onFailure(losses::add);
+      await(client.lock("of-" + i, new LockOptions().setTtlSeconds(TTL_SECONDS)), LIMIT)
+          .ended()
+          .onFailure(losses::add);
       client
-          .job(job, new JobOptions().setPeriodMillis(5_000))
+          .job(job, new JobOptions().setPeriodMillis(5_000).setTtlSeconds(TTL_SECONDS))
           .schedule(
               run -> {
                 lastPeriods.merge(job, run.periodStartMillis(), Math::max);
@@ -91,7 +103,7 @@ class FleetClientsTest {
       fleet.add(1);
       fleet.stopOldest();
       // After the last stop, for longer than a lease lasts without a renewal.
-      long later = System.currentTimeMillis() + (i < 4 ? 0 : 11_000);
+      long later = System.currentTimeMillis() + (i < 4 ? 0 : (TTL_SECONDS + 1) * 1_000);
       until(
           "each job has run again",
           LIMIT,
@@ -108,8 +120,9 @@ class FleetClientsTest {
     long term = fleet.members().get(0).status().term();
     AtomicBoolean isOver = new AtomicBoolean();
     AtomicInteger applied = new AtomicInteger();
+    Vertx vertx = loops.get(0);
     for (int i = 0; i < 20; i++) {
-      BalsaClient client = connect();
+      BalsaClient client = connect(vertx);
       await(client.put("k", "v"), LIMIT);
       vertx.runOnContext(
           none -> IntStream.range(0, 1_000).forEach(call -> flood(client, applied, isOver)));
@@ -126,7 +139,7 @@ class FleetClientsTest {
       client
           .put("k", "v")
           .onSuccess(done -> applied.incrementAndGet())
-          .onComplete(done -> vertx.runOnContext(none -> flood(client, applied, isOver)));
+          .onComplete(done -> loops.get(0).runOnContext(none -> flood(client, applied, isOver)));
     }
   }
 }
