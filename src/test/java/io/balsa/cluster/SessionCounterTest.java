@@ -82,7 +82,7 @@ class SessionCounterTest {
     List<Future<Void>> loops = new ArrayList<>();
     List<BalsaClient> clients = // All are open before the load begins.
         IntStream.range(0, CLIENTS)
-            .mapToObj(i -> i % 2 == 0 ? client() : await(client().exactlyOnce(60)))
+            .mapToObj(i -> i % 2 == 0 ? client() : session())
             .toList();
     for (int i = 0; i < CLIENTS; i++) {
       BalsaClient used = clients.get(i);
@@ -166,8 +166,7 @@ class SessionCounterTest {
     AtomicInteger left = new AtomicInteger(INCREMENTS);
     List<Future<Void>> loops = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      BalsaClient client = client();
-      BalsaClient used = session ? await(client.exactlyOnce(60)) : client;
+      BalsaClient used = session ? session() : client();
       loops.add(increment(used.counter(name), left));
     }
     Future<Void> all = Future.all(loops).mapEmpty();
@@ -195,6 +194,22 @@ class SessionCounterTest {
   private BalsaClient client() {
     List<String> urls = proxies.stream().map(FaultyProxy::url).toList();
     return BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(urls));
+  }
+
+  /**
+   * No session protects the grant of a session's own lease. Cold JVMs on a busy machine can outlast
+   * its request timeout, which leaves at most an unused lease.
+   */
+  private BalsaClient session() {
+    BalsaClient client = client();
+    return await(
+        client
+            .exactlyOnce(60)
+            .recover(
+                failure ->
+                    failure instanceof BalsaException
+                        ? client.exactlyOnce(60)
+                        : Future.failedFuture(failure)));
   }
 
   /** Counts until nothing is left; repeats what failed, as naive callers do. */
