@@ -15,7 +15,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import javax.management.JMException;
 import javax.management.ObjectName;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,16 +36,6 @@ class HeapBudgetTest {
   private final List<String> exceeded = new ArrayList<>();
   @TempVertx private Vertx vertx;
   @TempDir private Path directory;
-  private MeasuredMember member; // Null for none.
-  private int members;
-
-  @AfterEach
-  void stop() {
-    if (member != null) {
-      member.close();
-      member = null;
-    }
-  }
 
   @Test
   void eachChargeCoversItsHeap() {
@@ -71,29 +60,23 @@ class HeapBudgetTest {
 
   private void measure(List<Load> loads) {
     assertThat(loads).isNotEmpty();
-    for (Load load : loads) {
-      if (load.isState()) { // Earlier loads may have filled its share.
-        stop();
-      }
-      if (member == null) {
-        member = new MeasuredMember(vertx, directory.resolve("member" + ++members));
+    // Each on a new member: state and lock waits outlive their clients.
+    for (int i = 0; i < loads.size(); i++) {
+      try (MeasuredMember member = new MeasuredMember(vertx, directory.resolve("member" + i))) {
         Contents.fill(member);
-      }
-      measure(load);
-      if (load.isState() || !member.becomesIdle()) { // A lock wait outlives its client.
-        stop();
+        measure(member, loads.get(i));
       }
     }
     assertThat(exceeded).isEmpty();
   }
 
-  private void measure(Load load) {
+  private void measure(MeasuredMember member, Load load) {
     Heap before = member.heap();
     try (Flood flood = new Flood(load.count())) {
       if (load.isState()) {
         long booked = member.booked(load.share()::equals);
         load.begin().accept(member, flood);
-        compare(load + ", stored", flood, before);
+        compare(member, load + ", stored", flood, before);
         // Some charges never reach the constant, so the heap would not show their absence.
         assertThat(member.booked(load.share()::equals))
             .as("%s: the share %s", load, load.share())
@@ -102,14 +85,14 @@ class HeapBudgetTest {
       }
       member.stall();
       load.begin().accept(member, flood);
-      compare(load + ", in flight", flood, before);
+      compare(member, load + ", in flight", flood, before);
       member.resume();
-      compare(load + ", unread", flood, before);
+      compare(member, load + ", unread", flood, before);
     }
     member.awaitNoAnswers(load);
   }
 
-  private void compare(String what, Flood flood, Heap before) {
+  private void compare(MeasuredMember member, String what, Flood flood, Heap before) {
     long start = System.nanoTime();
     Heap now;
     do {

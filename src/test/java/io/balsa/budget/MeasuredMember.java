@@ -45,8 +45,6 @@ final class MeasuredMember implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration SETTLING_MAX = Duration.ofSeconds(5);
-  private static final Set<String> TRANSIENT =
-      Set.of("connections", "requests", "answers", "watches");
   private static final int QUIET_TURNS = 50;
   private static final int AT_ONCE = 500;
 
@@ -158,11 +156,6 @@ final class MeasuredMember implements AutoCloseable {
   /** Fails if responses stay booked after their clients have gone. */
   void awaitNoAnswers(Load load) {
     until(load + " releases its responses", () -> booked("answers"::equals) == 0);
-  }
-
-  /** Whether all that requests have booked is released soon. */
-  boolean becomesIdle() {
-    return repeat(Duration.ofSeconds(1), () -> booked(TRANSIENT::contains) == 0);
   }
 
   /** Each attempt waits for a turn of the replica, so this needs no pause. */
