@@ -81,9 +81,7 @@ class SessionCounterTest {
     AtomicBoolean enough = new AtomicBoolean();
     List<Future<Void>> loops = new ArrayList<>();
     List<BalsaClient> clients = // All are open before the load begins.
-        IntStream.range(0, CLIENTS)
-            .mapToObj(i -> i % 2 == 0 ? client() : session())
-            .toList();
+        IntStream.range(0, CLIENTS).mapToObj(i -> i % 2 == 0 ? client() : session()).toList();
     for (int i = 0; i < CLIENTS; i++) {
       BalsaClient used = clients.get(i);
       String prefix = (i % 2 == 0 ? "plain/" : "session/") + i + "/";
