@@ -59,6 +59,7 @@ final class JobsResource {
 
   private void take(Reply.Done reply, long revision) {
     if (!exchange.isOpen()) {
+      exchange.breakOff();
       return;
     }
     OpResult.Ranged read = (OpResult.Ranged) reply.result();

@@ -5,10 +5,16 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.JobInfo;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.request.Request;
 import io.balsa.kit.Http;
+import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestJobs;
 import io.balsa.kit.TestMember;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -20,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /v1/jobs}, with one member. */
 class JobsResourceTest {
-  private static final String NO_ANSWERS = "balsa_memory_share_used_bytes{share=\"answers\"} 0.0";
-
   @TempMember private static TestMember member;
   private final TestJobs jobs = new TestJobs(member.client());
+  private final RawHttp monitor = new RawHttp(member.port()); // A pool may add connections.
 
   @AfterEach
-  void deleteJobs() {
+  void cleanUp() {
+    monitor.close();
     jobs.deleteAll();
   }
 
@@ -92,9 +98,33 @@ class JobsResourceTest {
       page = page("?after=" + page.getString("next"));
     }
 
-    until(
-        "no response is booked",
-        () -> Http.get(member.port(), "/metrics").body().lines().anyMatch(NO_ANSWERS::equals));
+    until("no response is booked", () -> booked("answers") == 0);
+  }
+
+  @Test
+  void aCallEndsIfItsClientLeavesDuringTheRead() {
+    double requests = booked("requests");
+    Promise<DeliveryContext<Object>> read = Promise.promise();
+    Handler<DeliveryContext<Object>> gate =
+        delivery -> {
+          if (!hasRead(delivery.body()) || !read.tryComplete(delivery)) {
+            delivery.next();
+          }
+        };
+    member.vertx().eventBus().addOutboundInterceptor(gate);
+    double connections;
+    try (RawHttp client = new RawHttp(member.port())) {
+      client.write("GET", "/v1/jobs", null);
+      await(read.future());
+      connections = booked("connections");
+    } finally {
+      member.vertx().eventBus().removeOutboundInterceptor(gate);
+    }
+    until("the member sees that the client has left", () -> booked("connections") < connections);
+
+    await(read.future()).next();
+
+    until("the call is no longer booked", () -> booked("requests") <= requests);
   }
 
   @Test
@@ -124,6 +154,18 @@ class JobsResourceTest {
   void refusesUnknownParametersAndTokens() {
     assertThat(Http.get(member.port(), "/v1/jobs?name=x").statusCode()).isEqualTo(400);
     assertThat(Http.get(member.port(), "/v1/jobs?after=x").statusCode()).isEqualTo(400);
+  }
+
+  private static boolean hasRead(Object message) {
+    return message instanceof ReplicaInput.Calls batch
+        && batch.calls().stream().anyMatch(call -> call.request() instanceof Request.Read);
+  }
+
+  private double booked(String share) {
+    String name = "balsa_memory_share_used_bytes{share=\"" + share + "\"} ";
+    String metrics = monitor.send("GET", "/metrics").text();
+    String line = metrics.lines().filter(each -> each.startsWith(name)).findFirst().orElseThrow();
+    return Double.parseDouble(line.substring(name.length()));
   }
 
   private static void put(String key, String value) {
