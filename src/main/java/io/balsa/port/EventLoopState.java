@@ -3,6 +3,7 @@ package io.balsa.port;
 import io.balsa.bus.LazyTimer;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.port.netty.OpenStreams;
+import io.balsa.port.netty.PacedTasks;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 
@@ -15,7 +16,8 @@ public record EventLoopState(
     ResponsePool responses,
     EncodedEvents encoded,
     ClientConnections connections,
-    OpenStreams streams) {
+    OpenStreams streams,
+    PacedTasks costlySteps) {
   /** The state of an event loop without calls. Call it in a verticle: its timers end with that. */
   public static EventLoopState of(Vertx vertx, ApiOptions options, ReplicaClient replica) {
     PortMemory memory = options.memory();
@@ -42,7 +44,8 @@ public record EventLoopState(
         responses,
         encoded,
         connections,
-        new OpenStreams(memory.streams.used, memory.streams.max, memory.loops));
+        new OpenStreams(memory.streams.used, memory.streams.max, memory.loops),
+        PacedTasks.onLoopOf(vertx.getOrCreateContext()));
   }
 
   /** Puts a new connection under the limits. Call this before its first request. */

@@ -12,6 +12,7 @@ import io.balsa.port.netty.SecretClients;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
@@ -319,6 +320,17 @@ public abstract class InboundCall {
   }
 
   /**
+   * Queues a step that takes milliseconds, so that the loop serves its connections between any two.
+   * It is dropped when the call is closed. The call must have booked what the step retains.
+   */
+  public final void pace(Runnable step) {
+    Context context = loop.vertx().getOrCreateContext();
+    Runnable task = () -> context.runOnContext(none -> step.run());
+    loop.costlySteps().add(task);
+    whenOver(() -> loop.costlySteps().remove(task));
+  }
+
+  /**
    * Returns all that the call holds.
    *
    * @return whether the call was open until now
@@ -338,6 +350,7 @@ public abstract class InboundCall {
     client.end();
     if (atEnd != null) {
       atEnd.run();
+      atEnd = null; // An unread response retains the call.
     }
     return true;
   }

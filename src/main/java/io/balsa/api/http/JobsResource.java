@@ -36,6 +36,7 @@ final class JobsResource {
   private final Exchange exchange;
   private final long deadlineNanos;
   private final List<KeyValue> keys = new ArrayList<>();
+  private boolean isLong;
 
   private JobsResource(Exchange exchange, long timeoutMillis) {
     this.exchange = exchange;
@@ -85,6 +86,7 @@ final class JobsResource {
     }
     if (bytes >= LongAnswer.BYTES_MIN) {
       exchange.holdAnswer(bytes);
+      isLong = true;
     }
   }
 
@@ -110,6 +112,15 @@ final class JobsResource {
   }
 
   private void send(Reply reply, long revision, List<KeyValue> ofWholeJobs, PageToken next) {
+    if (isLong) {
+      JsonReply.sendPaced(exchange, () -> parts(revision, ofWholeJobs, next));
+    } else {
+      JsonReply.send(exchange, reply, parts(revision, ofWholeJobs, next));
+    }
+  }
+
+  private static List<Consumer<JsonWriter>> parts(
+      long revision, List<KeyValue> ofWholeJobs, PageToken next) {
     long now = System.currentTimeMillis();
     List<Consumer<JsonWriter>> parts = new ArrayList<>();
     parts.add(
@@ -129,7 +140,7 @@ final class JobsResource {
           }
           json.endObject();
         });
-    JsonReply.send(exchange, reply, parts);
+    return parts;
   }
 
   private static io.balsa.client.KeyValue asClientSees(KeyValue item) {

@@ -6,6 +6,7 @@ import io.balsa.protocol.JsonWriter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A JSON answer that may be long, such as a list of leases: it is made in parts, no faster than the
@@ -18,19 +19,27 @@ final class JsonReply {
 
   private final Exchange exchange;
   private final Iterator<Consumer<JsonWriter>> parts;
-  private final long heldBytes;
   private final JsonText json = new JsonText();
-  private boolean isHeld;
+  private long unbookedBytes;
 
-  private JsonReply(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
-    this.heldBytes = reply.heapBytes() + HELD_PARTS * PART_BYTES;
+  private JsonReply(Exchange exchange, long unbookedBytes, List<Consumer<JsonWriter>> parts) {
+    this.unbookedBytes = unbookedBytes;
     this.exchange = exchange;
     this.parts = parts.iterator();
   }
 
   /** Answers with one document, of which each of {@code parts} writes a piece. */
   static void send(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
-    new JsonReply(exchange, reply, parts).write();
+    new JsonReply(exchange, reply.heapBytes() + HELD_PARTS * PART_BYTES, parts).write();
+  }
+
+  /**
+   * The same for parts that are costly to make, and whose source the caller has booked. The rest is
+   * booked first, so that no work is spent on an answer that is then refused.
+   */
+  static void sendPaced(Exchange exchange, Supplier<List<Consumer<JsonWriter>>> parts) {
+    exchange.holdAnswer(HELD_PARTS * PART_BYTES);
+    exchange.pace(() -> exchange.run(() -> new JsonReply(exchange, 0, parts.get()).write()));
   }
 
   private void write() {
@@ -42,9 +51,9 @@ final class JsonReply {
       parts.next().accept(json);
     }
     if (parts.hasNext() || exchange.response().headWritten()) {
-      if (!isHeld) {
-        exchange.holdAnswer(heldBytes);
-        isHeld = true;
+      if (unbookedBytes > 0) {
+        exchange.holdAnswer(unbookedBytes);
+        unbookedBytes = 0;
       }
       exchange.sendPart(json.take()).onComplete(sent -> proceed(sent.succeeded()));
     } else {

@@ -7,13 +7,12 @@
  * <ul>
  *   <li>Limits, described in {@code io.balsa.port}: {@code DescriptorReserve} (through {@code
  *       AcceptedConnections}), {@code ReadShare}, {@code WriteBacklog} (through {@code
- *       ReadPauses}), {@code OpenStreams}.
+ *       ReadPauses}), {@code OpenStreams}, {@code PacedTasks}.
  *   <li>Fixes for clients that Vert.x would fail: {@code AuthorityRepair}, {@code UpgradeOffers},
  *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}, {@code OrderlyServer}.
  *   <li>Little direct memory, on all ports and in clients: {@code HeapSockets}, {@code
  *       PiecewiseWrites}.
- *   <li>Clients that come to the peer port: {@code SecretClients}, {@code PacedTasks}, {@code
- *       NoPort}.
+ *   <li>Clients that come to the peer port: {@code SecretClients}, {@code NoPort}.
  *   <li>Speed: {@code ShortAnswers}.
  *   <li>Not for the client port: {@code PeerRequest}, {@code OptionalTlsServer}, {@code
  *       ConnectedGrpcClient}, {@code DefaultDiscovery}.

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.JobInfo;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.request.Answers;
+import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Http;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestJobs;
 import io.balsa.kit.TestMember;
+import io.balsa.mvcc.command.OpResult;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.DeliveryContext;
@@ -20,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalDouble;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,6 +131,34 @@ class JobsResourceTest {
     until("the call is no longer booked", () -> booked("requests") <= requests);
   }
 
+  /** The client leaves while the loop receives the keys, so only a new poll can show that. */
+  @Test
+  void theLoopPollsItsSocketsBeforeItBuildsALongPage() {
+    jobs.succeed("cleanup");
+    jobs.copy("cleanup", 30); // Long enough to be booked, but sent in one part.
+    double served = pagesWithStatus(200);
+    double abandoned = pagesWithStatus(499);
+    RawHttp client = new RawHttp(member.port());
+    Handler<DeliveryContext<Object>> leave =
+        delivery -> {
+          if (hasKeys(delivery.body())) {
+            client.close();
+          }
+          delivery.next();
+        };
+    member.vertx().eventBus().addInboundInterceptor(leave);
+    try (client) {
+      client.write("GET", "/v1/jobs", null);
+      until(
+          "the call ends", () -> pagesWithStatus(200) + pagesWithStatus(499) > served + abandoned);
+    } finally {
+      member.vertx().eventBus().removeInboundInterceptor(leave);
+    }
+
+    assertThat(pagesWithStatus(200)).isEqualTo(served);
+    until("no response is booked", () -> booked("answers") == 0);
+  }
+
   @Test
   void aLonePageHasRoomInTheSmallestShare(@TempDir Path directory) {
     TestMember small =
@@ -161,11 +193,32 @@ class JobsResourceTest {
         && batch.calls().stream().anyMatch(call -> call.request() instanceof Request.Read);
   }
 
+  private static boolean hasKeys(Object message) {
+    return message instanceof Answers batch
+        && batch.answers().stream()
+            .anyMatch(
+                answer ->
+                    answer.reply() instanceof Reply.Done done
+                        && done.result() instanceof OpResult.Ranged);
+  }
+
   private double booked(String share) {
-    String name = "balsa_memory_share_used_bytes{share=\"" + share + "\"} ";
-    String metrics = monitor.send("GET", "/metrics").text();
-    String line = metrics.lines().filter(each -> each.startsWith(name)).findFirst().orElseThrow();
-    return Double.parseDouble(line.substring(name.length()));
+    return metric("balsa_memory_share_used_bytes{share=\"" + share + "\"}").orElseThrow();
+  }
+
+  private double pagesWithStatus(int status) {
+    String labels = "method=\"GET\",route=\"/v1/jobs\",status=\"" + status + "\"";
+    return metric("balsa_http_requests_seconds_count{" + labels + "}").orElse(0);
+  }
+
+  private OptionalDouble metric(String name) {
+    return monitor
+        .send("GET", "/metrics")
+        .text()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+        .findFirst();
   }
 
   private static void put(String key, String value) {

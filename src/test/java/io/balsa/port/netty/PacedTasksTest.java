@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.TempVertx;
+import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
@@ -53,6 +54,24 @@ class PacedTasksTest {
     } finally {
       await(server.close());
     }
+  }
+
+  @Test
+  void aRemovedTaskDoesNotRunAndLaterOnesDo() {
+    Promise<String> first = Promise.promise();
+    Context context = vertx.getOrCreateContext();
+    PacedTasks tasks = PacedTasks.onLoopOf(context);
+    Runnable removed = () -> first.tryComplete("removed");
+
+    context.runOnContext(
+        none -> {
+          tasks.add(removed);
+          tasks.remove(removed);
+          // Runs after the iteration that finds the queue empty.
+          PacedTasks.onLoopOf(context).add(() -> tasks.add(() -> first.tryComplete("later")));
+        });
+
+    assertThat(await(first.future())).isEqualTo("later");
   }
 
   private static void writeByte(Socket socket) {
