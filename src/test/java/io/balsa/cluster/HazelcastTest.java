@@ -349,9 +349,21 @@ class HazelcastTest {
                     .count()
                 == all.stream().filter(ServerProcess::isRunning).count());
     Await.never("a second cluster", Duration.ofSeconds(10), () -> clusters(all) > 1);
+    // Both under one name may be refused. Then only the founders that had their grant enter.
+    until(
+        "all founders are ready, or both under one name have ended",
+        LIMIT,
+        () -> {
+          List<ServerProcess> running = all.stream().filter(ServerProcess::isRunning).toList();
+          return running.size() < FOUNDERS.size()
+              || running.stream().allMatch(each -> each.endpoint().get("/readyz").status() == 200);
+        });
+    System.out.printf(
+        "HazelcastTest: %s run%n", all.stream().filter(ServerProcess::isRunning).toList());
 
     for (ServerProcess process : all) {
       if (!process.isRunning()) {
+        assertThat(process.name()).as(process.logTail()).isIn("n1", "n2");
         assertThat(process.awaitExit()).as(process.logTail()).isEqualTo(1);
         assertThat(process.logTail().lines().reduce((first, second) -> second).orElse(""))
             .startsWith("balsa: data directory ")
@@ -361,10 +373,6 @@ class HazelcastTest {
         assertThat(process.dataDirectory().resolve("member")).doesNotExist();
       }
     }
-    long serving = all.stream().filter(each -> each.status().isPresent()).count();
-    System.out.printf("HazelcastTest: %d of 5 serve%n", serving);
-    // Two where both under one name were refused after one of them had agreed to the others.
-    assertThat(serving).isIn(0L, 2L, 3L);
   }
 
   /** Sets of processes that hold a majority of the founders' names, each with a leader. */
