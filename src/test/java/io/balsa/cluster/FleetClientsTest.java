@@ -115,21 +115,26 @@ class FleetClientsTest {
   }
 
   @Test
-  void aFloodOfCallsCausesNoElection() {
+  void aFloodOfCallsCausesNoElectionAndLetsANewClientIn() {
     deploy(3);
     long term = fleet.members().get(0).status().term();
     AtomicBoolean isOver = new AtomicBoolean();
     AtomicInteger applied = new AtomicInteger();
     Vertx vertx = loops.get(0);
-    for (int i = 0; i < 20; i++) {
-      BalsaClient client = connect(vertx);
-      await(client.put("k", "v"), LIMIT);
-      vertx.runOnContext(
-          none -> IntStream.range(0, 1_000).forEach(call -> flood(client, applied, isOver)));
-    }
+    // All connect first: on a loop that floods, the client's half of a handshake takes seconds.
+    List<BalsaClient> flooders = Stream.generate(() -> connect(vertx)).limit(20).toList();
+    flooders.forEach(client -> await(client.put("k", "v"), LIMIT));
 
-    until("many writes are applied", LIMIT, () -> applied.get() > 200_000);
-    isOver.set(true);
+    try {
+      for (BalsaClient client : flooders) {
+        vertx.runOnContext(
+            none -> IntStream.range(0, 1_000).forEach(call -> flood(client, applied, isOver)));
+      }
+      until("many writes are applied", LIMIT, () -> applied.get() > 200_000);
+      await(connect(loops.get(1)).put("newcomer", "v"), LIMIT);
+    } finally {
+      isOver.set(true);
+    }
 
     assertThat(fleet.members()).allMatch(member -> member.status().term() == term);
   }
