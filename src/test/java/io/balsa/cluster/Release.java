@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.List;
 
 /** The releases of Balsa. Tests that run one have the tag {@code upgrade}. */
 enum Release {
@@ -14,7 +18,8 @@ enum Release {
   V0_2_0("1fb431e", 2),
   V0_3_0("e0394c80", 3),
   V0_4_0("ee20a313", 4),
-  V0_5_0("40ed63b2", 5);
+  V0_5_0("40ed63b2", 5),
+  V0_6_0("ca107192", 6);
 
   private final String commit;
   private final int clusterVersion;
@@ -24,20 +29,29 @@ enum Release {
     this.clusterVersion = clusterVersion;
   }
 
+  static Release newest() {
+    return Collections.max(List.of(values()));
+  }
+
+  /** Returns the version number, such as 0.6.0. */
+  String version() {
+    return name().substring(1).replace('_', '.');
+  }
+
   /** The highest cluster version that the release supports. */
   int clusterVersion() {
     return clusterVersion;
   }
 
   /**
-   * The server's jar, built from Git at the first call and kept in {@code target/releases}. Skips
-   * the test if the checkout lacks the commit.
+   * The server's jar, built from Git at the first call and kept in the user's cache, where it
+   * outlives {@code mvn clean}. Skips the test if the checkout lacks the commit.
    */
   Path jar() {
-    Path jar = Path.of("target", "releases", commit, "balsa.jar").toAbsolutePath();
+    Path jar = cache().resolve(Path.of("balsa", "releases", commit, "balsa.jar"));
     if (!Files.exists(jar)) {
       try {
-        build(jar);
+        buildUnderLock(jar);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -56,11 +70,31 @@ enum Release {
         .ok();
   }
 
+  private static Path cache() {
+    String configured = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+    return configured.isEmpty()
+        ? Path.of(System.getProperty("user.home"), ".cache")
+        : Path.of(configured).toAbsolutePath();
+  }
+
+  /** Another fork or checkout may need the same jar at the same time. */
+  private void buildUnderLock(Path jar) throws IOException {
+    Path lockFile = Files.createDirectories(jar.getParent()).resolve("lock");
+    try (FileChannel channel =
+        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      channel.lock(); // Closing the channel releases it.
+      if (!Files.exists(jar)) {
+        build(jar);
+      }
+    }
+  }
+
   private void build(Path jar) throws IOException {
     Path sources = jar.resolveSibling("sources");
     Servers.deleteAll(sources);
     extract(sources);
-    new MavenProject(sources, MavenRepository.ofTheMachine()).maven("-Dmaven.test.skip", "package");
+    new MavenProject(sources, MavenRepository.ofTheMachine())
+        .maven("-Dmaven.test.skip", "-Darchive.skip", "-Dlibraries.skip", "package");
     Files.move(sources.resolve("target/balsa.jar"), jar);
     Servers.deleteAll(sources);
   }

@@ -18,11 +18,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What released versions have stored opens whole. The script {@code keep.sh} beside the archives
- * makes one of a release, and shows what is in it; its name is then added here.
+ * makes one of a release, and shows what is in it.
  */
 class ReleasedFormatsTest {
   @TempVertx private Vertx vertx;
@@ -46,9 +46,9 @@ class ReleasedFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0.zip", "0.2.0.zip", "0.3.0.zip", "0.4.0.zip", "0.5.0.zip"})
-  void aDataDirectoryOpensWhole(String release) throws Exception {
-    unpack(release, directory);
+  @EnumSource
+  void aDataDirectoryOpensWhole(Release release) throws Exception {
+    unpack(release.version() + ".zip", directory);
 
     ClientPort client = serve(directory.resolve("data"));
 
@@ -60,9 +60,9 @@ class ReleasedFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0.zip", "0.2.0.zip", "0.3.0.zip", "0.4.0.zip", "0.5.0.zip"})
-  void aBackupIsRestoredWhole(String release) throws Exception {
-    unpack(release, directory);
+  @EnumSource
+  void aBackupIsRestoredWhole(Release release) throws Exception {
+    unpack(release.version() + ".zip", directory);
     Path restored = directory.resolve("restored");
     RestoreConfig config =
         RestoreConfig.of(

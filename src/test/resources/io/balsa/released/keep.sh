@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Keeps what a release stores, for ReleasedFormatsTest: a data directory (of a member that was killed, not stopped) and a
-# backup, in one archive of some KB. Run it once for each release, and add the archive's name to the test.
+# backup, in one archive of some KB. Run it once for each release, and name the archive VERSION.zip.
 #   keep.sh BALSA.JAR ARCHIVE.zip      Needs curl and the JDK.
 set -euo pipefail
 jar=$(readlink -f "$1"); archive=$(readlink -f "$2")
