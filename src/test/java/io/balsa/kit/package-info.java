@@ -32,8 +32,12 @@
  * --long}.
  *
  * <p>Test leases, locks and sessions in virtual time, with {@code io.balsa.sim.ClientCluster},
- * unless sockets or threads are the subject. Tag a test {@code extended} if it takes more than a
- * few seconds or needs other programs, and {@code slow} if only a suite should run it.
+ * unless sockets or threads are the subject. Tag a test {@code extended} if it takes more than two
+ * seconds or needs other programs, and {@code slow} if only a suite should run it.
+ *
+ * <p>Attach a response's handlers before you send its request, or inside the request's own
+ * callback, as in {@code request.send().compose(HttpClientResponse::body)}. A handler that the
+ * test's thread attaches later can miss the first bytes.
  *
  * <p>Give each new queue a {@code Workload}, so that {@code GoodputTest} overloads it. {@code
  * LoadCoverageTest} fails until a new kind of request or state has a load in the suite {@code

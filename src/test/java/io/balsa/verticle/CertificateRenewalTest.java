@@ -160,8 +160,7 @@ class CertificateRenewalTest {
       HttpClient client, AtomicInteger answered, Queue<Throwable> failures, AtomicBoolean over) {
     client
         .request(HttpMethod.GET, clientPort, "127.0.0.1", "/livez")
-        .compose(HttpClientRequest::send)
-        .compose(response -> response.end())
+        .compose(request -> request.send().compose(response -> response.end()))
         .onFailure(failures::add)
         .onSuccess(none -> answered.incrementAndGet())
         .onComplete(

@@ -248,8 +248,12 @@ class CancelledCallsTest {
   private <Q, R> Future<Void> late(ServiceMethod<R, Q> method, Q message) {
     return client
         .request(method)
-        .compose(request -> request.timeout(2, TimeUnit.MILLISECONDS).send(message))
-        .compose(response -> response.last())
+        .compose(
+            request ->
+                request
+                    .timeout(2, TimeUnit.MILLISECONDS)
+                    .send(message)
+                    .compose(response -> response.last()))
         .transform(
             outcome -> {
               if (outcome.cause() instanceof GrpcErrorException reset) {

@@ -164,7 +164,9 @@ class MaintenanceTest {
     assertThat(status.getLeader()).isEqualTo(self).isNotZero();
     assertThat(status.getHeader().getRevision()).isEqualTo(2);
     assertThat(status.getRaftTerm()).isPositive();
-    assertThat(status.getRaftIndex()).isEqualTo(status.getRaftAppliedIndex()).isPositive();
+    assertThat(status.getRaftAppliedIndex())
+        .isPositive()
+        .isLessThanOrEqualTo(status.getRaftIndex());
     assertThat(status.getDbSize()).isGreaterThanOrEqualTo(status.getDbSizeInUse());
     assertThat(status.getDbSizeInUse()).isPositive();
     assertThat(status.getDbSizeQuota()).isEqualTo(QUOTA_BYTES);
@@ -341,9 +343,11 @@ class MaintenanceTest {
 
   private byte[] snapshot(List<Long> remaining) throws Exception {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    await(
-        maintenance
-            .snapshot(SnapshotRequest.getDefaultInstance())
+    var request = await(client.request(address, MaintenanceGrpcClient.Snapshot));
+    // The handler is set up before the request is sent: a stream drops messages until it has one.
+    Future<Void> received =
+        request
+            .response()
             .compose(
                 stream -> {
                   Promise<Void> end = Promise.promise();
@@ -357,7 +361,9 @@ class MaintenanceTest {
                       });
                   stream.exceptionHandler(end::tryFail).endHandler(end::tryComplete);
                   return end.future();
-                }));
+                });
+    request.end(SnapshotRequest.getDefaultInstance());
+    await(received);
     return bytes.toByteArray();
   }
 
@@ -378,13 +384,33 @@ class MaintenanceTest {
     Restoration.Contents contents = Restoration.inspect(file);
     assertThat(contents.revision()).isEqualTo(status().getHeader().getRevision());
     assertThat(contents.sha256()).hasSize(64);
+  }
 
+  /** Even an idle member applies entries, such as a hash check 5 s after its state has changed. */
+  @Test
+  void snapshotsOfOneLogIndexAreEqualOverGrpcAndJson() throws Exception {
+    for (int i = 0; i < 50; i++) { // The history fills several messages.
+      put("k", "v".repeat(20_000) + i);
+    }
+    Path overGrpc = directory.resolve("grpc");
+    Path overJson = directory.resolve("json");
+    int tries = 0;
+    do {
+      assertThat(++tries).as("tries until no entry falls between two snapshots").isLessThan(20);
+      Files.write(overGrpc, snapshot(new ArrayList<>()));
+      Files.write(overJson, snapshotOverJson());
+    } while (Restoration.inspect(overGrpc).index() != Restoration.inspect(overJson).index());
+
+    assertThat(overJson).hasSameBinaryContentAs(overGrpc);
+  }
+
+  private byte[] snapshotOverJson() {
     ByteArrayOutputStream asJson = new ByteArrayOutputStream();
     for (String line : send("/v3/maintenance/snapshot", "{}").body().split("\n")) {
       JsonObject result = new JsonObject(line).getJsonObject("result");
       asJson.writeBytes(Base64.getDecoder().decode(result.getString("blob")));
     }
-    assertThat(asJson.toByteArray()).isEqualTo(bytes);
+    return asJson.toByteArray();
   }
 
   @Test

@@ -43,8 +43,7 @@ final class SessionClient {
 
   <Q, R> Future<R> call(ServiceMethod<R, Q> method, Q message) {
     return request(method)
-        .compose(request -> request.send(message))
-        .compose(response -> response.last());
+        .compose(request -> request.send(message).compose(response -> response.last()));
   }
 
   static PutRequest put(String key, String value) {

@@ -120,9 +120,8 @@ class SlowClientTimeoutsTest {
                 request -> {
                   request.connection().pingHandler(ping -> pings.incrementAndGet());
                   request.connection().closeHandler(none -> closed.set(true));
-                  return request.send();
-                })
-            .compose(response -> response.body()));
+                  return request.send().compose(response -> response.body());
+                }));
 
     until(() -> closed.get() || pings.get() > 8); // Two limits.
     assertThat(closed).isFalse();

@@ -375,8 +375,10 @@ class TransportTest {
         () ->
             client
                 .request(method, server.port, "127.0.0.1", target)
-                .compose(request -> body == null ? request.send() : request.send(body))
-                .compose(response -> response.body().map(ignored -> response)));
+                .compose(
+                    request ->
+                        (body == null ? request.send() : request.send(body))
+                            .compose(response -> response.body().map(ignored -> response))));
   }
 
   /** From another thread an answer may be over before somebody asks for its body. */
