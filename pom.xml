@@ -61,7 +61,6 @@
     <testkit.javadoc>${project.build.directory}/balsa-${project.version}-testkit-javadoc.jar</testkit.javadoc>
     <!-- Parts of the build that the profiles server and without-tests leave out. -->
     <libraries.skip>false</libraries.skip>
-    <archive.skip>false</archive.skip>
     <maven.test.skip>false</maven.test.skip>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
@@ -83,6 +82,7 @@
     <test.jar>${project.build.directory}/balsa.jar</test.jar>
     <!-- Options of JMH: see package io.balsa.raft.bench. -->
     <jmh.args>-prof gc</jmh.args>
+    <bench.classes>target/bench-classes</bench.classes>
     <!-- JVM options that Hazelcast needs; the manifest of balsa.jar has them too. -->
     <hazelcast.access>--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</hazelcast.access>
     <!-- The classes that pitest:mutationCoverage mutates. -->
@@ -722,9 +722,21 @@
             </configuration>
           </execution>
           <execution>
-            <!-- JMH generates the loops around the benchmarks. -->
             <id>default-testCompile</id>
             <configuration>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Not bound to a phase: see core-bench in src/test/suites. JMH generates the loops
+                 around the benchmarks. -->
+            <id>bench</id>
+            <configuration>
+              <testIncludes>
+                <include>**/*Benchmark.java</include>
+              </testIncludes>
+              <outputDirectory>${bench.classes}</outputDirectory>
+              <generatedTestSourcesDirectory>${project.build.directory}/bench-sources</generatedTestSourcesDirectory>
               <annotationProcessorPaths>
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
@@ -742,12 +754,12 @@
         <version>3.6.4</version>
         <executions>
           <execution>
-            <!-- Not bound to a phase: mvn test-compile exec:exec@bench -->
+            <!-- Not bound to a phase: see core-bench in src/test/suites. -->
             <id>bench</id>
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
-              <commandlineArgs>-cp %classpath org.openjdk.jmh.Main ${jmh.args}</commandlineArgs>
+              <commandlineArgs>-cp %classpath${path.separator}${bench.classes} org.openjdk.jmh.Main ${jmh.args}</commandlineArgs>
             </configuration>
           </execution>
         </executions>
@@ -934,7 +946,6 @@
           <excludes>
             <exclude>io/balsa/cluster/**</exclude>
             <exclude>io/balsa/bench/**</exclude>
-            <exclude>**/jmh_generated/**</exclude>
           </excludes>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${unit.forks}</forkCount>
@@ -1491,24 +1502,6 @@
               </target>
             </configuration>
           </execution>
-          <execution>
-            <!-- The jar works without it. -->
-            <id>class-archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${archive.skip}</skip>
-              <target>
-                <exec executable="${java.home}/bin/java" failonerror="false">
-                  <arg line="-XX:TieredStopAtLevel=1 -jar"/>
-                  <arg file="${project.build.directory}/balsa.jar"/>
-                  <arg value="archive"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
         </executions>
         <dependencies>
           <dependency>
@@ -1580,7 +1573,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A user's build, with -DskipTests: compiles no tests, and starts no server for an archive. -->
+      <!-- A user's build, with -DskipTests: compiles no tests. -->
       <id>without-tests</id>
       <activation>
         <property>
@@ -1590,7 +1583,6 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <archive.skip>true</archive.skip>
       </properties>
     </profile>
     <profile>
@@ -1598,7 +1590,6 @@
       <id>server</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <archive.skip>true</archive.skip>
         <libraries.skip>true</libraries.skip>
       </properties>
     </profile>

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What a Java application gets, client library included: BalsaClient on Balsa beside jetcd on etcd.
 
-    mvn -q package -Dmaven.test.skip && mvn -q test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
+    mvn -q -Pserver package && target/balsa archive && mvn -q test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
     src/test/bench/compare-clients.py                   # puts, gets and locks, three rounds
     src/test/bench/compare-clients.py --workloads lock:1,lock:8 --rounds 1 --seconds 2 --warm-up 2
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Throughput, latency, startup time and memory: three Balsa members beside three of etcd.
 
-    mvn -q package -Dmaven.test.skip
+    mvn -q -Pserver package && target/balsa archive
     src/test/bench/compare-etcd.py                      # puts and gets, 1, 64 and 1,000 in flight
     src/test/bench/compare-etcd.py --ops put --in-flight 1000 --rounds 3 --seconds 8
     src/test/bench/compare-etcd.py --only balsa --api v1

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The CPU time that a kube-apiserver costs three members that have just started.
 
-    mvn -q package -Dmaven.test.skip
+    mvn -q -Pserver package && target/balsa archive
     src/test/bench/compare-kubernetes.py --apiserver PATH
 
 Needs etcd (Debian: etcd-server), openssl, target/balsa, and the kube-apiserver of a Kubernetes

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The first seconds of a new cluster, and its restart after a crash and after an orderly stop.
 
-    mvn -q package -Dmaven.test.skip
+    mvn -q -Pserver package && target/balsa archive
     src/test/bench/compare-start.py
 
 Needs etcd and h2load (Debian: etcd-server, nghttp2-client), and target/balsa.

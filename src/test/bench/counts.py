@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What one request costs three members, counted: a put, a linearizable get, and a lock.
 
-    mvn -q package -Dmaven.test.skip
+    mvn -q -Pserver package && target/balsa archive
     src/test/bench/counts.py
     src/test/bench/counts.py --ops put --at follower --threads
 

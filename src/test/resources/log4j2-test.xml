@@ -2,7 +2,7 @@
 <!-- What the parts log while they are tested: not among the lines of the build. -->
 <Configuration status="WARN">
   <Appenders>
-    <File name="file" fileName="target/test-${sys:test.fork:-1}.log" append="false">
+    <File name="file" fileName="${sys:test.logs:-target}/test-${sys:test.fork:-1}.log" append="false">
       <PatternLayout charset="UTF-8" pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSSX}{UTC} %-5level %logger{1} %message%n"/>
     </File>
   </Appenders>

@@ -107,8 +107,9 @@ final class BalsaJar {
   private static List<String> command(
       Path jar, Path directory, List<String> jvmOptions, List<String> arguments) {
     List<String> command = java(directory);
-    Path archive = jar.resolveSibling("balsa.jsa"); // Of mvn package.
-    if (Files.exists(archive)) {
+    Path archive = jar.resolveSibling("balsa.jsa"); // src/test/run writes it.
+    // An archive has the modification time of the jar that it fits.
+    if (archive.toFile().lastModified() == jar.toFile().lastModified()) {
       command.add("-XX:SharedArchiveFile=" + archive);
     }
     String directLimit = System.getProperty("direct.memory");

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A network of our own for the members of a cluster: one network namespace for each, on one bridge,
@@ -22,6 +22,8 @@ final class Network implements AutoCloseable {
   private static final String NOBODY = "02:00:00:00:00:00";
 
   private static final String PREFIX = "balsa";
+  private static final int NUMBERS_PER_FORK = 32;
+  private static final AtomicInteger opened = new AtomicInteger();
 
   private final String bridge;
   private final String subnet;
@@ -41,7 +43,7 @@ final class Network implements AutoCloseable {
       System.out.println("no network of our own, so no cuts: not under unshare --net");
       return Optional.empty();
     }
-    Network network = new Network(ThreadLocalRandom.current().nextInt(256));
+    Network network = new Network(nextNumber());
     try {
       network.build(size);
       return Optional.of(network);
@@ -50,6 +52,12 @@ final class Network implements AutoCloseable {
       network.close();
       return Optional.empty();
     }
+  }
+
+  /** Each fork has its own numbers, and rotates through them because cables vanish slowly. */
+  private static int nextNumber() {
+    int first = (Integer.getInteger("test.fork", 1) - 1) * NUMBERS_PER_FORK;
+    return first + opened.getAndIncrement() % NUMBERS_PER_FORK;
   }
 
   private static boolean isOfTheMachine() {
@@ -80,7 +88,8 @@ final class Network implements AutoCloseable {
     ip("address", "add", subnet + "254/24", "dev", bridge);
     ip("link", "set", bridge, "up");
     for (int member = 0; member < size; member++) {
-      String namespace = bridge + "n" + member;
+      // Suites that run at the same time have separate bridges, but share the namespaces' names.
+      String namespace = bridge + "n" + member + "p" + ProcessHandle.current().pid();
       String cable = bridge + "c" + member;
       ip("netns", "add", namespace);
       namespaces.add(namespace);

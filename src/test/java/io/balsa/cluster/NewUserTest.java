@@ -52,7 +52,6 @@ class NewUserTest {
 
     try (PageShell shell = PageShell.inClone(clone, bash(home, repository))) {
       shell.run(new Step("README.md", INSTALL, "..."));
-      assertThat(clone.resolve("target/balsa.jsa")).doesNotExist();
       assertThat(clone.resolve("target/test-classes")).doesNotExist();
       for (String artifact : List.of("balsa", "balsa-shaded")) {
         assertThat(new MavenRepository(repository).files(artifact))

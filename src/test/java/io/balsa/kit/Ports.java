@@ -1,43 +1,54 @@
 package io.balsa.kit;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.net.SocketException;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Free ports of the loopback address. */
+/**
+ * Free ports of the loopback address. Each JVM reserves a block of ports, so that forks, suites and
+ * checkouts that run at the same time never get the same port.
+ */
 public final class Ports {
-  /** How many JVMs can run tests side by side. */
-  public static final int FORKS_MAX = 3;
-
   // Below the range that the kernel gives to outgoing connections: one of those must not take the
   // port of a member that is down for a moment.
   private static final int FIRST = 12_000;
-  private static final int COUNT = 6_000;
+  private static final int BLOCKS = 12;
+  private static final int BLOCK_SIZE = 1_500;
 
-  // Each of the JVMs that run tests side by side has its own. A malformed
-  // number must fail: Maven turns a property that is only the fork's number into an empty string.
-  private static final int FORK = Integer.parseInt(System.getProperty("test.fork", "1"));
+  // A UDP socket on the block's first port is the reservation, so it ends with the process.
+  private static final DatagramSocket RESERVATION = reserveBlock();
 
-  private static final Set<Integer> given = new LinkedHashSet<>();
+  // Not from the test's seed: the servers of an earlier run may still dial that run's ports.
+  private static int offset = ThreadLocalRandom.current().nextInt(BLOCK_SIZE);
 
   private Ports() {}
 
-  /** Not from the test's seed: another run on this machine may hold the same ones. */
-  public static synchronized int free() {
-    while (given.size() > COUNT / 2) { // In a soak. The oldest have long been free again.
-      given.remove(given.iterator().next());
+  private static DatagramSocket reserveBlock() {
+    SocketException failure = null;
+    for (int block = 0; block < BLOCKS; block++) {
+      try {
+        return new DatagramSocket(FIRST + block * BLOCK_SIZE, InetAddress.getLoopbackAddress());
+      } catch (SocketException taken) {
+        failure = taken;
+      }
     }
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(COUNT) + FIRST + (FORK - 1) * COUNT;
-      if (!given.contains(port) && isFree(port)) {
-        given.add(port);
+    throw new AssertionError("more than " + BLOCKS + " test JVMs need ports at once", failure);
+  }
+
+  /** Returns a port again only after all other ports of the block have had their turn. */
+  public static synchronized int free() {
+    for (int tries = 0; tries < BLOCK_SIZE; tries++) {
+      offset = offset % (BLOCK_SIZE - 1) + 1;
+      int port = RESERVATION.getLocalPort() + offset;
+      if (isFree(port)) {
         return port;
       }
     }
+    throw new AssertionError("no free port in the block from " + RESERVATION.getLocalPort());
   }
 
   /** The URL of a free port. */
@@ -49,8 +60,7 @@ public final class Ports {
   public static synchronized int freeWithNext() {
     while (true) {
       int port = free();
-      if (!given.contains(port + 1) && isFree(port + 1)) {
-        given.add(port + 1);
+      if (free() == port + 1) {
         return port;
       }
     }

@@ -141,9 +141,7 @@ class SuitesTest {
       }
     }
 
-    assertThat(found)
-        .as("take random choices from Seed")
-        .containsExactlyInAnyOrder("Network.java", "Ports.java");
+    assertThat(found).as("take random choices from Seed").containsExactly("Ports.java");
   }
 
   @Test

@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.balsa.kit.Await;
-import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
 import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempMember;
@@ -40,7 +39,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("packaged")
 @Tag("network")
 class Soak {
-  private static final int JVMS = Ports.FORKS_MAX;
+  private static final int JVMS = 3;
   private static final int RUNS = Integer.getInteger("soak.runs", 1_000);
   private static final int SECONDS = Integer.getInteger("soak.seconds", 120);
   private static final String NAMED = System.getProperty("soak.tests");
@@ -145,7 +144,7 @@ class Soak {
     return test + ": " + result;
   }
 
-  /** With the options and properties that Maven has passed, and this fork's ports and files. */
+  /** With the options and properties that Maven has passed, and this fork's files. */
   private static ProcessBuilder likeThisJvm(int fork) {
     ProcessBuilder java = Subprocess.java();
     java.command().addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
