@@ -47,7 +47,7 @@ jobs:
     container:
       image: debian:13
       options: --privileged --init
-    # On 2 cores .ci/run takes about 25 minutes, and .ci/full about two hours.
+    # docs/develop.md has the usual times.
     timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 90 || 330 }}
     env:
       LANG: C.UTF-8

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class AdviceTest {
               + "|config/(Flag|EtcdSettings)\\.class");
 
   @Test
+  @Tag("extended")
   void noTextOfAMemberOrClientNamesACommandOrFlag() throws IOException {
     List<String> texts = new ArrayList<>();
     for (Path file : files(".class")) {

@@ -110,6 +110,7 @@ class BalsaTest {
   }
 
   @Test
+  @Tag("extended")
   void aHazelcastThatIsDownIsAWarningUntilItStarts() throws Exception {
     int port = Ports.free();
     BalsaOptions options = discovered("n1", port);

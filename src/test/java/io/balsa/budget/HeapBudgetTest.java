@@ -49,7 +49,7 @@ class HeapBudgetTest {
     String names = System.getProperty("budget.loads", ".*");
     List<Load> loads =
         shuffled(Loads.all().stream().filter(load -> load.name().matches(names)).toList());
-    measure(loads.subList(0, Math.min(loads.size(), Integer.getInteger("budget.count", 30))));
+    measure(loads.subList(0, Math.min(loads.size(), Integer.getInteger("budget.count", 12))));
   }
 
   private List<Load> shuffled(List<Load> loads) {

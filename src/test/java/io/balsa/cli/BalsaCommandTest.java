@@ -128,11 +128,19 @@ class BalsaCommandTest {
                     + " from 1 to 100000\n"));
   }
 
+  @Test
+  void everyFlagIsInTheHelp() {
+    String help = Console.run("server", "--help").out();
+
+    for (Flag flag : Flag.values()) {
+      assertThat(help)
+          .containsPattern(" " + flag.option() + "(=|\\[=)" + Pattern.quote(flag.placeholder()));
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(Flag.class)
-  void everyFlagIsInTheHelpAndMustHaveAValueUnlessItIsASwitch(Flag flag) {
-    assertThat(Console.run("server", "--help").out())
-        .containsPattern(" " + flag.option() + "(=|\\[=)" + Pattern.quote(flag.placeholder()));
+  void everyFlagMustHaveAValueUnlessItIsASwitch(Flag flag) {
 
     // The flag behind it is wrong, so that no server starts.
     Console console = Console.run("server", flag.option(), "--max-txn-ops", "-1");

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,6 +222,7 @@ class KeyCommandsTest {
 
   /** Java reads arguments in the character set of the locale, which is ASCII without one. */
   @Test
+  @Tag("extended")
   void aProcessWithoutALocaleTakesAnyTextAndLoadsLittle() throws Exception {
     Path loaded = dir.resolve("loaded");
     // This JVM may have no locale either, and could then not pass the text as arguments.

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands, metrics and documents of real managed members, which all have the same name. */
-@Tag("extended")
+@Tag("slow")
 class ManagedClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
   private final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(4).toList();

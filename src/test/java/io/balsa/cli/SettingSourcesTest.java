@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class SettingSourcesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"BALSA_", "ETCD_", "file"})
+  @Tag("extended")
   void restoreWalAndRecoverReadTheSourcesOfTheServer(String source) throws IOException {
     Path data = directory.resolve("data");
     Path file = Files.writeString(directory.resolve("b.yaml"), "name: n7\ndata-dir: " + data);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code watch}, with one member. */
@@ -76,6 +77,7 @@ class WatchCommandTest {
   }
 
   @Test
+  @Tag("extended")
   void continuesAfterLostConnectionsWithoutGapOrRepeat() throws Exception {
     int events = 60;
     FaultyProxy proxy = FaultyProxy.start(member.vertx, URI.create(member.url).getPort());

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.TimeLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ final class CpuWaits {
 
   private static final String EVENT_LOOP = "vert.x-eventloo"; // As much of the name as Linux keeps.
   private static final long SAMPLE_MILLIS = 50;
+  private static final int SAMPLES_PER_SEARCH = TimeLimits.APPLY ? 1 : 10;
   // Around what the checker says: it looks every 100 ms, and this every 50.
   private static final long MARGIN_MILLIS = 200;
   private static final Pattern BLOCKED =
@@ -57,13 +59,18 @@ final class CpuWaits {
   private void sample(Process process) {
     Path tasks = Path.of("/proc/" + process.pid() + "/task");
     Map<String, Long> before = new HashMap<>();
-    while (process.isAlive()) {
+    List<Path> loops = List.of();
+    for (long sample = 0; process.isAlive(); sample++) {
       try {
-        for (Path task : eventLoops(tasks)) {
+        // The search reads a file for each thread, which takes CPU time from the servers.
+        if (sample % SAMPLES_PER_SEARCH == 0) {
+          loops = eventLoops(tasks);
+        }
+        for (Path task : loops) {
           String id = process.pid() + "/" + task.getFileName();
           long nanos = Long.parseLong(text(task.resolve("schedstat")).split(" ")[1]);
           Long last = before.put(id, nanos);
-          long waitedMillis = last == null ? 0 : (nanos - last) / 1_000_000;
+          long waitedMillis = (nanos - (last == null ? 0 : last)) / 1_000_000;
           if (waitedMillis > 0) {
             waits.add(new Wait(id, System.currentTimeMillis(), waitedMillis));
           }

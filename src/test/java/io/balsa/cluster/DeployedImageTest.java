@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("extended")
 class DeployedImageTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
   private static final String DATA = "/var/lib/balsa";
 
   @RegisterExtension static final Servers servers = new Servers();

@@ -37,6 +37,7 @@ class DirectMemoryTest {
   @RegisterExtension final Servers servers = new Servers();
 
   @Test
+  @Tag("slow")
   void largeValuesReachAllMembersOverTls() {
     replicate(
         "--request-timeout=60s", "--cluster-secret=3q2+7wABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhs=");

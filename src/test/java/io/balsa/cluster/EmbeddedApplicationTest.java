@@ -68,6 +68,7 @@ class EmbeddedApplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void aVerticleStartsAMemberTakesALockAndWatchesAKeyInTwentyFiveLines() throws IOException {
     MavenProject project = copy(VERTX);
     assertThat(lines(VERTX.resolve("src/main/java/app/App.java"))).isLessThanOrEqualTo(25);

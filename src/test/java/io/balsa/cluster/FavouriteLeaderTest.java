@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TimeLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class FavouriteLeaderTest {
   private static final Duration PROMISE = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension final Servers servers = new Servers();
 
@@ -43,7 +45,7 @@ class FavouriteLeaderTest {
     long since = System.nanoTime();
     until(
         expected + " leads " + when,
-        PROMISE,
+        TimeLimits.APPLY ? PROMISE : LIMIT,
         () -> expected.status().filter(MemberStatus::isLeader).isPresent());
     System.out.printf(
         "%s leads %d ms %s%n",

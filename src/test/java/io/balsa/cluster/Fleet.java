@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 
 import io.balsa.kit.Ports;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
@@ -232,6 +233,7 @@ final class Fleet implements AutoCloseable {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
+            "-Dtimed=" + TimeLimits.APPLY,
             "-Dhazelcast.phone.home.enabled=false",
             "-Dlog4j2.configurationFile=log4j2-stderr.xml",
             "-cp",

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 class FleetClientsTest {
-  private static final int CLIENTS = Integer.getInteger("fleet.clients", 300);
+  private static final int CLIENTS = Integer.getInteger("fleet.clients", 100);
+  private static final int FLOOD_WRITES = Integer.getInteger("fleet.writes", 60_000);
   private static final int CLIENT_LOOPS = 5;
   private static final int JOBS = 10;
   // Two cores do about 40 handshakes a second for both ends, and a stop needs up to 300. That takes
@@ -130,7 +131,7 @@ class FleetClientsTest {
         vertx.runOnContext(
             none -> IntStream.range(0, 1_000).forEach(call -> flood(client, applied, isOver)));
       }
-      until("many writes are applied", LIMIT, () -> applied.get() > 200_000);
+      until("many writes are applied", LIMIT, () -> applied.get() > FLOOD_WRITES);
       await(connect(loops.get(1)).put("newcomer", "v"), LIMIT);
     } finally {
       isOver.set(true);

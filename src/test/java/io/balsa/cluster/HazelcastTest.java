@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Members that nobody gave a list of addresses. How often the slow test of new members forms a
- * cluster is {@code -Dhazelcast.repeat=20}, once by default.
+ * Members that nobody gave a list of addresses. How often the test of new members forms a cluster
+ * is {@code -Dhazelcast.repeat=20}, once by default.
  */
-@Tag("extended")
+@Tag("slow")
 class HazelcastTest {
   // Hazelcast and three JVMs start on two cores.
   private static final Duration LIMIT = Duration.ofSeconds(150);
@@ -76,27 +76,16 @@ class HazelcastTest {
   }
 
   @Test
-  void formsOneClusterThatGoesOnWithAMovedMember() {
-    List<ServerProcess> members =
-        form(new Hazelcast(), Seed.random(HazelcastTest.class), "run", false);
-
-    moves(members);
-
-    members.forEach(HazelcastTest::assertNoAlarms);
-  }
-
-  @Test
-  @Tag("slow")
   void formsOneClusterThatGoesOnWithMovedAndNewMembers() {
     Random random = Seed.random(HazelcastTest.class);
     int repeat = Integer.getInteger("hazelcast.repeat", 1);
     for (int i = 1; i < repeat; i++) {
-      List<ServerProcess> members = form(new Hazelcast(), random, "run" + i, true);
+      List<ServerProcess> members = form(new Hazelcast(), random, "run" + i);
       members.forEach(ServerProcess::close);
       System.out.printf("HazelcastTest: formed %d of %d%n", i, repeat);
     }
     Hazelcast hazelcast = new Hazelcast();
-    List<ServerProcess> members = form(hazelcast, random, "run" + repeat, true);
+    List<ServerProcess> members = form(hazelcast, random, "run" + repeat);
     String id = clusterId(members.get(0));
     moves(members);
 
@@ -116,10 +105,15 @@ class HazelcastTest {
     }
   }
 
-  /** Release 0.1.0 has another Hazelcast. */
+  /** The short form includes release 0.1.0, because it has another Hazelcast. */
+  static List<Release> releases() {
+    return Boolean.getBoolean("hazelcast.everyRelease")
+        ? List.of(Release.values())
+        : List.of(Release.V0_1_0, Release.newest());
+  }
+
   @ParameterizedTest
-  @EnumSource
-  @Tag("slow")
+  @MethodSource("releases")
   @Tag("upgrade")
   void growsAfterARollingUpgrade(Release release) {
     Path jar = release.jar();
@@ -152,7 +146,6 @@ class HazelcastTest {
   }
 
   @Test
-  @Tag("slow")
   void ofNineWithALimitThreeVoteAndARemovedVoterIsReplaced() {
     Hazelcast hazelcast = new Hazelcast();
     List<ServerProcess> members = new ArrayList<>();
@@ -188,7 +181,6 @@ class HazelcastTest {
   }
 
   @Test
-  @Tag("slow")
   @Tag("upgrade")
   void growsAfterTheLeaderAloneIsUpgradedIfTheNewMemberHasALimit() {
     Path jar = Release.V0_2_0.jar(); // The last without a limit on voters.
@@ -279,12 +271,10 @@ class HazelcastTest {
   }
 
   /**
-   * In any order, the last one late; nobody serves before all are there.
-   *
-   * @param isStopped whether one is stopped while it waits; it is the same when it comes back
+   * In any order, the last one late; nobody serves before all are there. One member is stopped
+   * while it waits, and is the same when it comes back.
    */
-  private List<ServerProcess> form(
-      Hazelcast hazelcast, Random random, String run, boolean isStopped) {
+  private List<ServerProcess> form(Hazelcast hazelcast, Random random, String run) {
     List<ServerProcess> members = new ArrayList<>();
     for (String name : FOUNDERS) {
       members.add(member(name, hazelcast, name, run));
@@ -300,13 +290,9 @@ class HazelcastTest {
         "a member serves without " + order.get(2),
         LATE,
         () -> order.get(0).status().isPresent() || order.get(1).status().isPresent());
-    if (isStopped) {
-      assertThat(order.get(1).terminate()).as(order.get(1).logTail()).isZero();
-    }
+    assertThat(order.get(1).terminate()).as(order.get(1).logTail()).isZero();
     order.get(2).start();
-    if (isStopped) {
-      order.get(1).start();
-    }
+    order.get(1).start();
     members.forEach(member -> member.awaitReady(LIMIT));
     until(
         "all list the same",
@@ -322,7 +308,6 @@ class HazelcastTest {
   }
 
   @Test
-  @Tag("slow")
   void ofFoundersThatAreStartedTwiceAtMostOneEachEnters() {
     Hazelcast hazelcast = new Hazelcast();
     String seeds = hazelcast.seeds(List.of("n1", "n2", "n3"));
@@ -383,7 +368,6 @@ class HazelcastTest {
   }
 
   @Test
-  @Tag("slow")
   void servesWithoutHazelcastAndIsTheSameAfterIt() throws IOException {
     Hazelcast hazelcast = new Hazelcast();
     List<FaultyProxy> proxies = new ArrayList<>();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
 /** The live page in a real browser, with real members. */
-@Tag("extended")
+@Tag("slow")
 class LivePageTest {
   private static final int HISTORY_MINUTES = 11;
   private static final long GROWTH_BYTES_MAX = 1 << 20;
@@ -558,7 +558,6 @@ class LivePageTest {
   }
 
   @Test
-  @Tag("slow")
   void saysWhenItsMemberIsCutOffOrFrozenAndResumesTheWatch() {
     ServerProcess member = cluster.followers().get(0);
     List<ServerProcess> others = cluster.members().stream().filter(each -> each != member).toList();
@@ -597,7 +596,6 @@ class LivePageTest {
    * before.
    */
   @Test
-  @Tag("slow")
   void watchingCostsTheMemberNoMemory() throws IOException {
     int minutes = Integer.getInteger("page.minutes", 2);
     ServerProcess member = cluster.members().get(0);

@@ -35,11 +35,13 @@ class ManualCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void manualMembership() {
     shell().run("docs/membership.md");
   }
 
   @Test
+  @Tag("slow")
   void secure() {
     Subprocess.assumeInstalled("openssl");
     shell().run("docs/secure.md");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A container that is made anew has its old name and another address. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere 127.0.0.1 is the only loopback address")
-@Tag("extended")
+@Tag("slow")
 class MovedMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -1,6 +1,7 @@
 package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.kit.Ports;
 import io.balsa.kit.Subprocess;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,19 +24,19 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * The examples and sample applications of the last release, on the jars of this build. Only the
- * version of Balsa in their POMs is changed.
+ * version of Balsa in their POMs is changed. A sample application that this checkout still has
+ * unchanged is left to {@link ApplicationsTest}.
  */
 @Tag("slow")
 @Tag("packaged")
 @Tag("upgrade")
 class ReleasedProgramsTest extends SampleApplications {
-  private static final Release LAST = Collections.max(List.of(Release.values()));
   private static final String VERSION = System.getProperty("balsa.version");
 
   private static Path checkout() throws IOException {
     Path checkout = servers.directory().resolve("released");
     if (!Files.exists(checkout)) {
-      LAST.extract(checkout);
+      Release.newest().extract(checkout);
       try (Stream<Path> files = Files.walk(checkout.resolve("src/test"))) {
         for (Path pom : files.filter(file -> file.endsWith("pom.xml")).toList()) {
           String dependency = "(<groupId>io.balsa</groupId>\\s*<artifactId>.*\\s*<version>)[^<]*";
@@ -50,6 +50,18 @@ class ReleasedProgramsTest extends SampleApplications {
   @Override
   Path sources() throws IOException {
     return checkout().resolve("src/test/applications");
+  }
+
+  @Override
+  void skipIfTestedElsewhere(String application) throws IOException {
+    assumeFalse(
+        isUnchanged(application) && isUnchanged("Checks.java"),
+        "the application is unchanged since the release, and the suite applications runs it");
+  }
+
+  private boolean isUnchanged(String name) throws IOException {
+    String released = sources().resolve(name).toString();
+    return Subprocess.run("diff", "-r", released, "src/test/applications/" + name).exitCode() == 0;
   }
 
   @Test
@@ -76,8 +88,6 @@ class ReleasedProgramsTest extends SampleApplications {
     List<String> java = new ArrayList<>(List.of(tool("java"), "-cp", classPath));
     java.addAll(MavenProject.QUICK_JVM);
     java.add("-Dtest.fork=" + System.getProperty("test.fork"));
-    // One of them closes a client whose work never ends, and a close waits 30 s for that.
-    java.add("-Dawait.seconds=60");
     java.add(Runner.class.getName());
     try (Stream<Path> files = Files.list(checkout().resolve("src/test/java/io/balsa/examples"))) {
       for (Path source : files.sorted().toList()) {

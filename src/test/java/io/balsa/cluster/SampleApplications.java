@@ -48,6 +48,9 @@ abstract class SampleApplications {
   /** The folder of the applications' projects. */
   abstract Path sources() throws IOException;
 
+  /** Lets a subclass skip the test of an application before that is built. */
+  void skipIfTestedElsewhere(String application) throws IOException {}
+
   @Test
   void plainMain() throws IOException {
     Application plain = build("plain", SHADED);
@@ -221,6 +224,7 @@ abstract class SampleApplications {
   }
 
   private Application build(String name, String artifact) throws IOException {
+    skipIfTestedElsewhere(name);
     Path directory = Files.createTempDirectory(servers.directory(), name + "-" + artifact + "-");
     Servers.copyAll(sources().resolve(name), directory);
     Path sources = Files.createDirectories(directory.resolve("src/main/java/app"));

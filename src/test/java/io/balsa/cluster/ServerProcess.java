@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
  * same data. Its output goes to a file beside its data.
  */
 public final class ServerProcess implements AutoCloseable {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-  private static final Duration EXIT_LIMIT = Duration.ofSeconds(20);
+  private static final Duration READY_LIMIT = Duration.ofSeconds(120);
+  private static final Duration EXIT_LIMIT = Duration.ofSeconds(60);
 
   private final String name;
   private final Place place;

@@ -241,6 +241,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void membersRunInARuntimeImageOfJlink() throws Exception {
     Path image = directory.resolve("image");
     Subprocess.run(

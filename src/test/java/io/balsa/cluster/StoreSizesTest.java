@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What a member says of its sizes, beside what is on its disk. */
 @Tag("extended")
 class StoreSizesTest {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int VALUE_BYTES = 100_000;
   private static final int BUFFER_BYTES = 256 << 10; // Of values that are not in their files yet.
 

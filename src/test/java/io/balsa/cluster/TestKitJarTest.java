@@ -35,6 +35,7 @@ class TestKitJarTest {
   @TempDir private Path application;
 
   @Test
+  @Tag("slow")
   void runsAnApplicationWithBalsaAloneAndPrintsNothing() throws IOException {
     // The server's jar has Balsa, its dependencies, and a logger that is told to print everything.
     Output output = simulate(KIT, SERVER);

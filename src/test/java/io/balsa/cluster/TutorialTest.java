@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Follows {@code docs/tutorial.md}, with the page's own program and commands on other ports. */
 @Tag("packaged")
-@Tag("extended")
+@Tag("slow")
 class TutorialTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String LEADING = "leading with token ";

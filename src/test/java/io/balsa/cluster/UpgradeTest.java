@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("upgrade")
 class UpgradeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = Integer.getInteger("upgrade.rounds", 2);
   private static final int CALLS = 60;
 
   @RegisterExtension final Servers servers = new Servers();

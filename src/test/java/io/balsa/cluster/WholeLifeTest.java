@@ -33,6 +33,7 @@ class WholeLifeTest {
   }
 
   @Test
+  @Tag("slow")
   void devRunsThreeMembersAndKeepsTheirData() {
     List<Integer> ports = List.of(Ports.freeWithNext(), Ports.freeWithNext(), Ports.freeWithNext());
     List<ClientPort> members = ports.stream().map(ClientPort::ofPort).toList();

@@ -11,7 +11,9 @@ import java.util.concurrent.locks.LockSupport;
  * outcome as a line for the {@link YearJournal}. It never touches the members.
  */
 final class YearApplication {
-  private static final Duration PAUSE = Duration.ofMillis(40);
+  // The long form measures pauses, and so needs frequent calls. They slow down instances that
+  // start.
+  private static final Duration PAUSE = Duration.ofMillis(Boolean.getBoolean("timed") ? 40 : 150);
 
   private final BalsaMember balsa;
   private final String run = Long.toHexString(System.nanoTime());

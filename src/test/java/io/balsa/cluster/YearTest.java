@@ -38,13 +38,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A year of an application without an operator: its platform starts, stops and loses instances and
  * disks, and nobody makes an administrative call. With {@code -Dtimed=true} the timers have their
- * defaults, and the aims are asserted. {@code -Dyear.saturation.seconds} shortens {@link
- * #saturatedCores}.
+ * defaults, and the aims are asserted. That long form also takes Hazelcast through all events.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -57,10 +56,7 @@ class YearTest {
   private static final long REDUNDANCY_MILLIS_MAX = 60_000;
   private static final int DISK_MEGABYTES = 640;
   private static final Duration SATURATION =
-      Duration.ofSeconds(Long.getLong("year.saturation.seconds", 600));
-  private static final Map<String, String> DEFAULT_TIMERS = Map.of("min-instances", "1");
-  private static final Map<String, String> SHORT_TIMERS =
-      Map.of("min-instances", "1", "voter-timeout", "6s");
+      Duration.ofSeconds(Long.getLong("year.saturation.seconds", 30));
 
   @RegisterExtension final Servers servers = new Servers();
   private final Random random = Seed.random(getClass());
@@ -88,12 +84,27 @@ class YearTest {
 
   @Test
   void withHazelcast() throws IOException {
-    wholeYear(true);
+    if (IS_TIMED) {
+      wholeYear(true);
+      return;
+    }
+    // Only the events in which discovery plays a part: each start of Hazelcast takes seconds.
+    begin(true, withBackups());
+    scaleTo(3);
+    wipeDisk();
+    restartAll();
+    loseMajority();
+    loseAllAndRestoreTheDirectory();
+    finish();
+  }
+
+  static List<Boolean> discoveriesOfTheSecondYear() {
+    return IS_TIMED ? List.of(false, true) : List.of(false);
   }
 
   /** Each step is a change of the one file of settings, and restarts. */
   @ParameterizedTest(name = "Hazelcast: {0}")
-  @ValueSource(booleans = {false, true})
+  @MethodSource("discoveriesOfTheSecondYear")
   void secondYear(boolean usesHazelcast) throws IOException {
     votersMax = 5;
     begin(usesHazelcast);
@@ -110,13 +121,9 @@ class YearTest {
   /** With one backup directory, and with each order left in place. */
   @Test
   void threeDisastersAndAnOrderlyStop() throws IOException {
-    Map<String, String> settings = new HashMap<>(IS_TIMED ? DEFAULT_TIMERS : SHORT_TIMERS);
-    settings.putAll(Map.of("backup-dir", backups().toString(), "backup-interval", "5s"));
-    begin(false, settings);
+    begin(false, withBackups());
     scaleTo(3);
-    killAllAfterABackup();
-    fleet.configure(Map.of("min-instances", "3", "restore-from", backups() + "@" + tomorrow()));
-    replaceAll("restored the directory");
+    loseAllAndRestoreTheDirectory();
     loseMajority();
     killAllAfterABackup();
     fleet.configure(Map.of("backup-interval", "1h"));
@@ -133,7 +140,7 @@ class YearTest {
 
   @Test
   void fullDisk() throws IOException {
-    begin(false, DEFAULT_TIMERS);
+    begin(false);
     Instance voter = fleet.create();
     Optional<SmallDisk> mounted = SmallDisk.mount(voter.disk(), DISK_MEGABYTES);
     assumeTrue(mounted.isPresent(), "mounting a tmpfs needs root and Linux");
@@ -155,7 +162,7 @@ class YearTest {
 
   @Test
   void hungDisk() throws IOException {
-    begin(false, DEFAULT_TIMERS);
+    begin(false);
     scaleTo(3);
     scaleTo(4);
     Instance voter = neverDamagedVoter();
@@ -170,7 +177,7 @@ class YearTest {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void saturatedCores() throws IOException {
-    begin(false, DEFAULT_TIMERS);
+    begin(false, timers("12s"));
     scaleTo(3);
     scaleTo(4);
     List<JsonObject> before = changesOfVoters();
@@ -199,7 +206,7 @@ class YearTest {
     scaleTo(2);
     rollOut();
     scaleTo(3);
-    scaleTo(7);
+    scaleTo(IS_TIMED ? 7 : 5);
     scaleTo(1);
     scaleTo(3);
     rollOut();
@@ -217,7 +224,13 @@ class YearTest {
   // ---- Events
 
   private void begin(boolean usesHazelcast) throws IOException {
-    begin(usesHazelcast, IS_TIMED ? DEFAULT_TIMERS : SHORT_TIMERS);
+    begin(usesHazelcast, timers("6s"));
+  }
+
+  private static Map<String, String> timers(String shortVoterTimeout) {
+    return IS_TIMED
+        ? Map.of("min-instances", "1")
+        : Map.of("min-instances", "1", "voter-timeout", shortVoterTimeout);
   }
 
   private void begin(boolean usesHazelcast, Map<String, String> settings) throws IOException {
@@ -228,6 +241,12 @@ class YearTest {
     fleet.configure(Map.of("max-voters", Integer.toString(votersMax)));
     fleet.add(1);
     settled("founded");
+  }
+
+  private Map<String, String> withBackups() {
+    Map<String, String> settings = new HashMap<>(timers("6s"));
+    settings.putAll(Map.of("backup-dir", backups().toString(), "backup-interval", "5s"));
+    return settings;
   }
 
   private void scaleTo(int count) throws IOException {
@@ -431,6 +450,12 @@ class YearTest {
     fleet.add(3 - survivors.size());
     settled("recovered from %d of %d voters".formatted(survivors.size(), instances.size()));
     verify();
+  }
+
+  private void loseAllAndRestoreTheDirectory() throws IOException {
+    killAllAfterABackup();
+    fleet.configure(Map.of("min-instances", "3", "restore-from", backups() + "@" + tomorrow()));
+    replaceAll("restored the directory");
   }
 
   private void replaceAll(String event) throws IOException {

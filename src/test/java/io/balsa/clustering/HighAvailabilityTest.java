@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Each HA verticle runs once: never beside its copy, and again after every fault. */
-@Tag("extended")
+@Tag("slow")
 class HighAvailabilityTest {
   private static final long TTL_SECONDS = 5;
   private static final Duration BEYOND_HA_TIMERS = Duration.ofMillis(2_500);
@@ -98,7 +98,6 @@ class HighAvailabilityTest {
   }
 
   @Test
-  @Tag("slow")
   void afterAnOutageOfAllEachNodeDeploysItsOwnAgainAndOneCopyFailsOver() {
     FaultyProxy all = FaultyProxy.start(vertx, member.port());
     FaultyProxy own = FaultyProxy.start(vertx, Integer.parseInt(all.url().replaceAll(".*:", "")));
@@ -141,7 +140,6 @@ class HighAvailabilityTest {
   }
 
   @Test
-  @Tag("slow")
   void aFailoverThatLacksItsQuorumHappensWhenANodeJoins() {
     FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
     TestNode dying = node(proxy.url(), 2);
@@ -167,7 +165,6 @@ class HighAvailabilityTest {
   }
 
   @Test
-  @Tag("slow")
   void aNodeWhoseLeaseIsRevokedEndsUpWithOneCopy() {
     TestNode revoked = node(member.url(), 1);
     node(member.url(), 1);

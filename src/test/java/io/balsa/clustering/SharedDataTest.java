@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -70,6 +71,7 @@ class SharedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void hidesAnExpiredEntryFromEveryOperationAndDeletesItLater() {
     AsyncMap<String, String> map = a.map("m");
     for (String key : List.of("absent", "gone", "kept")) {
@@ -111,6 +113,7 @@ class SharedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void takesABurstAndKeepsTheOrderOfEachKey() {
     AsyncMap<Integer, Integer> map = a.map("m");
     List<Future<Integer>> reads = new ArrayList<>();

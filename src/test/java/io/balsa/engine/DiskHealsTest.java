@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -251,6 +252,7 @@ class DiskHealsTest {
   }
 
   @Test
+  @Tag("extended")
   void nothingIsLostWhereverThePowerGoesWhileAnIdleMemberFreesSpace() throws StorageException {
     int losses = 0;
     for (long call = 1 + Math.floorMod(seed, 5); ; call += 5) {

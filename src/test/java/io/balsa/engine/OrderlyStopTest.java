@@ -12,6 +12,7 @@ import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The snapshot that a member takes when it stops. */
@@ -65,6 +66,7 @@ class OrderlyStopTest {
   }
 
   @Test
+  @Tag("extended")
   void theLogBeforeTheOlderSnapshotIsReleased() throws StorageException {
     for (int run = 0; run < 3; run++) {
       put(LONG_LOG);

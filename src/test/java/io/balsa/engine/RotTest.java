@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -68,6 +69,7 @@ class RotTest {
   }
 
   @Test
+  @Tag("extended")
   void noAnswerIsWrongAndNothingDurableIsMissedInSilence() throws Exception {
     Random seeds = new Random(seed);
     for (int done = 0; done < PLACES; done += PLACES_PER_CLUSTER) {
@@ -86,6 +88,7 @@ class RotTest {
 
   /** The only one who has it is the leader, and nobody writes: only a snapshot helps. */
   @Test
+  @Tag("extended")
   void aSnapshotThatRotsWhileItsLeaderRunsIsTakenAnew() throws Exception {
     Random seeds = new Random(seed);
     for (int run = 0; run < 10; run++) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The space of dead values comes back, on a member with small segments. */
@@ -182,6 +183,7 @@ class ValueSweepTest {
   }
 
   @Test
+  @Tag("extended")
   void nothingIsLostWhereverThePowerGoes() throws StorageException {
     snapshotEntries = 100;
     int call = 1 + random.nextInt(CRASH_STRIDE);

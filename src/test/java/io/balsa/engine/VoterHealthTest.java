@@ -15,6 +15,7 @@ import io.balsa.storage.wal.WalOptions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,6 +66,7 @@ class VoterHealthTest {
     "HUNG, true, false",
     "LAGGING, false, true"
   })
+  @Tag("extended")
   void redundancyIsBackWithinAMinute(Fault fault, boolean leads, boolean isBusy)
       throws StorageException {
     start(3, 1);
@@ -120,6 +122,7 @@ class VoterHealthTest {
 
   @ParameterizedTest
   @EnumSource(names = {"FULL", "HUNG"})
+  @Tag("extended")
   void noVoteMovesWhenAllAreImpaired(Fault fault) throws StorageException {
     start(3, 1);
 
@@ -178,6 +181,7 @@ class VoterHealthTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberThatCatchesUpRaisesAWarningOnlyAfterTenVoterTimeouts() throws StorageException {
     start(3, 0);
     cluster.loses = message -> message.to() == 4 && !(message instanceof Message.Heartbeat);

@@ -6,8 +6,10 @@ import io.balsa.examples.Bank.Transfer;
 import io.balsa.kit.Seed;
 import io.balsa.machine.testkit.Simulation;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class BankSimulationTest {
   @Test
   void theSumStaysDuringAnUpgrade() {

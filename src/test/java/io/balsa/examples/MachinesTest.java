@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("extended")
   void theBankIsUpgradedUnderLoad() {
     List<BalsaOptions> plain = TestMember.cluster(3, directory, TestMember::options);
     List<TestMember> members =

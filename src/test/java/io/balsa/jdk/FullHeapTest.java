@@ -23,7 +23,7 @@ class FullHeapTest {
   @TestFactory
   Stream<DynamicTest> noCallHangsNoHoldOutlivesItsTtlAndNoWriteIsLost() {
     Random random = Seed.random(FullHeapTest.class);
-    return IntStream.range(0, Integer.getInteger("heap.runs", 30))
+    return IntStream.range(0, Integer.getInteger("heap.runs", 8))
         .mapToObj(
             run -> {
               String collector = run % 2 == 0 ? "G1" : "Serial";

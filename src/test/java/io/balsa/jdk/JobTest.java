@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the JDK API and a real member add to jobs: threads, exceptions and users. */
@@ -91,6 +92,7 @@ class JobTest {
   }
 
   @Test
+  @Tag("extended")
   void aSuccessThatTheUserMayNotRecordIsNotRepeated() {
     TestUsers users = new TestUsers(Stores.url(balsa)).enable();
     String root = users.token("root");

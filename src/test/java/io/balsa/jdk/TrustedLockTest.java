@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -167,6 +168,7 @@ class TrustedLockTest {
   }
 
   @Test
+  @Tag("extended")
   void aHoldWhoseDependentStageTimedOutStaysHeldWithAWarning() {
     try (LogLines log = LogLines.of(Tenure.class.getPackage())) {
       try (Hold first = done(member.lock(name).lockAsync())) {
@@ -208,6 +210,7 @@ class TrustedLockTest {
   }
 
   @Test
+  @Tag("extended")
   void tryLockFailsIfItsLeaseIsLostWhileTheNetworkStalls() {
     FaultyProxy proxy = FaultyProxy.start(vertx, member.clientPorts().get(0));
     try (BalsaStore stalled = BalsaStore.connect(proxy.url())) {

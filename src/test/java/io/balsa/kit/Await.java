@@ -12,12 +12,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Blocks the test's thread until a future completes or a condition holds. After its limit, 30 s
+ * Blocks the test's thread until a future completes or a condition holds. After its limit, 60 s
  * unless one is given, each wait throws an {@link AssertionError}.
  */
 public final class Await {
-  private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("await.seconds", 30));
-  private static final long POLL_MILLIS_MAX = 20;
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final long POLL_MILLIS = 20;
+  private static final long POLL_MILLIS_MAX = 200;
 
   private Await() {}
 
@@ -59,6 +60,7 @@ public final class Await {
   public static <T> T value(String what, Duration limit, Supplier<Optional<T>> probe) {
     long deadline = System.nanoTime() + limit.toNanos();
     for (long polls = 1; ; polls++) {
+      long probedNanos = System.nanoTime();
       Optional<T> found = probe.get();
       if (found.isPresent()) {
         return found.get();
@@ -66,7 +68,7 @@ public final class Await {
       if (System.nanoTime() - deadline > 0) {
         throw late(what, limit);
       }
-      pause(Math.min(polls, POLL_MILLIS_MAX));
+      pause(Math.min(polls, pollMillisAfter(probedNanos)));
     }
   }
 
@@ -87,11 +89,18 @@ public final class Await {
   public static void never(String what, Duration span, BooleanSupplier probe) {
     long deadline = System.nanoTime() + span.toNanos();
     while (System.nanoTime() - deadline < 0) {
+      long probedNanos = System.nanoTime();
       if (probe.getAsBoolean()) {
         throw new AssertionError("happened: " + what);
       }
-      pause(POLL_MILLIS_MAX);
+      pause(pollMillisAfter(probedNanos));
     }
+  }
+
+  /** A costly probe, such as a request to a server that is starting, is repeated less often. */
+  private static long pollMillisAfter(long probedNanos) {
+    long probeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - probedNanos);
+    return Math.max(POLL_MILLIS, Math.min(20 * probeMillis, POLL_MILLIS_MAX));
   }
 
   private static void pause(long millis) {

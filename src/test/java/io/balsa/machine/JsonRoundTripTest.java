@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties of the default codec, for random values of many shapes. */
@@ -104,6 +105,7 @@ class JsonRoundTripTest {
   }
 
   @Test
+  @Tag("extended")
   void corruptBytesAreReadOrRefusedAsAnIllegalArgument() {
     for (int i = 0; i < 5_000; i++) {
       Root root = root();

@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which types and values the default codec accepts, and how it refuses the others. */
@@ -252,6 +253,7 @@ class JsonTypesTest {
   }
 
   @Test
+  @Tag("extended")
   void aValueIsStoredUpToEachLimitAndRefusedBeyondIt() {
     record Limited(BigInteger whole, BigDecimal decimal, TreeMap<String, Integer> map) {}
 

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Managed members in this JVM, with real sockets and files, and no administrative call. */
 @Tag("extended")
 class ManagedMemberTest {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
   @TempVertx private Vertx vertx;
@@ -432,6 +432,7 @@ class ManagedMemberTest {
   }
 
   @Test
+  @Tag("slow")
   void aClusterWithHazelcastIsConvertedByARollingRestartAndThenAdmitsANewcomer() {
     List<String> nodes = Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(4).toList();
     List<String> names = List.of("a", "b", "c", "d");

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,7 @@ class MistakenSettingsTest {
   }
 
   @Test
+  @Tag("extended")
   void aWaitingInstanceShowsItsMistake() {
     try (BalsaMember member = BalsaMember.start(settings().managed(peerUrl).set("zone", "$ZONE"))) {
       awaitWarning(member, "has a placeholder");

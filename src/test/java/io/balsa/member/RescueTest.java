@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The settings {@code recover} and {@code restore-from}, with real members in this JVM. */
 @Tag("extended")
 class RescueTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
 
   private static final int KEYS = 30;

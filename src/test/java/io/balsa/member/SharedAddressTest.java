@@ -16,6 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class SharedAddressTest {
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 127.0.0.1", "0.0.0.0, 127.0.0.1", "127.0.0.1, localhost"})
+  @Tag("extended")
   void aSecondMemberIsRefusedWhileTheFirstIsThere(String firstHost, String secondHost) {
     int client = Ports.free();
     int peer = Ports.free();

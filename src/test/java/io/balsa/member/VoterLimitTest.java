@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Discovered members in this JVM with a limit of three voters. */
-@Tag("extended")
+@Tag("slow")
 class VoterLimitTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String ON_EVENT_BUS = "n4";
@@ -261,7 +261,6 @@ class VoterLimitTest {
   }
 
   @Test
-  @Tag("slow")
   void membersComeAndGoWhileMostLearnersAreDown() {
     founders = "n1";
     start(1, 1);
@@ -300,7 +299,6 @@ class VoterLimitTest {
   }
 
   @Test
-  @Tag("slow")
   void thirtyJoinAtTheSameTime() {
     start(1, 30);
     Instance learner = running.get("n30");

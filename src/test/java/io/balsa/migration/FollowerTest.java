@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A copy follows its source through failures. Both are members of Balsa in this process. */
 @Tag("extended")
 class FollowerTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long LEASE = 0x77;
   private static final String VERSION_KEY = "balsa/machine/tally/version/0000000000000001";
 

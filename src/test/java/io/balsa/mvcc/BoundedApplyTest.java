@@ -14,6 +14,7 @@ import io.balsa.mvcc.command.Result;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,6 +200,7 @@ class BoundedApplyTest {
     "100000, 4, 300",
     "0, 4000, 500"
   })
+  @Tag("extended")
   void deletingAllKeysTakesNoMoreThanIsReserved(int prefixBytes, int randomBytes, int keys) {
     Random random = new Random(1);
     for (int i = 0; i < keys; i++) {

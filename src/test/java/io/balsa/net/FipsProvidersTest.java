@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS in a JVM that has no password-based encryption, as with FIPS providers. */
-@Tag("extended")
+@Tag("slow")
 class FipsProvidersTest {
   @ParameterizedTest
   @ValueSource(strings = {"secret", "certificates"})

@@ -21,7 +21,7 @@ import org.opentest4j.TestAbortedException;
  * for most of its time; so the scripts are run at once. Others are in {@link
  * EtcdctlSlowParityTest}.
  */
-@Tag("extended")
+@Tag("slow")
 class EtcdctlParityTest {
   private static final List<String> SCRIPTS = List.of("hold", "watch", "lease");
 

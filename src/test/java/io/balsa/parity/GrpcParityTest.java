@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A random program over gRPC: the answers are equal, field by field. */
-@Tag("extended")
+@Tag("slow")
 class GrpcParityTest {
   private static final String NAME = "GrpcParityTest";
 
@@ -22,7 +22,6 @@ class GrpcParityTest {
   }
 
   @Test
-  @Tag("slow")
   void longProgramsAreAnsweredAsByEtcd() throws Exception {
     int calls = Integer.getInteger("parity.calls", 5_000);
     LongPrograms.run(seed, each -> run(each, calls, each % 2 == 0));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same random program by the JSON gateway. */
-@Tag("extended")
+@Tag("slow")
 class JsonParityTest {
   private static final String NAME = "JsonParityTest";
 
@@ -44,7 +44,6 @@ class JsonParityTest {
   }
 
   @Test
-  @Tag("slow")
   void longProgramsAreAnsweredAsByEtcd() throws Exception {
     int calls = Integer.getInteger("parity.calls", 1_000);
     LongPrograms.run(seed, each -> run(each, calls, each % 2 == 0));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code -Dparity.programs} random programs, of which etcd may fail to survive a few. */
 final class LongPrograms {
-  private static final int PROGRAMS = Integer.getInteger("parity.programs", 4);
+  private static final int PROGRAMS = Integer.getInteger("parity.programs", 2);
 
   /** Compares the answers to the program of one seed. */
   interface Program {

@@ -9,6 +9,7 @@ import io.balsa.kit.Seed;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The warning of advertised addresses that do not lead to their members. */
@@ -44,6 +45,7 @@ class AdvertisedAddressTest {
   }
 
   @Test
+  @Tag("extended")
   void theOthersNameASeedWithAWrongAddressUntilItIsCorrected() {
     List<SimHost> founders = world.deploy(3);
     SimHost wrong = world.add();
@@ -77,6 +79,7 @@ class AdvertisedAddressTest {
   }
 
   @Test
+  @Tag("extended")
   void rolloutsReusedAddressesCrashesAndCutsRaiseNone() {
     world.dnsLagNanos = 5 * Timeline.SECONDS;
     for (SimHost old : world.deploy(4)) {

@@ -55,6 +55,7 @@ class ClientOverloadTest {
     "2, 1, true", "10, 1, true", "2, 300, true", "10, 300, true",
     "2, 1, false", "10, 1, false", "2, 300, false", "10, 300, false"
   })
+  @Tag("extended")
   void aNarrowLinkStaysUseful(int factor, long roundTripMillis, boolean writes) {
     world.await(put());
     Lease lease = world.await(world.client.lease(10));
@@ -72,7 +73,7 @@ class ClientOverloadTest {
   /** A full queue takes four round trips, which is longer than the timeout. */
   @ParameterizedTest
   @CsvSource({"10, true", "2, false"})
-  @Tag("extended")
+  @Tag("slow")
   void theLimitOfCallsInFlightStaysUseful(int factor, boolean writes) {
     world.link.shape(2_000, 0);
     int capacity = 512;
@@ -105,6 +106,7 @@ class ClientOverloadTest {
   }
 
   @Test
+  @Tag("extended")
   void aLongerRoundTripIsNotTakenForAQueue() {
     world.link.shape(10, 0);
     List<Future<?>> calls = arrive(300, 1, () -> world.client.delete(KEY));

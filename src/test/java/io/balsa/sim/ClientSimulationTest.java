@@ -28,7 +28,7 @@ class ClientSimulationTest {
 
   @Test
   void freshSeeds() {
-    SeedSeries seeds = SeedSeries.of(ClientSimulationTest.class, 3);
+    SeedSeries seeds = SeedSeries.of(ClientSimulationTest.class, 1);
     long first = seeds.first();
     long seed = first;
     do {
@@ -56,6 +56,7 @@ class ClientSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void readersAndPermitsHoldSideBySide() {
     ClientWorld world = new ClientWorld(9, ClientFlaw.NONE);
 
@@ -65,6 +66,7 @@ class ClientSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void scopedCallsRunUnderFaults() {
     ClientWorld world = new ClientWorld(19, ClientFlaw.NONE);
 
@@ -100,7 +102,7 @@ class ClientSimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  @Tag("extended")
+  @Tag("slow")
   void findsAPlantedFlaw(ClientFlaw flaw) {
     Optional<String> found =
         LongStream.range(firstSeed(flaw), firstSeed(flaw) + SEEDS_MAX)

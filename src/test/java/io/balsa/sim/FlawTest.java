@@ -1,52 +1,18 @@
 package io.balsa.sim;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The test of the simulator itself: it finds every flaw, by its symptom, within a budget of seeds.
  */
-@Tag("extended")
+@Tag("slow")
 class FlawTest {
   private static final int SEEDS_MAX = 100;
-
-  /** Those that take many seeds, or changes and partitions at just the wrong moment. */
-  private static final Set<Flaw> DEEP =
-      EnumSet.of(
-          Flaw.FAILED_SYNC_IS_TRIED_AGAIN,
-          Flaw.SERVES_ROTTEN_VALUES,
-          Flaw.COUNTS_PRE_VOTES_AS_VOTES,
-          Flaw.TRUNCATES_ON_EVERY_APPEND,
-          Flaw.TWO_CHANGES_AT_A_TIME);
-
-  static Stream<Flaw> flaws() {
-    return Arrays.stream(Flaw.values()).filter(flaw -> flaw != Flaw.NONE && !DEEP.contains(flaw));
-  }
-
-  static Set<Flaw> deepFlaws() {
-    return DEEP;
-  }
-
-  @ParameterizedTest
-  @MethodSource("flaws")
-  void isFound(Flaw flaw) {
-    find(flaw);
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @MethodSource("deepFlaws")
-  void isFoundInTheEnd(Flaw flaw) {
-    find(flaw);
-  }
 
   /** The seeds before it find nothing and take seconds each. */
   private static long firstSeed(Flaw flaw) {
@@ -96,7 +62,9 @@ class FlawTest {
     return plan;
   }
 
-  private static void find(Flaw flaw) {
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void isFound(Flaw flaw) {
     List<String> others = new ArrayList<>();
     long first = firstSeed(flaw);
     for (long seed = first; seed < first + SEEDS_MAX; seed++) {

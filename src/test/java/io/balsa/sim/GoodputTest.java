@@ -7,20 +7,16 @@ import io.balsa.sim.OpenLoop.Scenario;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whether enough succeeds when calls arrive faster than they are served. The seed decides each
  * round trip, and which links are narrow. {@code -Dsim.minutes=M} tries fresh seeds for so long.
  */
-@Tag("extended")
+@Tag("slow")
 class GoodputTest {
   private static final List<Double> LOADS = List.of(0.5, 2.0, 10.0);
 
@@ -41,21 +37,9 @@ class GoodputTest {
     return Bursts.judge(seed, scenario(seed, workload, 0), GoodputFlaw.NONE);
   }
 
-  /** The tenfold load runs at the longest distance, and in {@link #freshSeeds} at any. */
-  static Stream<Arguments> loads() {
-    return Stream.of(Workload.values())
-        .flatMap(workload -> Stream.of(0.5, 2.0).map(load -> Arguments.of(workload, load)));
-  }
-
-  @ParameterizedTest
-  @MethodSource("loads")
-  void overloadCostsRefusalsAndNotGoodput(Workload workload, double load) {
-    System.out.println(openLoop(seed, workload, load));
-  }
-
   @ParameterizedTest
   @EnumSource
-  void theSameHoldsAtTheLongestDistanceOverNarrowLinks(Workload workload) {
+  void overloadCostsNoGoodputAtTheLongestDistanceOverNarrowLinks(Workload workload) {
     System.out.println(
         new OpenLoop(seed, new Scenario(workload, 10, 300, true), GoodputFlaw.NONE).run());
   }
@@ -66,18 +50,6 @@ class GoodputTest {
     Scenario distant = new Scenario(Workload.COMMANDS, 10, 300, true);
 
     System.out.println(new OpenLoop(798_236_834, distant, GoodputFlaw.NONE).run());
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void aBurstCostsInProportionToItsSize(Workload workload) {
-    System.out.println(bursts(seed, workload));
-  }
-
-  @ParameterizedTest
-  @ValueSource(doubles = {0.5, 2, 10})
-  void aBacklogOfTimersDrainsAtCapacityAcrossAnElection(double load) {
-    System.out.println(new TimerBacklog(seed, load).run());
   }
 
   @Test
@@ -107,8 +79,11 @@ class GoodputTest {
         .hasMessageContaining("unknown outcomes");
   }
 
+  /**
+   * Overload costs refusals and not goodput, a burst costs in proportion to its size, and a backlog
+   * of timers drains at capacity across an election.
+   */
   @Test
-  @Tag("slow")
   void freshSeeds() {
     SeedSeries seeds = SeedSeries.of(GoodputTest.class, 1);
     long next = seeds.first();

@@ -82,7 +82,7 @@ class JobSimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  @Tag("extended")
+  @Tag("slow")
   void findsAPlantedFlaw(JobFlaw flaw) {
     Optional<String> found =
         LongStream.range(firstSeed(flaw), firstSeed(flaw) + SEEDS_MAX)

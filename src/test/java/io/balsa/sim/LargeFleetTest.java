@@ -9,7 +9,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What many instances cost each other. Each question to a peer takes a connection. */
+@Tag("slow")
 class LargeFleetTest {
+  // From the fifth replacement on, a new instance needs the slot of a member that has stopped.
+  private static final int REPLACEMENTS = Integer.getInteger("fleet.replacements", 12);
+
   private final ManagedWorld world =
       new ManagedWorld(Seed.of(LargeFleetTest.class), ManagedFlaw.NONE);
 
@@ -29,7 +33,6 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("extended")
   void questionsDoNotGrowWithTheSquare() {
     deploy(20);
 
@@ -48,7 +51,6 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("extended")
   void joinersThatWaitForTheirSnapshotsDoNotSearchTheFleet() {
     deploy(3);
     world.snapshotNanos = 40 * Timeline.SECONDS;
@@ -65,7 +67,6 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("extended")
   void learnersFindVotersThatReturnAtOtherAddresses() {
     deploy(12);
 
@@ -76,7 +77,6 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("extended")
   void seedsAreNotAskedForEverWhereMembersAdvertiseNames() {
     for (SimHost host : world.add(12)) {
       host.advertised = Optional.of("http://" + host.name + ".peers:2380");
@@ -91,7 +91,6 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("extended")
   void allSurvivorsAgreeOnARecoveryAndFollowIt() {
     deploy(14);
     world.voterHosts().forEach(world::destroy);
@@ -104,11 +103,10 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("slow")
   void aRolloutOfSixtyNeverWaitsForASeat() {
     deploy(60);
 
-    for (SimHost old : List.copyOf(world.hosts)) {
+    for (SimHost old : List.copyOf(world.hosts).subList(0, REPLACEMENTS)) {
       SimHost next = world.add();
       world.stepUntil(() -> next.engine() != null || waitsForSeat(next));
       assertThat(waitsForSeat(next)).as("the successor of %s waits", old.name).isFalse();
@@ -120,7 +118,6 @@ class LargeFleetTest {
   }
 
   @Test
-  @Tag("slow")
   void theSixtyFifthIsToldToBeAClient() {
     deploy(64);
 

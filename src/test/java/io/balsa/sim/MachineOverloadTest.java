@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shipped clients of a machine whose commands take 50 ms. */
@@ -34,6 +35,7 @@ class MachineOverloadTest {
   }
 
   @Test
+  @Tag("extended")
   void aBacklogThatFitsIntoTheDeadlineSucceedsAndHoldsUpNothingElse() {
     BalsaClient busy = cluster.distantClient(1);
     List<Future<Integer>> commands = new ArrayList<>(burst(busy, 200));

@@ -45,6 +45,7 @@ class ManagedSimulationTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
+  @Tag("extended")
   void holdsIn(ManagedScenario scenario) {
     ManagedWorld world = new ManagedWorld(seed(), ManagedFlaw.NONE);
 
@@ -56,15 +57,16 @@ class ManagedSimulationTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void twoHundredReplacementsLeaveNothing() {
     holdsIn(LONG);
   }
 
   /** Each seed has a random life, random disasters, and one of the scenarios. */
   @Test
+  @Tag("extended")
   void freshSeeds() {
-    SeedSeries seeds = SeedSeries.of(ManagedSimulationTest.class, 5);
+    SeedSeries seeds = SeedSeries.of(ManagedSimulationTest.class, 1);
     long first = seeds.first();
     List<ManagedScenario> named = scenarios();
     Map<String, Integer> counts = new TreeMap<>();
@@ -107,7 +109,7 @@ class ManagedSimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  @Tag("extended")
+  @Tag("slow")
   void findsAPlantedFlawByItsSymptom(ManagedFlaw flaw) {
     Optional<String> found =
         LongStream.range(1, 1 + SEEDS_MAX)

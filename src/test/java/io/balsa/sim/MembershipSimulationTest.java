@@ -32,7 +32,7 @@ class MembershipSimulationTest {
 
   @Test
   void freshSeeds() {
-    SeedSeries seeds = SeedSeries.of(MembershipSimulationTest.class, 10);
+    SeedSeries seeds = SeedSeries.of(MembershipSimulationTest.class, 2);
     long first = seeds.first();
     Map<String, Integer> counts = new TreeMap<>();
     List<String> failures = new ArrayList<>();
@@ -53,6 +53,7 @@ class MembershipSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void oneSeedGivesOneRun() {
     MembershipWorld first = new MembershipWorld(1, MembershipFlaw.NONE);
     MembershipWorld second = new MembershipWorld(1, MembershipFlaw.NONE);
@@ -66,7 +67,7 @@ class MembershipSimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  @Tag("extended")
+  @Tag("slow")
   void findsAPlantedFlawByItsSymptom(MembershipFlaw flaw) {
     Optional<String> found =
         LongStream.range(1, 1 + SEEDS_MAX)

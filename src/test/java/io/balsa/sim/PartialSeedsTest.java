@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member that reaches any other finds the leader, although DNS does not list that. */
@@ -51,6 +52,7 @@ class PartialSeedsTest {
   }
 
   @Test
+  @Tag("extended")
   void dnsOmitsALeaderThatHasMoved() {
     SimHost away = stopLearner();
     SimHost moved = world.follower();

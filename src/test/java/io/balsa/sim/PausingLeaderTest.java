@@ -8,6 +8,7 @@ import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class PausingLeaderTest {
 
   @ParameterizedTest(name = "writes at most {0} ms apart")
   @ValueSource(ints = {0, 600})
+  @Tag("extended")
   void aThrottledLeaderWarnsOnceAndUntilItHasRecovered(int writeGapMillis) {
     world.deploy(3);
     world.writeGapMillis = writeGapMillis;

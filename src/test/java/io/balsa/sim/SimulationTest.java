@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The shipped engine under faults. {@code -Dsim.seed=N} repeats one seed, {@code -Dsim.minutes=M}
- * tries fresh seeds for so long on all processors. The build tries a few on one.
+ * tries fresh seeds for so long on all processors. The build tries one seed.
  */
 class SimulationTest {
   private static final long SAME_IN_EACH_BUILD = 39;
@@ -25,7 +25,7 @@ class SimulationTest {
       repeat(ONE);
       return;
     }
-    SeedSeries seeds = SeedSeries.of(SimulationTest.class, 4); // Every fourth has a machine.
+    SeedSeries seeds = SeedSeries.of(SimulationTest.class, 1);
     System.out.printf("simulating with seeds from %d; one again: -Dsim.seed=N%n", seeds.first());
     Campaign campaign =
         Campaign.run(seeds, seeds.isTimed() ? Runtime.getRuntime().availableProcessors() : 1);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** Spring's real AOT processing and training run, each in a JVM of its own. */
-@Tag("extended")
+@Tag("slow")
 class BuildStepsTest {
   private static final String APPLICATION = BuiltApplication.class.getName();
   private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -58,7 +58,6 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void anUnmanagedMemberLeavesReadinessAloneThoughItsBuildWasManaged() throws IOException {
     Output run =
         runProcessed(
@@ -72,7 +71,6 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void healthIsSwitchedAtRunTime() throws IOException {
     String temporary = "-Dbalsa.autoconfigure=temporary";
 
@@ -83,7 +81,6 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void aBuildForAMemberDoesNotStartOneWhereNoneIsWanted() throws IOException {
     String port = "-Dbalsa.member.listen-peer-urls=" + Ports.freeUrl();
 
@@ -97,7 +94,6 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void aBuildForAClientDoesNotPassForAMember() throws IOException {
     assertRefused(
         runProcessed(List.of(CLIENT), MEMBER),
@@ -106,14 +102,12 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void aClientThatCannotBeSwitchedOffWarns() throws IOException {
     assertThat(runProcessed(List.of(CLIENT), CLIENT, noCluster()).ok()).doesNotContain(IGNORED);
     assertThat(runProcessed(List.of(CLIENT), noCluster()).ok()).contains(IGNORED, "hasHealth=true");
   }
 
   @Test
-  @Tag("slow")
   void aBuildWithoutTheSwitchWarnsAndRefusesAManagedMemberOfItsOwn() throws IOException {
     assertThat(runProcessed(List.of(OWN_MEMBER)).ok()).doesNotContain(IGNORED);
     assertThat(runProcessed(List.of(OWN_MEMBER), MEMBER).ok()).contains(IGNORED);
@@ -123,7 +117,6 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void aManagedMemberOfItsOwnStillDrivesReadinessIfOnlyTheBuildHadTheSwitch() throws IOException {
     Output run = runProcessed(List.of(MEMBER, OWN_MEMBER), MANAGED);
 
@@ -139,13 +132,11 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void aTrainingRunAfterAotProcessingNeedsNoSwitch() throws IOException {
     assertThat(runProcessed(List.of(MEMBER), TRAINING).ok()).contains("starting no member");
   }
 
   @Test
-  @Tag("slow")
   void theGuidesBeansPassTheTrainingRunOfAClientWithoutACluster() {
     String timeout = "-Dbalsa.client.request-timeout=1s";
 
@@ -154,7 +145,6 @@ class BuildStepsTest {
   }
 
   @Test
-  @Tag("slow")
   void aClientStillUsesAClusterThatItReachesInATrainingRun() {
     try (BalsaMember member =
         BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"))) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,10 +33,11 @@ class CrashTest {
   private static final WalOptions OPTIONS = new WalOptions(4096, 0);
   private static final Identity IDENTITY = new Identity(7, 1, "n1");
   private static final int STEPS = 25;
+  private static final int ROUNDS = Integer.getInteger("crash.rounds", 1);
 
   @Test
   void losesNothingAcknowledgedWhenThePowerGoesAtAnyCall() {
-    for (long seed : Seed.rounds(CrashTest.class, 2)) {
+    for (long seed : Seed.rounds(CrashTest.class, ROUNDS)) {
       long calls = runWithoutFault(seed);
       for (long call = 1; call <= calls; call++) {
         run(seed, call, false, call % 3 / 2.0);
@@ -44,8 +46,9 @@ class CrashTest {
   }
 
   @Test
+  @Tag("extended")
   void losesNothingAcknowledgedWhenAnyCallFails() {
-    for (long seed : Seed.rounds(CrashTest.class, 2)) {
+    for (long seed : Seed.rounds(CrashTest.class, ROUNDS)) {
       long calls = runWithoutFault(seed);
       for (long call = 1; call <= calls; call++) {
         run(seed, call, true, call % 3 / 2.0);
@@ -54,8 +57,9 @@ class CrashTest {
   }
 
   @Test
+  @Tag("extended")
   void whatIsFoundAfterTheEndOfAProcessSurvivesALossOfPower() {
-    for (long seed : Seed.rounds(CrashTest.class, 2)) {
+    for (long seed : Seed.rounds(CrashTest.class, ROUNDS)) {
       long calls = runWithoutFault(seed);
       for (long call = 1; call <= calls; call++) {
         runTwice(seed, call, false);

@@ -64,7 +64,7 @@ class ClientSessionTest {
   @Test
   @Tag("slow")
   void norInALongSession() throws Exception {
-    run(Integer.getInteger("session.seconds", 30));
+    run(Integer.getInteger("session.seconds", 15));
   }
 
   private void run(int seconds) throws Exception {

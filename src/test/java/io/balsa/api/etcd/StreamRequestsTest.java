@@ -28,6 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +152,7 @@ class StreamRequestsTest {
   /** Other calls of the client have the same connection. */
   @ParameterizedTest
   @ValueSource(strings = {"/v3/maintenance/snapshot", "/v3/kv/put"})
+  @Tag("extended")
   void oneThatIsNotCompletedInTimeEndsAlone(String path) throws Exception {
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     HttpClientRequest watch = post("/v3/watch");

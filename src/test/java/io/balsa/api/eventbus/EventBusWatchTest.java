@@ -26,6 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +170,7 @@ class EventBusWatchTest {
   }
 
   @Test
+  @Tag("extended")
   void aPausedConsumerLosesNothingBeforeItIsCutOff() throws Exception {
     RawWatch watch = RawWatch.open(bus, new JsonObject().put("prefix", "w/"));
     watch.next("progress");

@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class AdditionTest {
   }
 
   @Test
+  @Tag("extended")
   void needsPermissionAndSurvivesARestart(@TempDir Path directory) {
     TestMember own = TestMember.start(member.vertx(), TestMember.small(directory));
     TestUsers users = new TestUsers(own.url()).enable();

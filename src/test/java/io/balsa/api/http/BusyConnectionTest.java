@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -231,6 +232,7 @@ class BusyConnectionTest {
   }
 
   @Test
+  @Tag("extended")
   void itsEndIsNotReportedToEachCallForEachWriteThatWaits() throws IOException {
     server = ApiServer.start(vertx);
     OpenStreams streams = new OpenStreams(new AtomicLong(), 1 << 26, 1);

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TraceExportTest {
   private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
   private static final String CLIENT = "b7ad6b7169203331";
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final List<Integer> ports = new ArrayList<>();
   @TempDir private Path directory;
@@ -73,6 +74,7 @@ class TraceExportTest {
   }
 
   @Test
+  @Tag("extended")
   void aPutIsOneTraceOverThreeMembers() throws Exception {
     SpanCollector collector = new SpanCollector(untraced);
     TraceExport export =

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class LockWaitTest {
   }
 
   @Test
+  @Tag("extended")
   void aWaiterKeepsItsPlaceThroughASilentMemberAndTheEndOfTheLeader() {
     List<TestMember> members =
         TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::small));
@@ -116,6 +118,7 @@ class LockWaitTest {
   }
 
   @Test
+  @Tag("extended")
   void cutConnectionsLeaveNoKeyBehind() {
     TestMember member = TestMember.start(vertx, TestMember.small(directory));
     FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
@@ -136,6 +139,7 @@ class LockWaitTest {
   }
 
   @Test
+  @Tag("extended")
   void permissionForItsLocksIsEnoughAndLosingOneSparesTheOthers() {
     TestMember member = TestMember.start(vertx, TestMember.small(directory));
     TestUsers users = new TestUsers(member.url()).make();

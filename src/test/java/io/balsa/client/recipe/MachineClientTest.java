@@ -59,6 +59,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,6 +235,7 @@ class MachineClientTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void appliesEachOfManyConcurrentCommandsOnce(Way way) {
     int count = way == Way.HTTP ? 10_000 : 300;
     MachineClient<Long, Long> tally = client(way).machine(Tally.TYPE);

@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class ResumingWatchTest {
   }
 
   @Test
+  @Tag("extended")
   void movesOnThroughChangesOfOtherKeys() throws Exception {
     FaultyLink link = member.faultyLink();
     BalsaClient client = member.client(link);

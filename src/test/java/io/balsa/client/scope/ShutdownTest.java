@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -156,6 +157,7 @@ class ShutdownTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void workThatOutlastsAnUndeploymentLosesOnlyItsHoldOneTtlLater(Kind kind) {
     BalsaLock neighbour = cluster.await(client.lock("on-the-same-lease"));
     begin(kind, client);

@@ -7,6 +7,7 @@ import io.balsa.kit.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecentValuesTest {
@@ -31,6 +32,7 @@ class RecentValuesTest {
   }
 
   @Test
+  @Tag("extended")
   void givesTheRightValueOrNoneAndKeepsTheBound() {
     long bytesMax = 3 * MIB;
     RecentValues recent = new RecentValues(bytesMax);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With as few recent values as possible, and a keeper that works when the test wants it to. */
@@ -85,6 +86,7 @@ class StoredValuesTest {
   }
 
   @Test
+  @Tag("extended")
   void findsEverythingHoweverLateTheAnswersCome() throws StorageException {
     List<Long> places = new ArrayList<>();
     List<List<Long>> waiting = new ArrayList<>();

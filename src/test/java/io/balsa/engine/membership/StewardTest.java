@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -215,6 +216,7 @@ class StewardTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SLOW", "LAGGING", "DISK_FULL", "DISK_HUNG"})
+  @Tag("extended")
   void nothingMovesWhenAllAreEquallyImpaired(Impairment impairment) {
     cluster(3, 2, 3);
     pass(60_000);
@@ -464,6 +466,7 @@ class StewardTest {
     "7, 3, 3, 0, 3",
     "7, 4, 3, 0, 7"
   })
+  @Tag("extended")
   void votersThatStayAwayGiveUpTheirVotesIfThatAddsTolerance(
       int before, int instancesMin, int stops, int failures, int after) {
     cluster(before, 0, instancesMin);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +112,7 @@ class TlsTransitionTest {
   }
 
   @Test
+  @Tag("extended")
   void noOrderOfRestartsPartsRunningMembersOrReopensAPort() {
     for (long seed : Seed.rounds(TlsTransitionTest.class, 200)) {
       new Rollout(seed).run();

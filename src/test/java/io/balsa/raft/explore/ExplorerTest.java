@@ -205,6 +205,7 @@ class ExplorerTest {
 
   @ParameterizedTest
   @MethodSource("flaws")
+  @Tag("slow")
   void aBrokenRuleIsFound(Scenario scenario, String promise) {
     assertFindsOnlyTheFlaw(scenario, promise);
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -98,6 +99,7 @@ class BoltTest {
   }
 
   @Test
+  @Tag("extended")
   void refusesDamageOrReadsOtherBytesOfTheSameLength() throws Exception {
     int refused = 0;
     for (long seed : Seed.rounds(BoltTest.class, 500)) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -73,6 +74,7 @@ class RecycledSegmentTest {
   }
 
   @Test
+  @Tag("extended")
   void aFlipAtAnyByteIsRotOrATearOrHarmless() throws Exception {
     beginSegment();
     long from = end();

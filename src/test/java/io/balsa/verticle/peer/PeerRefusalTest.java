@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerRefusalTest {
@@ -134,6 +135,7 @@ class PeerRefusalTest {
   }
 
   @Test
+  @Tag("extended")
   void managedMembersWarnOfAReusedAddressOnlyAfterALongSilence() {
     TestPeer one =
         TestPeer.start(vertx, TestPeer.stallAfter(250, TestPeer.options(1)).withManaged(true));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class PeerTlsTest {
   }
 
   @Test
+  @Tag("extended")
   void letsNoStrangerIn() {
     TestPeer two = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(2)));
     PeerOptions.Tls trusting = new PeerOptions.Tls(store("stranger"), store("members"), true);
@@ -63,6 +65,7 @@ class PeerTlsTest {
   }
 
   @Test
+  @Tag("extended")
   void dialsNoPlainUrlFromDiscoveryOnceTheLogHasHttps() {
     TestPeer one = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(1)));
     TestPeer posing = TestPeer.start(vertx, 2);

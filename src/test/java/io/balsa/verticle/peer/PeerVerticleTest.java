@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerVerticleTest {
@@ -367,6 +368,7 @@ class PeerVerticleTest {
   }
 
   @Test
+  @Tag("extended")
   void warnsOfAPeerThatCrashesButNotOfOneThatStops() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer stopping = TestPeer.start(vertx, 2);
@@ -406,6 +408,7 @@ class PeerVerticleTest {
   }
 
   @Test
+  @Tag("extended")
   void staysConnectedWithoutAnyTraffic() {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(2)));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watch over gRPC, as clients of etcd know it. */
@@ -469,6 +470,7 @@ class WatchServiceTest {
 
   /** Cut off or not, each goes on where it was; one that reads gets all at once meanwhile. */
   @Test
+  @Tag("extended")
   void manyCallsThatNobodyReadsHoldUpAWindowEach() {
     stop();
     start(200, 60_000, 64 << 10);
@@ -609,6 +611,7 @@ class WatchServiceTest {
   }
 
   @Test
+  @Tag("extended")
   void withoutALeaderThoseEndThatAskedForIt() {
     WatchCall asked = new WatchCall(client, true);
     asked.created("a");

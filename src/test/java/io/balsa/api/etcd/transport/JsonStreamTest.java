@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -255,6 +256,7 @@ class JsonStreamTest {
 
   /** There are no pings: it is told how far it is, as etcd does where nothing happens for long. */
   @Test
+  @Tag("extended")
   void aQuietWatchIsKeptOpen() {
     Call call = new Call("/v3/watch").send("{\"create_request\":{\"key\":\"YQ==\"}}").end();
     call.next();

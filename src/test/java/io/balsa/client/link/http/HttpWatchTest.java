@@ -43,6 +43,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,7 @@ class HttpWatchTest {
   // ---- Of servers that misbehave
 
   @Test
+  @Tag("extended")
   void holdsBackWhatIsNotRead() {
     int count = 10_000;
     AtomicLong sent = new AtomicLong();

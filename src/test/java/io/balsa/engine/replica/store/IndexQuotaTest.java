@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,7 @@ class IndexQuotaTest {
 
   @ParameterizedTest
   @ValueSource(ints = {16, 256, 4_000})
+  @Tag("extended")
   void newKeysAreRefusedAtTheShareAndDeletesMakeRoom(int keyBytes) {
     call(write("old", ""));
     Reply.Refused refused = fill(keyBytes);
@@ -174,6 +176,7 @@ class IndexQuotaTest {
 
   @ParameterizedTest
   @CsvSource({"3, 60000", "4, 60000", "4, 200"})
+  @Tag("extended")
   void sessionsStayWithinTheShareAndTheirEndMakesRoom(int version, int valueBytes) {
     solo.commitNotice(2, new Envelope.Upgrade(version));
     solo.commitNotice(2, new Envelope.IndexShare(BUDGET.indexBytes()));
