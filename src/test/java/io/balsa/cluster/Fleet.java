@@ -47,6 +47,7 @@ final class Fleet implements AutoCloseable {
   private final Path directory;
   private final Class<?> application;
   private final boolean usesHazelcast;
+  private final FleetClassArchive classArchive;
   private final Optional<Network> network = Network.open(ADDRESSES);
   private final List<Place> places;
   private final Deque<Place> free; // Addresses are used again, the oldest first.
@@ -121,6 +122,7 @@ final class Fleet implements AutoCloseable {
     this.application = application;
     this.directory = Files.createDirectories(directory);
     this.usesHazelcast = usesHazelcast;
+    this.classArchive = FleetClassArchive.of(jars());
     this.places =
         network
             .map(Network::places)
@@ -190,6 +192,7 @@ final class Fleet implements AutoCloseable {
       awaitReady(instance);
       instance.starts.add(new Start(launchNanos, System.nanoTime()));
     }
+    classArchive.write();
   }
 
   /** The same without waiting. */
@@ -225,9 +228,10 @@ final class Fleet implements AutoCloseable {
   private List<String> command(Instance instance) {
     String host = instance.place.host();
     List<String> command = new ArrayList<>(instance.place.entrance());
+    command.add(System.getProperty("java.home") + "/bin/java");
+    command.addAll(classArchive.nextJvmOptions());
     command.addAll(
         List.of(
-            System.getProperty("java.home") + "/bin/java",
             "-Xmx384m",
             "-XX:MaxDirectMemorySize=10M", // As in the images that Spring Boot builds.
             "-XX:+UseSerialGC",
@@ -237,7 +241,7 @@ final class Fleet implements AutoCloseable {
             "-Dhazelcast.phone.home.enabled=false",
             "-Dlog4j2.configurationFile=log4j2-stderr.xml",
             "-cp",
-            classPath(),
+            jars() + File.pathSeparator + Path.of("target/test-classes").toAbsolutePath(),
             application.getName(),
             directory.resolve("balsa.properties").toString(),
             "name=" + instance.name));
@@ -251,12 +255,12 @@ final class Fleet implements AutoCloseable {
     return command;
   }
 
-  private String classPath() {
+  private String jars() {
     String libraries =
         (usesHazelcast ? "(hazelcast|" : "(")
             + "slf4j-api|log4j-api|log4j-core|log4j-slf4j2-impl)-[0-9].*jar";
     return Stream.concat(
-            Stream.of(SHADED, Path.of("target/test-classes").toAbsolutePath()).map(Path::toString),
+            Stream.of(SHADED.toString()),
             Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(jar -> Path.of(jar).getFileName().toString().matches(libraries)))
         .collect(Collectors.joining(File.pathSeparator));

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,7 +206,9 @@ class LinearizabilityTest {
       boolean expected = BruteForce.isLinearizable(history);
       Optional<Violation> found = Linearizability.check(history);
 
-      Supplier<String> again = howToRepeat(seed + i, history);
+      String again =
+          "mvn test -Dtest=LinearizabilityTest#agreesWithBruteForce -Dseed=%d: %s"
+              .formatted(seed + i, history);
       assertThat(found.isEmpty()).as(again).isEqualTo(expected);
       if (!expected) {
         assertThat(found.orElseThrow().kind()).as(again).isEqualTo(Kind.NOT_LINEARIZABLE);
@@ -219,12 +220,6 @@ class LinearizabilityTest {
     System.out.printf("seed %d: %d linearizable, %d not%n", seed, right, wrong);
     assertThat(right).isGreaterThan(4_000);
     assertThat(wrong).isGreaterThan(4_000);
-  }
-
-  private static Supplier<String> howToRepeat(long seed, List<Operation> history) {
-    return () ->
-        "mvn test -Dtest=LinearizabilityTest#agreesWithBruteForce -Dseed=%d: %s"
-            .formatted(seed, history);
   }
 
   /** An exponential search would have no end. */
