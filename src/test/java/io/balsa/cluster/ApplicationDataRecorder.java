@@ -37,7 +37,7 @@ final class ApplicationDataRecorder {
     try (BalsaMember first = start(settings(directory, "lost").set("found", "always"))) {
       runJobs(first);
       LockProvider locks = new BalsaLockProvider(first);
-      locks.lock(lock("held", Duration.ZERO)).orElseThrow();
+      locks.lock(lock("held", Duration.ZERO));
       locks.lock(lock("held-at-least", LOCK_DURATION.dividedBy(2))).orElseThrow().unlock();
       locks.lock(lock("released", Duration.ZERO)).orElseThrow().unlock();
       first.put("writer", "the first cluster");

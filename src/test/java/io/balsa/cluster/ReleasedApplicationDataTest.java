@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The job records, ShedLock locks and backup lineage that a release has stored keep their meaning.
  * {@link ApplicationDataRecorder} has written the archives.
  */
+@Tag("extended")
 class ReleasedApplicationDataTest {
   @TempDir private Path directory;
 

@@ -189,6 +189,7 @@ class LinearizabilityTest {
   }
 
   @Test
+  @Tag("extended")
   void agreesWithBruteForce() {
     long seed = Seed.of(LinearizabilityTest.class);
     int right = 0;
