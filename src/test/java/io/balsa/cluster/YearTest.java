@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.client.OutcomeUnknownException;
 import io.balsa.cluster.Fleet.Instance;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Item;
@@ -412,7 +413,8 @@ class YearTest {
   private void killDuringBackup() throws IOException {
     try (BalsaStore store = BalsaStore.connect(leader().port().base().toString())) {
       for (int i = 0; i < BALLAST_KEYS; i++) {
-        store.put("ballast/" + i, new byte[1 << 20]);
+        String key = "ballast/" + i;
+        until(key + " is stored", Fleet.LIMIT, () -> tryPut(store, key, new byte[1 << 20]));
       }
     }
     Instance writer = leader();
@@ -421,6 +423,17 @@ class YearTest {
     assertThat(BackupName.list(backups())).isNotEmpty();
     fleet.start(List.of(writer));
     settled("killed the leader during a backup");
+  }
+
+  /** On a busy machine, a large put to five cold members can outlast the request timeout. */
+  private boolean tryPut(BalsaStore store, String key, byte[] value) {
+    try {
+      store.put(key, value);
+      return true;
+    } catch (OutcomeUnknownException e) {
+      report("repeating the put of " + key + ": " + e.getMessage());
+      return false;
+    }
   }
 
   private void loseMajority() throws IOException {
