@@ -57,6 +57,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -343,9 +344,8 @@ class ClusterManagerTest {
           sender.vertx().eventBus().send("work", "who");
           return sender.consumers("work") == 1;
         });
-    for (int i = 0; i < 4; i++) {
-      assertThat(await(sender.request("work"))).isEqualTo(living.id());
-    }
+    List<Future<String>> replies = Stream.generate(() -> sender.request("work")).limit(4).toList();
+    assertThat(replies).map(reply -> await(reply)).containsOnly(living.id());
     assertThat(sender.consumers("own")).as("there is no way around it").isOne();
     assertThat(sender.manager().getNodes()).contains(killed.id());
     assertThat(failure(sender.lock("job", 0))).hasMessageStartingWith("Timed out");

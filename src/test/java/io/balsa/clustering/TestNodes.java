@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.await;
 
 import io.balsa.client.BalsaClientOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.Message;
@@ -43,12 +44,18 @@ final class TestNodes implements AfterEachCallback {
       return vertx.eventBus().<String>request(address, "who").map(Message::body);
     }
 
-    /** How many consumers its manager finds. */
+    /**
+     * Returns how many consumers the manager finds. The manager may answer a lookup just before it
+     * tells Vert.x of the same change. So this method waits for the tasks that are already queued
+     * on that context, and a message that is sent afterwards goes to these consumers.
+     */
     int consumers(String address) {
-      return await(
-              Future.<List<RegistrationInfo>>future(
-                  done -> manager.getRegistrations(address, done)))
-          .size();
+      Promise<List<RegistrationInfo>> found = Promise.promise();
+      manager.getRegistrations(
+          address,
+          (consumers, failure) ->
+              Vertx.currentContext().runOnContext(none -> found.complete(consumers, failure)));
+      return await(found.future()).size();
     }
   }
 
