@@ -105,15 +105,9 @@ class HazelcastTest {
     }
   }
 
-  /** The short form includes release 0.1.0, because it has another Hazelcast. */
-  static List<Release> releases() {
-    return Boolean.getBoolean("hazelcast.everyRelease")
-        ? List.of(Release.values())
-        : List.of(Release.V0_1_0, Release.newest());
-  }
-
+  /** Release 0.1.0 matters here, because it has another Hazelcast. */
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.balsa.cluster.Release#sample")
   @Tag("upgrade")
   void growsAfterARollingUpgrade(Release release) {
     Path jar = release.jar();
@@ -145,19 +139,21 @@ class HazelcastTest {
     }
   }
 
+  /** Five members leave two learners to compete for the vacancy. The long form has nine. */
   @Test
-  void ofNineWithALimitThreeVoteAndARemovedVoterIsReplaced() {
+  void withALimitThreeVoteAndARemovedVoterIsReplaced() {
     Hazelcast hazelcast = new Hazelcast();
     List<ServerProcess> members = new ArrayList<>();
-    for (int i = 1; i <= 9; i++) {
+    for (int i = 1; i <= Integer.getInteger("hazelcast.limited", 5); i++) {
       members.add(limitedMember("n" + i, hazelcast, 3));
     }
     for (int first = 0; first < members.size(); first += 3) { // Two cores start no more at once.
-      members.subList(first, first + 3).forEach(ServerProcess::start);
-      members.subList(first, first + 3).forEach(member -> member.awaitReady(LIMIT));
+      List<ServerProcess> batch = members.subList(first, Math.min(first + 3, members.size()));
+      batch.forEach(ServerProcess::start);
+      batch.forEach(member -> member.awaitReady(LIMIT));
     }
     allServeWithThreeVoters(members);
-    ServerProcess learner = members.get(8);
+    ServerProcess learner = members.get(members.size() - 1);
     assertThat(voters(learner)).isEqualTo(FOUNDERS);
     until("status finds nothing wrong", LIMIT, () -> succeeds("status", learner));
     until("doctor finds nothing wrong", LIMIT, () -> succeeds("doctor", learner));
@@ -230,7 +226,7 @@ class HazelcastTest {
 
   private static void allServeWithThreeVoters(List<ServerProcess> members) {
     for (ServerProcess member : members) {
-      // Nine JVMs on two cores may cause an election.
+      // So many JVMs on two cores may cause an election.
       until(
           member + " writes",
           LIMIT,

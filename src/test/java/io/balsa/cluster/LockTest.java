@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sixteen contenders in three processes for one lock, while processes that hold it are killed, or
@@ -104,7 +104,7 @@ class LockTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("io.balsa.cluster.Release#sample")
   @Tag("slow")
   @Tag("upgrade")
   void clientsOfAReleaseAndOfThisBuildTakeTurnsAndCountThroughARollingUpgrade(Release release)

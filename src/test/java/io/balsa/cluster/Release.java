@@ -33,6 +33,16 @@ enum Release {
     return Collections.max(List.of(values()));
   }
 
+  /**
+   * Returns the releases from which a single feature is upgraded: the oldest and the newest, or all
+   * in the long form. {@link UpgradeTest} always upgrades from every release.
+   */
+  static List<Release> sample() {
+    return Boolean.getBoolean("upgrade.everyRelease")
+        ? List.of(values())
+        : List.of(V0_1_0, newest());
+  }
+
   /** Returns the version number, such as 0.6.0. */
   String version() {
     return name().substring(1).replace('_', '.');

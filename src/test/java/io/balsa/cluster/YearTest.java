@@ -50,14 +50,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("packaged")
 @Tag("network")
 class YearTest {
-  private static final boolean IS_TIMED = Boolean.getBoolean("timed");
   private static final long PAUSE_MILLIS_MAX = 200;
   private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
   private static final int BALLAST_KEYS = 40; // Of 1 MB, so that a kill can hit a backup.
   private static final long REDUNDANCY_MILLIS_MAX = 60_000;
   private static final int DISK_MEGABYTES = 640;
-  private static final Duration SATURATION =
-      Duration.ofSeconds(Long.getLong("year.saturation.seconds", 30));
+  private static final Duration SATURATION = Duration.ofSeconds(TimeLimits.APPLY ? 600 : 30);
 
   @RegisterExtension final Servers servers = new Servers();
   private final Random random = Seed.random(getClass());
@@ -85,7 +83,7 @@ class YearTest {
 
   @Test
   void withHazelcast() throws IOException {
-    if (IS_TIMED) {
+    if (TimeLimits.APPLY) {
       wholeYear(true);
       return;
     }
@@ -100,7 +98,7 @@ class YearTest {
   }
 
   static List<Boolean> discoveriesOfTheSecondYear() {
-    return IS_TIMED ? List.of(false, true) : List.of(false);
+    return TimeLimits.APPLY ? List.of(false, true) : List.of(false);
   }
 
   /** Each step is a change of the one file of settings, and restarts. */
@@ -207,7 +205,7 @@ class YearTest {
     scaleTo(2);
     rollOut();
     scaleTo(3);
-    scaleTo(IS_TIMED ? 7 : 5);
+    scaleTo(TimeLimits.APPLY ? 7 : 5);
     scaleTo(1);
     scaleTo(3);
     rollOut();
@@ -229,7 +227,7 @@ class YearTest {
   }
 
   private static Map<String, String> timers(String shortVoterTimeout) {
-    return IS_TIMED
+    return TimeLimits.APPLY
         ? Map.of("min-instances", "1")
         : Map.of("min-instances", "1", "voter-timeout", shortVoterTimeout);
   }
@@ -534,7 +532,7 @@ class YearTest {
       assertThat(Files.readAllLines(instance.journal()))
           .noneMatch(line -> line.startsWith("ended "));
     }
-    if (IS_TIMED) {
+    if (TimeLimits.APPLY) {
       assertThat(missedAims).isEmpty();
     }
   }
