@@ -105,10 +105,7 @@ class SharedVertxTest {
   private static void assertIsRenewed(BalsaLock lock) {
     Expiring lease = (Expiring) lock;
     AtomicLong last = new AtomicLong(lease.remainingMillis());
-    until(
-        "the lease is renewed",
-        Duration.ofSeconds(5),
-        () -> last.getAndSet(lease.remainingMillis()) < last.get());
+    until("the lease is renewed", () -> last.getAndSet(lease.remainingMillis()) < last.get());
   }
 
   /** The loops that are skipped decide where Vert.x's round robin would put the member. */
@@ -251,7 +248,8 @@ class SharedVertxTest {
     createVertx(2);
     Balsa member = await(Balsa.start(vertx, TestMember.small(directory)));
 
-    await(member.client().withLock("own", lock -> member.stop()), Duration.ofSeconds(10));
+    // A member that waited for the stopping work would give up after 30 s.
+    await(member.client().withLock("own", lock -> member.stop()), Duration.ofSeconds(25));
 
     await(member.stop());
     assertThat(Await.failure(member.client().get("k"))).hasMessageContaining("closed");

@@ -70,7 +70,7 @@ final class CpuWaits {
           String id = process.pid() + "/" + task.getFileName();
           long nanos = Long.parseLong(text(task.resolve("schedstat")).split(" ")[1]);
           Long last = before.put(id, nanos);
-          long waitedMillis = (nanos - (last == null ? 0 : last)) / 1_000_000;
+          long waitedMillis = last == null ? 0 : (nanos - last) / 1_000_000;
           if (waitedMillis > 0) {
             waits.add(new Wait(id, System.currentTimeMillis(), waitedMillis));
           }

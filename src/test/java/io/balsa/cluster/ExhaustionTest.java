@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Subprocess;
+import io.balsa.kit.TimeLimits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class ExhaustionTest {
     limitOpenFiles(server, 1024);
     until(
         "writes are taken again",
-        Duration.ofSeconds(10),
+        TimeLimits.deadline(Duration.ofSeconds(10)),
         () -> client.put("k", "after").status() == 200);
   }
 

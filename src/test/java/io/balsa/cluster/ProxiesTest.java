@@ -233,7 +233,8 @@ class ProxiesTest {
       direct.put("e/1", "last");
       direct.delete("l/1");
 
-      CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)).get(10, TimeUnit.SECONDS);
+      CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new))
+          .get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
       mirrors.forEach(mirror -> until(() -> mirror.get("e/1").orElseThrow().text().equals("last")));
     } finally {
       stores.forEach(BalsaStore::close);

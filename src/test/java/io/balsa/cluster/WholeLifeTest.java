@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kit.Await;
 import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
+import io.balsa.kit.TimeLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ class WholeLifeTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
 
   /** Within seconds, as service managers expect. */
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+  private static final Duration STOP_LIMIT = TimeLimits.deadline(Duration.ofSeconds(10));
 
   @RegisterExtension static final Servers servers = new Servers();
 

@@ -7,6 +7,7 @@ import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Await;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.watch.Watches;
 import io.balsa.storage.file.StorageException;
@@ -175,7 +176,7 @@ public final class GatedReplica extends VerticleBase {
     FutureTask<T> task = new FutureTask<>(work);
     context.runOnContext(none -> task.run());
     try {
-      return task.get(20, TimeUnit.SECONDS);
+      return task.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new AssertionError(e);
     }

@@ -11,6 +11,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Output;
 import io.balsa.kit.Subprocess;
+import io.balsa.kit.TimeLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,10 +169,13 @@ class CloseTest {
 
     aside(() -> kind.start(store, name, closing));
 
+    // A store that waited for the closing work would give up after 30 s.
+    until("close returns", Duration.ofSeconds(25), begun::isDone);
     until("the work is cancelled", done(begun));
     never("its hold is released", MOMENT, () -> !isHeld(member));
     mayEnd.complete(null);
-    until("its hold is released", Duration.ofSeconds(5), () -> !isHeld(member));
+    until(
+        "its hold is released", TimeLimits.deadline(Duration.ofSeconds(5)), () -> !isHeld(member));
   }
 
   @Test

@@ -16,9 +16,12 @@ import java.util.function.Supplier;
  * unless one is given, each wait throws an {@link AssertionError}.
  */
 public final class Await {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  /** The deadline that ends a hanging test. A busy machine stays well below it. */
+  public static final Duration LIMIT = Duration.ofSeconds(60);
+
   private static final long POLL_MILLIS = 20;
-  private static final long POLL_MILLIS_MAX = 200;
+  // A test that asserts timings must notice its condition at once.
+  private static final long POLL_MILLIS_MAX = TimeLimits.APPLY ? POLL_MILLIS : 200;
 
   private Await() {}
 
@@ -89,11 +92,10 @@ public final class Await {
   public static void never(String what, Duration span, BooleanSupplier probe) {
     long deadline = System.nanoTime() + span.toNanos();
     while (System.nanoTime() - deadline < 0) {
-      long probedNanos = System.nanoTime();
       if (probe.getAsBoolean()) {
         throw new AssertionError("happened: " + what);
       }
-      pause(pollMillisAfter(probedNanos));
+      pause(POLL_MILLIS);
     }
   }
 

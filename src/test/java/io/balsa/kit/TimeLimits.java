@@ -20,6 +20,11 @@ public final class TimeLimits {
     return APPLY ? limit : Long.MAX_VALUE;
   }
 
+  /** Returns the deadline for a wait: the limit on a quiet machine, else {@link Await#LIMIT}. */
+  public static Duration deadline(Duration limit) {
+    return APPLY ? limit : Await.LIMIT;
+  }
+
   /** Runs the steps and prints their time, which must be below the limit on a quiet machine. */
   public static void within(Duration limit, Runnable steps) {
     long start = System.nanoTime();

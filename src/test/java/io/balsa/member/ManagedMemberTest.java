@@ -19,6 +19,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -166,7 +167,7 @@ class ManagedMemberTest {
     BalsaMember first = start(alone());
     first.put("k", "v");
     String id = first.status().id();
-    assertThat(first.announceStop()).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(first.announceStop()).succeedsWithin(TimeLimits.deadline(Duration.ofSeconds(5)));
     first.put("k", "after the announcement");
     first.close();
 
@@ -216,7 +217,7 @@ class ManagedMemberTest {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("waiting");
 
-    assertThat(a.closeAsync()).succeedsWithin(Duration.ofSeconds(3));
+    assertThat(a.closeAsync()).succeedsWithin(TimeLimits.deadline(Duration.ofSeconds(3)));
     start(settings("a", 0)); // The port and the directory are free.
   }
 
@@ -241,7 +242,8 @@ class ManagedMemberTest {
       BalsaMember newcomer = start(settings("new" + i, (3 + i) % 4));
       until("it is ready", LIMIT, () -> get(newcomer, "/readyz").statusCode() == 200);
       running.add(newcomer);
-      assertThat(running.remove(0).closeAsync()).succeedsWithin(Duration.ofSeconds(8));
+      assertThat(running.remove(0).closeAsync())
+          .succeedsWithin(TimeLimits.deadline(Duration.ofSeconds(8)));
       newcomer.put("k" + i, "v");
     }
 
@@ -381,7 +383,7 @@ class ManagedMemberTest {
     Balsa waiting = Await.await(Balsa.start(vertx, options("a", 0)));
     assertThat(Http.get(waiting.clientPorts().get(0), "/readyz").statusCode()).isEqualTo(503);
 
-    Await.await(vertx.close(), Duration.ofSeconds(3));
+    Await.await(vertx.close(), TimeLimits.deadline(Duration.ofSeconds(3)));
 
     start(settings("a", 0));
   }
@@ -426,7 +428,7 @@ class ManagedMemberTest {
     until("d is ready", LIMIT, () -> get(d, "/readyz").statusCode() == 200);
     assertThat(voters(d)).doesNotContain(d.status().id());
 
-    Await.await(vertx.close(), Duration.ofSeconds(8));
+    Await.await(vertx.close(), TimeLimits.deadline(Duration.ofSeconds(8)));
 
     assertThat(voters(d)).contains(d.status().id());
   }

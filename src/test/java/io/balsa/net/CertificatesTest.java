@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.Await;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
@@ -55,7 +56,7 @@ class CertificatesTest {
     Path next = Files.createSymbolicLink(dir.resolve("..next"), Path.of("new"));
     Files.move(next, data, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
 
-    assertThat(used.poll(20, TimeUnit.SECONDS)).isEqualTo("CN=new");
+    assertThat(used.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("CN=new");
     certificates.close();
   }
 
@@ -75,7 +76,7 @@ class CertificatesTest {
     }
     ca.leaf("new", 30).writeStore(store, "one");
 
-    assertThat(used.poll(20, TimeUnit.SECONDS)).isEqualTo("CN=new");
+    assertThat(used.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("CN=new");
     certificates.close();
   }
 

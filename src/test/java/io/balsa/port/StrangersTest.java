@@ -10,6 +10,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.balsa.api.etcd.EtcdPaths;
 import io.balsa.api.http.HttpPaths;
+import io.balsa.kit.Await;
 import io.balsa.kit.Echo;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
@@ -30,7 +31,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -231,7 +231,7 @@ class StrangersTest {
     Set<String> answered = new TreeSet<>();
     for (Way way : ways) {
       Future<String> answer = way.ask().apply(token);
-      assertThat(answer.toCompletionStage()).as(way.how()).succeedsWithin(Duration.ofSeconds(20));
+      assertThat(answer.toCompletionStage()).as(way.how()).succeedsWithin(Await.LIMIT);
       if (!isRefused(answer.result())) {
         answered.add(way.what());
       }

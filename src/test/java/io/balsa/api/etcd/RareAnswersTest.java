@@ -19,6 +19,7 @@ import io.balsa.api.http.SampleStatus;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.OpResult;
@@ -101,7 +102,8 @@ class RareAnswersTest {
     answerInParts(new OpResult.Deleted(3_000, List.of()), 3L << 30);
 
     assertThat(end(KVGrpcClient.DeleteRange, DELETE)).isEqualTo(LOST + TOO_LONG);
-    assertThat(closed.get(20, TimeUnit.SECONDS)).isEqualTo(new Request.AnswerClose(5));
+    assertThat(closed.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))
+        .isEqualTo(new Request.AnswerClose(5));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.balsa.api.etcd.service.KeepAlives;
 import io.balsa.api.etcd.service.Snapshots;
 import io.balsa.api.etcd.service.WatchService;
 import io.balsa.api.http.ApiServer;
+import io.balsa.kit.Await;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempVertx;
 import io.balsa.port.ApiOptions;
@@ -146,7 +147,8 @@ class StreamRequestsTest {
     HttpClientRequest request = post("/v3/election/observe");
     request.response().onSuccess(response -> response.handler(line -> lines.add(line.toString())));
     request.end();
-    assertThat(lines.poll(20, TimeUnit.SECONDS)).contains("\"kv\":{\"key\":\"Lzc=\"");
+    assertThat(lines.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))
+        .contains("\"kv\":{\"key\":\"Lzc=\"");
   }
 
   /** Other calls of the client have the same connection. */
@@ -158,7 +160,7 @@ class StreamRequestsTest {
     HttpClientRequest watch = post("/v3/watch");
     watch.response().onSuccess(response -> response.handler(line -> lines.add(line.toString())));
     watch.end("{\"create_request\":{\"key\":\"YQ==\"}}");
-    assertThat(lines.poll(20, TimeUnit.SECONDS)).contains("created");
+    assertThat(lines.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).contains("created");
 
     HttpClientRequest late = post(path).setChunked(true);
     Promise<Throwable> end = Promise.promise();
@@ -168,6 +170,6 @@ class StreamRequestsTest {
     assertThat(await(end.future())).isInstanceOf(StreamResetException.class);
     assertThat(late.connection()).isSameAs(watch.connection());
     grpc.put("a", "1");
-    assertThat(lines.poll(20, TimeUnit.SECONDS)).contains("events");
+    assertThat(lines.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).contains("events");
   }
 }

@@ -9,6 +9,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchProgressRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.balsa.kit.Await;
 import io.vertx.core.Promise;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
@@ -96,7 +97,7 @@ public final class WatchCall {
   /** The next response; an error if none comes. */
   public WatchResponse next() {
     try {
-      WatchResponse next = responses.poll(20, TimeUnit.SECONDS);
+      WatchResponse next = responses.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
       if (next == null) {
         throw new AssertionError("no response; end: " + end.future());
       }

@@ -5,6 +5,7 @@ import static io.balsa.verticle.peer.Caller.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.Fuzzer;
+import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.balsa.wire.proto.Batch;
 import io.balsa.wire.proto.Frame;
@@ -137,7 +138,7 @@ class PeerFuzzTest {
                     (kind & 1) == 0 ? MESSAGES : SNAPSHOTS)
                 .onFailure(end::completeExceptionally)
                 .onSuccess(request -> send(request, kind, frame, end)));
-    return end.get(20, TimeUnit.SECONDS);
+    return end.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static void send(

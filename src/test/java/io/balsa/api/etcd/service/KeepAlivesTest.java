@@ -11,6 +11,7 @@ import io.balsa.api.http.ApiServer;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.Command;
 import io.vertx.core.Promise;
@@ -63,7 +64,7 @@ class KeepAlivesTest {
   }
 
   private LeaseKeepAliveResponse next() throws InterruptedException {
-    LeaseKeepAliveResponse next = responses.poll(20, TimeUnit.SECONDS);
+    LeaseKeepAliveResponse next = responses.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(next).isNotNull();
     return next;
   }

@@ -8,6 +8,7 @@ import io.balsa.api.etcd.EtcdClient;
 import io.balsa.api.http.ApiServer;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
@@ -222,7 +223,7 @@ class JsonStreamTest {
 
   private static String take(BlockingQueue<String> lines) {
     try {
-      String line = lines.poll(20, TimeUnit.SECONDS);
+      String line = lines.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
       assertThat(line).as("a line").isNotNull();
       return line;
     } catch (InterruptedException e) {
