@@ -130,11 +130,9 @@ class ResumingWatchTest {
     List<Long> others = write("loud/", 5, 1);
     assertThat(stream.resumeFrom()).isLessThanOrEqualTo(others.get(0));
 
-    link.endWatches(false); // The next one tells at once how far it is.
+    link.endWatches(false); // The next watch reports its progress after 10 s.
 
-    while (stream.resumeFrom() <= others.get(4)) {
-      await(member.vertx.timer(1));
-    }
+    until("the watch has moved on", () -> stream.resumeFrom() > others.get(4));
     assertThat(link.reads).as("of where the watch begins, and no more").hasValue(1);
     await(client.close());
   }
