@@ -61,6 +61,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private Future<Void> answered; // Null until there is a whole answer.
   private Runnable onStop; // Null unless the answer is a stream.
   private boolean refusedTooMuch; // The rest of a refused body is not read any more.
+  private boolean hasWriteFailed;
 
   /**
    * An exchange that has just begun.
@@ -315,7 +316,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       response.putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
     }
     if (method() != HttpMethod.HEAD) {
-      return send(part);
+      return send(part).andThen(sent -> hasWriteFailed |= sent.failed());
     }
     replyEnd();
     return Future.succeededFuture();
@@ -330,7 +331,8 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   @Override
   public void breakOff() {
-    if (settle(response.closed() ? CLIENT_GONE : INTERNAL_ERROR)) {
+    // A write to a client that has disconnected fails before Vert.x marks the response as closed.
+    if (settle(response.closed() || hasWriteFailed ? CLIENT_GONE : INTERNAL_ERROR)) {
       abort();
     }
   }
