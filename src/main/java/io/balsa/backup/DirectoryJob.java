@@ -1,5 +1,6 @@
 package io.balsa.backup;
 
+import io.balsa.backupstore.BackupThreads;
 import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
@@ -38,9 +39,7 @@ final class DirectoryJob<T> implements Progress {
 
   static <T> DirectoryJob<T> start(Supplier<Moment> clock, Work<T> work) {
     DirectoryJob<T> job = new DirectoryJob<>(clock);
-    Thread thread = new Thread(null, () -> job.run(work), "balsa-backup", 0, false);
-    thread.setDaemon(true);
-    thread.start();
+    BackupThreads.start("balsa-backup", () -> job.run(work));
     return job;
   }
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Opens the directories and buckets that one member's settings name. It loads no class of the AWS
- * SDK until it opens a bucket. Thread-safe.
+ * Opens the directories and buckets that a member uses for its backups. It loads no class of the
+ * AWS SDK until it opens a bucket. Thread-safe.
  */
 public final class BackupStores {
   // Shared by all readers, because each instance reserves direct memory.

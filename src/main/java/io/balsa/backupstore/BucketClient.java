@@ -163,8 +163,6 @@ final class BucketClient {
   }
 
   private static void inBackground(Runnable task) {
-    Thread thread = new Thread(null, task, "balsa-s3", 0, false);
-    thread.setDaemon(true);
-    thread.start();
+    BackupThreads.start("balsa-s3", task);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.backupstore;
 
+import io.balsa.data.Causes;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,16 +11,12 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * the access key.
  */
 final class BucketErrors {
-  private static final int CAUSES_MAX = 20;
 
   private BucketErrors() {}
 
   /** The permission is the IAM action that the failed request needs. */
   static BucketException explain(Throwable failure, String permission) {
-    Throwable root = failure;
-    for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
-      root = root.getCause();
-    }
+    Throwable root = Causes.root(failure);
     if (root instanceof BucketException explained) {
       return explained;
     }

@@ -1,6 +1,7 @@
 package io.balsa.member;
 
 import io.balsa.backupstore.BackupStores;
+import io.balsa.backupstore.BackupThreads;
 import io.balsa.engine.RestoreOrder;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.membership.Archive;
@@ -179,8 +180,6 @@ final class BackupLookup implements BackupView {
   }
 
   private static void inThread(Runnable work) {
-    Thread thread = new Thread(null, work, "balsa-backup", 0, false);
-    thread.setDaemon(true);
-    thread.start();
+    BackupThreads.start("balsa-backup", work);
   }
 }

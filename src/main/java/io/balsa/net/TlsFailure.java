@@ -80,8 +80,7 @@ public final class TlsFailure {
    * @param failure a result of {@link #ofConnecting}, or null
    */
   public static boolean mayBePeerPort(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(DEPTH_MAX)
+    return causes(failure)
         .anyMatch(
             cause ->
                 cause instanceof ClosedWithoutResponse
@@ -93,8 +92,7 @@ public final class TlsFailure {
   public static boolean mayBeClosingPort(Throwable failure) {
     return isClosedEarly(failure)
         || (failure instanceof SSLException
-            && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(DEPTH_MAX)
+            && causes(failure)
                 .noneMatch(
                     cause ->
                         cause instanceof CertificateException
@@ -140,6 +138,10 @@ public final class TlsFailure {
             && path.get(invalid.getIndex()) instanceof X509Certificate certificate
         ? " (" + ForeignText.of(certificate.getSubjectX500Principal().getName()) + ")"
         : "";
+  }
+
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(DEPTH_MAX);
   }
 
   private static final class ClosedAfterHandshake extends SSLHandshakeException {

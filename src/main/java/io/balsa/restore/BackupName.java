@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,6 +52,11 @@ public record BackupName(long clusterId, Instant taken, long revision) {
     } catch (DateTimeException e) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the backups of all clusters among these file names, {@link #OLDEST_FIRST}. */
+  public static List<BackupName> parseAll(Collection<String> fileNames) {
+    return fileNames.stream().flatMap(name -> parse(name).stream()).sorted(OLDEST_FIRST).toList();
   }
 
   public String fileName() {

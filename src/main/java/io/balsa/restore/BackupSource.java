@@ -83,11 +83,7 @@ public final class BackupSource implements BackupFiles {
 
   private List<Archive.Saved> saved(BackupStore store) throws IOException {
     Set<String> files = Set.copyOf(store.list());
-    List<BackupName> names =
-        files.stream()
-            .flatMap(file -> BackupName.parse(file).stream())
-            .sorted(BackupName.OLDEST_FIRST)
-            .toList();
+    List<BackupName> names = BackupName.parseAll(files);
     Map<Long, BackupName> newest = new HashMap<>();
     names.forEach(name -> newest.put(name.clusterId(), name));
     List<Archive.Saved> saved = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.RestoreOrder;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,7 +44,7 @@ final class ManagedProcesses implements AutoCloseable {
 
   /** Returns a date that is valid for {@code found} and {@code restore-from}. */
   static LocalDate tomorrow() {
-    return LocalDate.now(ZoneOffset.UTC).plusDays(1);
+    return RestoreOrder.tomorrow(System.currentTimeMillis());
   }
 
   /** Starts a cluster with settings of the form {@code name=value}, and waits until it is ready. */

@@ -14,10 +14,7 @@ public final class StoredBackups {
   /** Returns the backups of all clusters, the oldest first. */
   public static List<BackupName> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .flatMap(file -> BackupName.parse(file.getFileName().toString()).stream())
-          .sorted(BackupName.OLDEST_FIRST)
-          .toList();
+      return BackupName.parseAll(files.map(file -> file.getFileName().toString()).toList());
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client.job;
 
 import io.balsa.client.JobAttempt;
+import io.balsa.data.Causes;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
@@ -28,7 +29,6 @@ public record JobRecord(
   private static final String UNREPORTED =
       "the run has not reported its end: its instance died, or lost the lock";
   private static final int MESSAGE_MAX = 500;
-  private static final int CAUSES_MAX = 20;
 
   /**
    * For readers, which know neither the timetable nor the limits.
@@ -148,10 +148,7 @@ public record JobRecord(
       // A future that is failed with a text gets an exception without a stack trace.
       boolean isText = thrown.getStackTrace().length == 0 && thrown.getMessage() != null;
       String text = isText ? thrown.getMessage() : thrown.toString();
-      Throwable root = thrown;
-      for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
-        root = root.getCause();
-      }
+      Throwable root = Causes.root(thrown);
       return root.getMessage() == null || text.contains(root.getMessage())
           ? text
           : text + "; caused by " + root;

@@ -29,7 +29,7 @@ final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
   private static final int START_RETRIES_MAX = 3;
 
-  /** The parts of the client that one job uses. */
+  /** A job's keys and lock options, and the client's services that the job needs. */
   record Parts(
       Watches watches,
       Locks locks,

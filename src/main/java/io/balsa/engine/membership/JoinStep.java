@@ -31,32 +31,18 @@ public sealed interface JoinStep {
       String conflict)
       implements JoinStep {
     Ask showing(Candidate self) {
-      return new Ask(
-          pauseMillis,
-          question,
-          urls,
-          timeoutMillis,
-          granting,
-          waitingFor,
-          Optional.of(self),
-          needsOperator,
-          conflict);
+      return with(Optional.of(self), needsOperator, conflict);
     }
 
     Ask warningIf(boolean condition) {
-      return new Ask(
-          pauseMillis,
-          question,
-          urls,
-          timeoutMillis,
-          granting,
-          waitingFor,
-          candidate,
-          condition,
-          conflict);
+      return with(candidate, condition, conflict);
     }
 
     Ask withConflict(String reason) {
+      return with(candidate, /* isWarning= */ true, reason);
+    }
+
+    private Ask with(Optional<Candidate> self, boolean isWarning, String reason) {
       return new Ask(
           pauseMillis,
           question,
@@ -64,8 +50,8 @@ public sealed interface JoinStep {
           timeoutMillis,
           granting,
           waitingFor,
-          candidate,
-          true,
+          self,
+          isWarning,
           reason);
     }
   }

@@ -25,7 +25,8 @@ final class Returning implements Joining {
   private final Survey survey;
   private final List<String> formerUrls; // The original of a copy may still run there.
   private List<String> sought = List.of(); // What discovery showed when the round began.
-  private String conflict; // With a restored cluster. It stays while that one is out of sight.
+  // The conflict with a restored cluster. It remains while that cluster is unreachable.
+  private String conflict;
   private boolean hasSeenAll; // Whether discovery worked when the round began.
 
   Returning(
