@@ -73,7 +73,7 @@ final class Place {
   }
 
   private void become(State next) {
-    Checks.invariant(state.mayBecome(next), "a lock's place cannot go from %s to %s", state, next);
+    Checks.invariant(state.mayBecome(next), "a queue entry cannot go from %s to %s", state, next);
     state = next;
   }
 

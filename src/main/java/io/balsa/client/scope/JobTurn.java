@@ -119,7 +119,7 @@ final class JobTurn extends HeldScope implements JobRun {
     if (!job.hasReportedDenial) {
       job.hasReportedDenial = true;
       LOG.warn(
-          "job runs without its record job={} reason=\"{}\"",
+          "cannot write the job's record; running without it job={} reason=\"{}\"",
           job.keys.name(),
           ClientErrors.deniedOn(failure, job.keys.prefix()).getMessage());
     }
@@ -252,7 +252,8 @@ final class JobTurn extends HeldScope implements JobRun {
               }
               if (isFirstTry) {
                 LOG.warn(
-                    "cannot record a success, and keeps the lock while it tries job={} {} reason=\"{}\"",
+                    "cannot record a successful run; keeping the lock and retrying"
+                        + " job={} {} reason=\"{}\"",
                     job.keys.name(),
                     place(),
                     why.getMessage());

@@ -126,7 +126,9 @@ public final class Rounds implements Routine {
     if (isInOutage) {
       if (!wasInOutage) {
         LOG.warn(
-            "cannot go on, and keeps trying {} reason=\"{}\"", name, outcome.cause().getMessage());
+            "routine could not start or record its work; retrying with backoff {} reason=\"{}\"",
+            name,
+            outcome.cause().getMessage());
       }
       return ofCluster.nextMillis(scheduler.random());
     }
@@ -221,6 +223,6 @@ public final class Rounds implements Routine {
         name
             + ": the work has not stopped within "
             + Shutdown.WORK_MILLIS
-            + " ms, and keeps its hold");
+            + " ms, and keeps its lock");
   }
 }

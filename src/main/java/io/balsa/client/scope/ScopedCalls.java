@@ -164,7 +164,7 @@ public final class ScopedCalls {
     for (ScopedCall call : all()) {
       if (call.becomeOverdue()) {
         LOG.warn(
-            "work has not stopped within {} ms of the close, and its hold expires after its TTL {}",
+            "work has not stopped within {} ms of the close; its lock expires after its TTL {}",
             Shutdown.WORK_MILLIS,
             call.name());
       }
@@ -224,7 +224,8 @@ public final class ScopedCalls {
     call.cancel(ClientErrors.undeployed());
     if (call.becomeOverdue()) {
       LOG.warn(
-          "work has not stopped within {} ms of the undeployment, and its hold is released after its TTL {}",
+          "work has not stopped within {} ms of the undeployment;"
+              + " its lock is released after its TTL {}",
           Shutdown.WORK_MILLIS,
           call.name());
       scheduler.after(TimeUnit.SECONDS.toMillis(ttlSeconds), call::abandon);
