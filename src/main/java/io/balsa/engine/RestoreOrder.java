@@ -74,7 +74,7 @@ public record RestoreOrder(String path, long untilMillis, boolean hasOwnDate) {
   public static RestoreOrder decode(ByteReader reader) throws MalformedException {
     RestoreOrder order = new RestoreOrder(reader.text(), reader.fixed64(), reader.bool());
     if (order.untilMillis < 0) {
-      throw new MalformedException("order to restore: the date is out of range");
+      throw new MalformedException("restore request: the date is out of range");
     }
     return order;
   }

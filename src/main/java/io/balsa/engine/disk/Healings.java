@@ -53,7 +53,9 @@ public final class Healings {
     try {
       return directory.note(FILE).read().map(lines -> Instant.parse(String.join("", lines)));
     } catch (StorageException | DateTimeException e) {
-      LOG.warn("ignoring the time of the last healing reason={}", e.getMessage());
+      LOG.warn(
+          "cannot read when this member last replaced its data; ignoring the file reason={}",
+          e.getMessage());
       return Optional.empty();
     }
   }

@@ -60,7 +60,8 @@ public record MembershipNotes(DataDir directory) {
           ? Optional.empty()
           : Optional.of(Candidate.decode(Bytes.wrap(HexFormat.of().parseHex(lines.get(0)))));
     } catch (DamagedException | MalformedException | IllegalArgumentException e) {
-      LOG.warn("joining under a new id reason={}", e.getMessage());
+      LOG.warn(
+          "cannot read the stored candidate; joining under a new id reason={}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -118,7 +119,9 @@ public record MembershipNotes(DataDir directory) {
             .write(ids.stream().map(id -> NoteLine.write(DECLINED, id)).toList());
       }
     } catch (StorageException e) {
-      LOG.warn("the next start will not know of this refusal reason={}", e.getMessage());
+      LOG.warn(
+          "cannot store the refused id; the next start will not know of this refusal reason={}",
+          e.getMessage());
     }
     return failure;
   }
@@ -129,7 +132,9 @@ public record MembershipNotes(DataDir directory) {
     try {
       directory.memberNote(DISQUALIFIED).write(List.of(line));
     } catch (StorageException e) {
-      LOG.warn("cannot mark the data directory: do not start it again reason={}", e.getMessage());
+      LOG.warn(
+          "cannot mark the data directory as incomplete: do not start it again reason={}",
+          e.getMessage());
     }
     return disqualified(directory.root(), line);
   }
@@ -139,7 +144,10 @@ public record MembershipNotes(DataDir directory) {
     try {
       directory.memberNote(VOTED).write(List.of(VOTED));
     } catch (StorageException e) {
-      LOG.warn("the cluster will not learn of this copy's vote reason={}", e.getMessage());
+      LOG.warn(
+          "cannot record that this copied data directory has voted;"
+              + " the cluster will not warn copy-voted reason={}",
+          e.getMessage());
     }
     return disqualify(
         reason + ", and it has voted in an election, so acknowledged writes may be lost");
@@ -194,7 +202,10 @@ public record MembershipNotes(DataDir directory) {
       keep(started.lines());
       return started;
     } catch (StorageException | MalformedException e) {
-      LOG.warn("peers cannot tell this data directory from a copy reason={}", e.getMessage());
+      LOG.warn(
+          "cannot record this start;"
+              + " peers cannot tell this data directory from a copy reason={}",
+          e.getMessage());
       return stored;
     }
   }

@@ -214,7 +214,7 @@ public final class ManagedDuties {
     Membership membership = state.membership();
     long leaderlessMillis = TimeUnit.NANOSECONDS.toMillis(state.nowNanos() - ledNanos);
     if (state.options().managed.isEmpty() || !membership.isManaged() || !isMember()) {
-      return Optional.of("no vote is managed");
+      return Optional.of("the cluster does not manage this member's role");
     }
     if (membership.presentCount() == 1 && membership.isVoter(state.self())) {
       return Optional.of("no other member runs");

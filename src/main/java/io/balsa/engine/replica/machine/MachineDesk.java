@@ -406,7 +406,8 @@ public final class MachineDesk implements ReplicaPart {
             warningOfEach(
                 Reply.Warning.MACHINE_NEWER,
                 ServedMachine::newerCode,
-                "install both versions, or they take turns until every member has the new one"),
+                "install both versions, or old and new code will alternate"
+                    + " until every member has the new version"),
             warningOfEach(
                 Reply.Warning.MACHINE_CLOCK_AHEAD,
                 ServedMachine::timeAhead,

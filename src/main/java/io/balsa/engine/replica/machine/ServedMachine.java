@@ -100,7 +100,8 @@ final class ServedMachine implements ReplicaPart {
         .map(
             program ->
                 Text.format(
-                    "machine %s is active in version %d, but this member lacks that and runs version %d",
+                    "machine %s is active in version %d, but this member lacks that version"
+                        + " and runs version %d",
                     name, activeVersion(), program.version()));
   }
 

@@ -54,12 +54,12 @@ final class ManagedReadiness {
         if (isSilent(voter, tolerance) || membership.roster().isAt(Roster.Stage.DISMISSED, voter)) {
           reasons.add(
               Text.format(
-                  "the member may have to take the vote of %s, which is unreachable",
+                  "the member may have to replace voter %s, which is unreachable",
                   membership.label(voter)));
         } else if (impairment(voter).isFault() && impairment(state.self()).works()) {
           reasons.add(
               Text.format(
-                  "the member may have to take the vote of %s, which does not work",
+                  "the member may have to replace voter %s, which is impaired",
                   membership.label(voter)));
         }
       }

@@ -81,7 +81,7 @@ public final class Proposer implements ReplicaPart {
 
   /** A snapshot was installed, which may hold these proposals. */
   public void overtaken(List<Proposals.Pending> overtaken) {
-    String detail = "a snapshot was installed meanwhile, which may hold it";
+    String detail = "a snapshot was installed meanwhile, and it may already contain the write";
     overtaken.forEach(pending -> fail(pending, new Reply.Refused(Refusal.TIMEOUT, true, detail)));
     proposals.termApplied(state.applied().term());
   }
