@@ -165,7 +165,7 @@ final class BackupVerticle extends VerticleBase {
     return withoutReport == leaderOf(status)
         ? Text.format("the leader %s reports none: check that it has backup-dir", leader)
         : Text.format(
-            "no new one has appeared in %s, and the leader %s does not answer in time",
+            "no new backup has appeared in %s, and the leader %s does not answer in time",
             directory, leader);
   }
 

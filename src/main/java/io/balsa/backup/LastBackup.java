@@ -112,7 +112,7 @@ public final class LastBackup {
               : slot.fill(BackupDirectory.Order.of(status, now), source, job);
       isSaved = true;
       LOG.info(
-          "last backup is complete directory={} file={} millis={}",
+          "shutdown backup is complete directory={} file={} millis={}",
           directory,
           backup.fileName(),
           clock.get().millisSince(began));
@@ -150,8 +150,9 @@ public final class LastBackup {
   private void warn(String reason) {
     LOG.warn(
         isSaved
-            ? "could not delete the previous last backup backupDir={} reason=\"{}\""
-            : "took no last backup, so keep the data directory: it may have the only copy of the latest writes backupDir={} reason=\"{}\"",
+            ? "could not delete the previous shutdown backup backupDir={} reason=\"{}\""
+            : "took no shutdown backup, so keep the data directory: it may have the only"
+                + " copy of the latest writes backupDir={} reason=\"{}\"",
         directory,
         reason);
   }

@@ -107,8 +107,9 @@ public final class ScheduledBackups {
       warnings.add(
           new Warning(
               Warning.BACKUP_LOCAL,
-              "the newest backup lies only on its writer's own disk, and would be lost with it:"
-                  + " set backup-dir to a bucket, or to a separate volume that all members share"));
+              "the newest backup is only on the disk of the member that wrote it, and would"
+                  + " be lost with that disk: set backup-dir to a bucket, or to a separate volume"
+                  + " that all members share"));
     }
     return warnings;
   }

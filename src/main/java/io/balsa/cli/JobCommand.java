@@ -67,7 +67,7 @@ final class JobCommand {
       @Option(
               names = "--last-done",
               paramLabel = "TIME",
-              description = "What the run gets as lastDone(), such as 2030-01-31T02:00:00Z.")
+              description = "Value of lastDone() for the run, such as 2030-01-31T02:00:00Z.")
           String lastDone)
       throws Exception {
     Long millis =

@@ -90,7 +90,7 @@ final class LockCommand {
   @Command(
       name = "break",
       description = {
-        "Take a lock from its holder, which learns of it. Asks for confirmation.",
+        "Take a lock from its holder, and notify the holder. Asks for confirmation.",
         "A job's lock is job/NAME, or just NAME if nobody holds a lock of that name."
       },
       footer = {"", Outcomes.HELP})

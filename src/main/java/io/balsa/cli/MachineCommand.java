@@ -32,7 +32,7 @@ final class MachineCommand {
   private static final String JSON_HELP = "Print JSON.";
   private static final String JSON_LINES_HELP = "Print JSON, one line per timer.";
   private static final String ONE_BY_ONE =
-      "Each timer is a change of its own; the command stops at the first that fails.";
+      "Each timer is changed in a separate write; the command stops at the first failure.";
   private static final int CELL_CHARACTERS_MAX = 160;
 
   @Spec private CommandSpec spec;
@@ -89,7 +89,7 @@ final class MachineCommand {
   @Command(
       description = {
         "List the timers that have failed, with their reasons and commands.",
-        "The table shortens long ones; --json does not."
+        "The table shortens long values; --json does not."
       })
   int parked(
       @Parameters(paramLabel = NAME, description = NAME_HELP) String machine,

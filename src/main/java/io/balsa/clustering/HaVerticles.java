@@ -263,7 +263,9 @@ final class HaVerticles {
             || (inherited.contains(verticle)
                 && fate.entry().filter(own -> own.entry().has(verticle)).isEmpty());
     if (isTaken) {
-      LOG.info("leaving an HA verticle to the failover verticle={}", verticle.name());
+      LOG.info(
+          "not redeploying an HA verticle that is subject to failover verticle={}",
+          verticle.name());
     }
     return isTaken;
   }
@@ -279,7 +281,7 @@ final class HaVerticles {
       inApplication(() -> application.owner().deployVerticle(verticle.name(), verticle.options()))
           .onFailure(
               failure -> {
-                LOG.error("cannot deploy again verticle={}", verticle.name(), failure);
+                LOG.error("cannot redeploy verticle={}", verticle.name(), failure);
                 restarting.remove(verticle);
               });
     }

@@ -90,7 +90,7 @@ record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys
 
   private static void report(Throwable failure) {
     if (!ClientErrors.isLeaseNotFound(failure)) {
-      LOG.warn("cannot retire a predecessor reason=\"{}\"", failure.getMessage());
+      LOG.warn("cannot clean up after a replaced node reason=\"{}\"", failure.getMessage());
     }
   }
 
@@ -99,7 +99,7 @@ record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys
   }
 
   private Future<Void> revoke(KeyValue node) {
-    LOG.info("retiring a predecessor node={}", id(node));
+    LOG.info("revoking the lease of a replaced node node={}", id(node));
     return client.revoke(node.leaseId());
   }
 }

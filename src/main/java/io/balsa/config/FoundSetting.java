@@ -68,7 +68,9 @@ final class FoundSetting {
         .map(
             day ->
                 Text.format(
-                    "must be at most %d days ahead, so that it cannot found a second cluster later, but the clock said %s at the start; correct the clock, or else use %s",
+                    "must be at most %d days ahead, so that it cannot bootstrap a second"
+                        + " cluster later, but the clock said %s at the start;"
+                        + " correct the clock, or else use %s",
                     RestoreOrder.DAYS_AHEAD_MAX, today, example(lead, now)));
   }
 

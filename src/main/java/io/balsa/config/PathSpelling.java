@@ -46,7 +46,8 @@ final class PathSpelling {
     String path = local(text);
     if (REMOTE.matcher(path).matches()) {
       return Optional.of(
-          "must be a local path, not a URL or a remote one; mount the storage, and give its mount point");
+          "must be a local path, not a URL or a remote path; mount the storage, and give"
+              + " its mount point");
     }
     return localMistake(path);
   }
@@ -89,7 +90,8 @@ final class PathSpelling {
               + ", or else leave the setting out");
     }
     return SUSPECT.matcher(text).find()
-        ? Optional.of("is taken literally: # begins no comment, and $ no variable")
+        ? Optional.of(
+            "is taken literally: # does not begin a comment, and $ does not begin a variable")
         : Optional.empty();
   }
 }

@@ -72,7 +72,7 @@ public record PeerSecurity(
           .refused(
               "cannot be combined with "
                   + secret.get().origin()
-                  + ": members prove one or the other");
+                  + ": members authenticate with either a secret or a certificate");
     }
     if (secret.isPresent()
         && ListenUrls.of(settings, Flag.LISTEN_PEER_URLS).stream().anyMatch(Endpoint::tls)) {

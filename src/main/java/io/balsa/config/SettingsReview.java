@@ -82,7 +82,7 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
       path(
           directory,
           PathSpelling.mistake(directory.value()),
-          "; a member that has data needs that directory moved first");
+          "; if the member has data, move that directory first");
     }
 
     void backupDir() throws BadSettingException {

@@ -21,7 +21,8 @@ final class ForeignChecks {
   static final String NAME = "foreign-cluster";
 
   private static final String FOUNDED_TWICE =
-      ". The same founders have founded twice: there are two histories, whose members refuse each other";
+      ". The same founders have founded twice: there are two histories, whose members"
+          + " refuse each other";
 
   private ForeignChecks() {}
 
