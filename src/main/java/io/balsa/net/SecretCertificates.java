@@ -157,7 +157,7 @@ public final class SecretCertificates {
       mac.update(LABEL);
       return "CN=" + HexFormat.of().formatHex(mac.doFinal(key.getEncoded()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + HMAC, e);
+      throw new IllegalStateException("this JDK cannot compute " + HMAC, e);
     }
   }
 

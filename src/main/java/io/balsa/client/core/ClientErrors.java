@@ -227,7 +227,7 @@ public final class ClientErrors {
     return refused(
         CONFLICT,
         ErrorKinds.LOCK_LOST,
-        "lost while waiting: the lease or the key of this waiter is gone");
+        "the lock request was lost while waiting: its lease has ended or its key was deleted");
   }
 
   public static OutcomeUnknownException notReleased(String key, long millis) {

@@ -145,7 +145,7 @@ final class ClusterGate {
       LOG.info("only one cluster answers, sending calls again cluster={}", check.clusterId());
     } else if (idBefore != null && !idBefore.equals(check.clusterId())) {
       LOG.warn(
-          "endpoints answer for another cluster, as after a restore before={} cluster={}",
+          "endpoints now belong to another cluster, perhaps after a restore before={} cluster={}",
           idBefore,
           check.clusterId());
     }

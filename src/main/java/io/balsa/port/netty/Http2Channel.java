@@ -65,7 +65,7 @@ public final class Http2Channel {
     try {
       return ((Number) HttpClientRequest.class.getMethod("streamId").invoke(request)).longValue();
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this Vert.x tells no stream ID", e);
+      throw new LinkageError("cannot read the stream ID in this version of Vert.x", e);
     }
   }
 

@@ -65,7 +65,7 @@ final class Descriptions {
 
   static ClusterDescription decode(DescribeResponse response) throws MalformedException {
     if (response.getClusterId() == 0 || response.getMemberId() == 0) {
-      throw new MalformedException("cluster description: cluster and member must be named");
+      throw new MalformedException("cluster description: the cluster ID or member ID is missing");
     }
     List<MemberInfo> members = new ArrayList<>();
     for (Member member : response.getMembersList()) {

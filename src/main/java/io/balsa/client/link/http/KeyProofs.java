@@ -29,7 +29,7 @@ final class KeyProofs {
               manager.getCertificateChain(alias)[0], KeyProof.of(manager.getPrivateKey(alias)));
       proofs = proofs.isEmpty() ? List.of(latest) : List.of(latest, proofs.get(0));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a key that was checked cannot sign", e);
+      throw new IllegalStateException("cannot sign with a private key that passed validation", e);
     }
   }
 

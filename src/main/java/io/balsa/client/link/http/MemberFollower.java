@@ -118,7 +118,7 @@ final class MemberFollower {
     if (!endpoints.isGiven(endpoint) && !id.equals(clusterId)) {
       checks.remove(endpoint);
       return Future.failedFuture(
-          "it belongs to cluster " + id + ", but the seeds have led to " + clusterId);
+          "it belongs to cluster " + id + ", but the seeds belong to cluster " + clusterId);
     }
     if (!id.equals(clusterId)) {
       checks.clear();

@@ -66,7 +66,7 @@ final class SecretTls {
                 reason.contains(SecretCertificates.OTHER_SECRET)
                     ? reason
                         + ", or a CA's certificate: seeds must name a peer port with this secret"
-                    : "it is no peer port with a cluster secret: " + reason)
+                    : "it is not a peer port with a cluster secret: " + reason)
         .<Throwable>map(SSLHandshakeException::new)
         .orElse(failure);
   }

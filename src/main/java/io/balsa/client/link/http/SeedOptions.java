@@ -23,7 +23,7 @@ record SeedOptions(SeedAccess access) implements SecretCertificates.Secrets {
       if (secret.isPresent() || file.isPresent()) {
         throw new IllegalArgumentException(
             secret.or(() -> file).get().origin()
-                + ": needs seeds, because only the members' peer port takes it");
+                + ": needs seeds, because only the members' peer port accepts the secret");
       }
       return null;
     }
