@@ -283,7 +283,8 @@ final class ManagedRun implements Run, Incarnation.Events {
   public void enroll(Newcomer newcomer, Consumer<JoinStep> then) {
     if (newcomer instanceof Newcomer.Replaced replaced) {
       LOG.warn(
-          "joining the cluster that has taken over as a new member, the old files stay until it is admitted cluster={}",
+          "joining the cluster that has taken over; the old files stay until this instance is"
+              + " admitted as a new member cluster={}",
           Long.toHexString(replaced.successor()));
     }
     step(

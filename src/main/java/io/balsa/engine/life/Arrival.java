@@ -66,7 +66,7 @@ record Arrival(LifeCycle life, Run run) {
     } else if (step instanceof JoinStep.Refused refused) {
       run.refuse(refused);
     } else {
-      throw new InvariantException("life cycle: a member without a place cannot follow " + step);
+      throw new InvariantException("life cycle: unexpected step before admission: " + step);
     }
   }
 }

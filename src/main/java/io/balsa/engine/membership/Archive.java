@@ -128,7 +128,8 @@ public record Archive(String directory, List<Archive.Saved> backups, String fail
         .map(
             newest ->
                 Text.format(
-                    "founding an empty cluster, although backup-dir has backups of another one; the newest is %s (%s)",
+                    "founding an empty cluster, although backup-dir has backups of another"
+                        + " cluster; the newest is %s (%s)",
                     newest.path(), newest.origin()));
   }
 }

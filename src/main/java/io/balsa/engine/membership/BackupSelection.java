@@ -84,7 +84,9 @@ public record BackupSelection(
           order,
           true,
           Text.format(
-              "%s has been restored by this order before, and newer backups have followed; to go on with the newest, set %s (%s); to give those up, set %s",
+              "%s has been restored by this restore-from value before, and newer backups have"
+                  + " followed; to restore the newest backup, set %s (%s); to discard the newer"
+                  + " writes, set %s",
               order.path(),
               order.lineFor(newer.get().path(), clockMillis),
               newer.get().origin(),
@@ -109,12 +111,12 @@ public record BackupSelection(
   private String caution(Optional<Saved> newer) {
     if (newer.isPresent()) {
       return Text.format(
-          "restore-from=%s passes over newer backups; the newest is %s (%s)",
+          "restore-from=%s ignores newer backups; the newest is %s (%s)",
           order, newer.get().path(), newer.get().origin());
     }
     // The backup directory may be what the disaster has taken.
     return own.failure().isEmpty()
         ? ""
-        : "restore-from acts without a look for newer backups: " + own.failure();
+        : "restore-from proceeds without checking for newer backups: " + own.failure();
   }
 }

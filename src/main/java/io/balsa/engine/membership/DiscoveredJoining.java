@@ -125,7 +125,8 @@ final class DiscoveredJoining implements Joining {
               .anyMatch(each -> cluster.member(each.name()).isPresent())) {
         return refused(
             Text.format(
-                "founding would start a second cluster beside cluster %x, which has a member with the name of a founder: token and founders must be the same on all",
+                "founding would start a second cluster beside cluster %x, which has a member with"
+                    + " the name of a founder: token and founders must be the same on all members",
                 cluster.clusterId()),
             settings.clusterId());
       }

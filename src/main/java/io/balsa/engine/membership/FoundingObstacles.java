@@ -60,7 +60,8 @@ record FoundingObstacles(
   String differentViews() {
     return because(
             "the instances see different sets of instances, as when DNS is late or gives only some of the addresses",
-            "list every address in the seeds, or run no more instances than one answer holds until the cluster exists")
+            "list every address in the seeds, or run no more instances than fit in one DNS"
+                + " response until the cluster exists")
         .orElseThrow();
   }
 
@@ -72,9 +73,10 @@ record FoundingObstacles(
       case UNTRUSTED ->
           because(
               Text.format(
-                  "an instance that may have data refuses this one, or is refused (%s)",
+                  "this instance and a peer that may have data disagree on the cluster secret or"
+                      + " TLS (%s)",
                   none.detail()),
-              "give this instance the settings of the running ones");
+              "give this instance the settings of the running instances");
       case ABSENT, SLOW, NOT_A_PEER ->
           because(
               Text.format("an instance that may have data does not answer (%s)", none.detail()),
@@ -112,7 +114,7 @@ record FoundingObstacles(
   }
 
   private String permission() {
-    return "if one runs behind other seeds, add those; "
+    return "if a cluster runs at other addresses, add them to the seeds; "
         + (candidates.stream().anyMatch(each -> each.backup().isPresent())
             ? Text.format(
                 "to restore the backup, append @%s to restore-from",
@@ -149,7 +151,8 @@ record FoundingObstacles(
   /** The settings that permit a new cluster. */
   private static String waysToBegin(Archive archive, long clockMillis) {
     return Text.format(
-        "to restore a backup, set restore-from=%s@%s%s; to begin a new, empty one, set found=%2$s",
+        "to restore a backup, set restore-from=%s@%s%s; to begin a new, empty cluster, set"
+            + " found=%2$s",
         archive.backups().isEmpty() ? "PATH" : archive.directory(),
         RestoreOrder.tomorrow(clockMillis),
         archive.newest().map(it -> " (the newest is of " + it.origin() + ")").orElse(""));

@@ -77,7 +77,8 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
           callee,
           Verdict.REFUSED,
           Text.format(
-              "cluster id mismatch: expected %x, found %x: token and founders must be the same on all",
+              "cluster id mismatch: expected %x, found %x: token and founders must be the same on"
+                  + " all members",
               callee.clusterId(), request.clusterId()));
     }
     if (cluster == null ? !callee.peers().contains(id) : cluster.member(id).isEmpty()) {

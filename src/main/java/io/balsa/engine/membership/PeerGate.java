@@ -197,7 +197,9 @@ public final class PeerGate {
     boolean mayHaveFounded = its.hasHistory() && known.isFounder(caller.member());
     if (its.isKnown() && known.contradicts(caller.member(), its.directory()) && !mayHaveFounded) {
       return disqualification(
-          caller, "has been running before, on another data directory: this one lacks its log");
+          caller,
+          "has been running before, on another data directory: the current directory lacks"
+              + " its log");
     }
     if (!isOfOtherFounding(caller)) {
       return Optional.empty();
@@ -238,7 +240,9 @@ public final class PeerGate {
       case UNASKED -> Optional.of(new Ruling(Verdict.ASK_RIVAL, ""));
       case ANSWERS ->
           disqualification(
-              caller, "is running in another process: its data directory is a copy of that one's");
+              caller,
+              "is running in another process: its data directory is a copy of that"
+                  + " process's directory");
     };
   }
 

@@ -119,7 +119,7 @@ public final class Reception {
     if (asked.clusterId() != self.clusterId()) {
       return Optional.of(
           Text.format(
-              "cluster id mismatch: this member is in %x, the new one wants to join %x",
+              "cluster id mismatch: this member is in %x, the new member wants to join %x",
               self.clusterId(), asked.clusterId()));
     }
     if (!Names.isName(asked.name())) {

@@ -112,7 +112,7 @@ public final class Redundancy {
       }
     }
     if (isVoterImpaired && membership.isManaged()) {
-      faults.add("a spare instance that works takes over a vote by itself");
+      faults.add("a healthy spare instance, if there is one, takes over the vote automatically");
     }
     return faults.isEmpty()
         ? Optional.empty()

@@ -78,7 +78,7 @@ final class Returning implements Joining {
               answers,
               sight,
               Text.format(
-                  "waiting for a member of cluster %x, which has admitted this one%s",
+                  "waiting for a member of cluster %x, which has admitted this member%s",
                   identity.clusterId(),
                   isOverdue() ? "; if it is gone for good, " + Survivors.WAY_BACK : ""))
           : new JoinStep.Admitted(identity, Optional.of(ours.get(0)));

@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnswer> answers) {
   /** For a member that was admitted, but has got no data. */
   static final String WAY_BACK =
-      "stop this instance, and move the folder member out of its data directory; if that has a folder member.replaced, it may be the last copy: rename it to member";
+      "stop this instance, and move the folder member out of its data directory; if the data"
+          + " directory has a folder member.replaced, that folder may be the last copy: rename it"
+          + " to member";
 
   private static final String START_VOTERS = "start a majority of the voters on their disks";
   private static final Comparator<ClusterDescription> BY_LOG =
@@ -82,7 +84,7 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
     ClusterDescription best = Collections.max(members, BEST_LAST);
     if (best.pulse().last().equals(EntryId.ZERO)) {
       return Text.format(
-          "%s; no instance in sight has any of their data. If they are lost for good, on %s: %s",
+          "%s; no reachable instance has any of their data. If they are lost for good, on %s: %s",
           START_VOTERS, name(best), WAY_BACK);
     }
     Optional<Archive.Saved> newer =
@@ -106,7 +108,8 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
         orderFor(best),
         name(best),
         orders.stream().anyMatch(order -> order.clusterId() == clusterId)
-            ? "; the present value of recover does not name the most complete log in sight"
+            ? "; the recover setting does not match the most up-to-date log among the reachable"
+                + " members"
             : "",
         unread.isEmpty() ? "" : "; there may be a newer backup, but " + unread);
   }
@@ -130,7 +133,9 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
   private Optional<String> obstacle() {
     if (mayElect(0)) {
       return Optional.of(
-          "a majority of the voters answers, so an election is under way; if it does not end, check their disks and the network between them, and stop one that cannot be repaired");
+          "a majority of the voters answers, so an election is under way; if it does not end,"
+              + " check their disks and the network between them, and stop any voter that cannot"
+              + " be repaired");
     }
     List<String> refusals =
         of(PeerAnswer.None.class).stream()
@@ -144,7 +149,9 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
     if (!refusals.isEmpty() && mayElect(refusals.size())) {
       return Optional.of(
           Text.format(
-              "a majority of the voters may be running, but some do not agree with this instance on the cluster secret or on TLS; give this instance their settings, or stop what answers there if it is no instance (%s)",
+              "a majority of the voters may be running, but some do not agree with this instance"
+                  + " on the cluster secret or on TLS; give this instance their settings, or stop"
+                  + " the process at that address if it is not a Balsa instance (%s)",
               refusals.stream().limit(2).collect(Collectors.joining("; "))));
     }
     return members.stream()
