@@ -64,7 +64,7 @@ class LayeringTest {
               List.of(
                   "watchdog.ErrorTrap",
                   "bus.MachineThreads",
-                  "bus.Placement",
+                  "bus.EventLoopPlacement",
                   "client..",
                   "config",
                   "discovery",
@@ -376,8 +376,8 @@ class LayeringTest {
                   "engine.MemoryBudget",
                   "engine.machine",
                   "machine",
-                  "engine.RecoveryOrder",
-                  "engine.RestoreOrder",
+                  "engine.RecoveryRequest",
+                  "engine.RestoreRequest",
                   "engine.ReplicaOptions",
                   "port",
                   "engine.membership.ManagedSettings",
@@ -413,7 +413,7 @@ class LayeringTest {
                   "engine.MemberInfo",
                   "engine.backup.Progress",
                   "engine.ReplicaOptions",
-                  "engine.disk.MembershipNotes",
+                  "engine.disk.MembershipFiles",
                   "engine.disk.ValueInspector",
                   "engine.machine.MachineCode",
                   "mvcc.command.MachineKeys",
@@ -445,7 +445,7 @@ class LayeringTest {
           "clustering.BalsaClusterManager",
           "load",
           "net.ListenAddresses",
-          "verticle.Alarm",
+          "verticle.DeadlineTimer",
           "verticle.Turns",
           "verticle.trace.Traces",
           "verticle.peer.Frames");
@@ -622,7 +622,7 @@ class LayeringTest {
     assertThat(
             BALSA.stream()
                 .filter(type -> matches(type, "verticle..") || matches(type, "member"))
-                .filter(type -> !matches(type, "verticle.peer.Descriptions")) // It only encodes.
+                .filter(type -> !matches(type, "verticle.peer.ClusterDescriptionCodec")) // It only encodes.
                 .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
                 .filter(
                     call ->

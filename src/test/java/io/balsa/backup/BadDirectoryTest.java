@@ -274,7 +274,7 @@ class BadDirectoryTest {
     skippedMillis.addAndGet(5_100);
 
     await(taken);
-    assertThat(log.find("WARN")).singleElement().asString().contains("took no last", "no progress");
+    assertThat(log.find("WARN")).singleElement().asString().contains("took no shutdown", "no progress");
     server.release(100);
     until("the late job deletes its file, and names none", () -> files().isEmpty());
   }
@@ -296,7 +296,7 @@ class BadDirectoryTest {
         };
 
     Future<Void> taken = takeLast();
-    until(() -> log.count("WARN", "took no last backup", "longer than 15 s") == 1);
+    until(() -> log.count("WARN", "took no shutdown backup", "longer than 15 s") == 1);
     server.release(100);
 
     await(taken);

@@ -99,7 +99,7 @@ class ScheduledBackupsTest {
       assertThat(member.clientPorts()).isEmpty();
       until(() -> member.status().lastBackup().isPresent());
       first = list().get(0);
-      until(() -> member.status().warnings().toString().contains("writer's own disk"));
+      until(() -> member.status().warnings().toString().contains("lost with that disk"));
       assertThat(member.status().warnings()).hasSize(1);
       assertThat(member.status().backupFailures()).hasValue(0);
       assertThat(member.status().toString()).contains("\"%x\"".formatted(first.clusterId()));

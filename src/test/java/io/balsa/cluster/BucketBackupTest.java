@@ -77,7 +77,7 @@ class BucketBackupTest {
       store.put("written/3", "only in the backup at shutdown");
     }
     assertThat(members.stopAll())
-        .contains("last backup is complete")
+        .contains("shutdown backup is complete")
         .doesNotContain(S3Server.SECRET, "could not delete");
 
     members.start(3, BACKUP_DIR, restore);
@@ -97,7 +97,7 @@ class BucketBackupTest {
     members.start(2, BACKUP_DIR);
 
     assertThat(members.leader().port().put("k", "v").isApplied()).isTrue();
-    assertThat(members.stopAll()).contains("took no last backup");
+    assertThat(members.stopAll()).contains("took no shutdown backup");
   }
 
   @Test

@@ -382,7 +382,7 @@ class ClusterManagerTest {
       TestNode successor = atPort(member.url(), port);
 
       until("it is gone", () -> successor.manager().getNodes().equals(List.of(successor.id())));
-      assertThat(log.count("INFO", "retiring a predecessor node=killed")).isOne();
+      assertThat(log.count("INFO", "lease of a replaced node node=killed")).isOne();
     }
   }
 

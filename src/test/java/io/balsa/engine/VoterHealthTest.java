@@ -202,7 +202,7 @@ class VoterHealthTest {
 
     EngineMember newcomer = enroll(4, settings(3, 3, ""));
     pass(20, true);
-    assertThat(status(newcomer).ready()).singleElement().asString().endsWith("does not work");
+    assertThat(status(newcomer).ready()).singleElement().asString().endsWith("is impaired");
     pass(15, true);
 
     assertThat(voters()).contains(4L);

@@ -120,7 +120,7 @@ class JobTest {
       users.permit(root, "READWRITE", "balsa/job/denied/done", "balsa/job/denied/e");
       until(() -> store.get("balsa/job/denied/done").isPresent());
       assertThat(runs).hasValue(1);
-      assertThat(log.count("WARN", "runs without its record", "job=denied")).isOne();
+      assertThat(log.count("WARN", "running without it", "job=denied")).isOne();
     }
   }
 

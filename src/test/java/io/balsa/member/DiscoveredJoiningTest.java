@@ -400,7 +400,7 @@ class DiscoveredJoiningTest {
     Process n1 = formed().get(0);
     assertThat(enroll(n1, 5, "n4"))
         .contains(
-            "cluster id mismatch: this member is in %x, the new one wants to join 5"
+            "cluster id mismatch: this member is in %x, the new member wants to join 5"
                 .formatted(CLUSTER));
     assertThat(enroll(n1, CLUSTER, "n 4")).isPresent();
     // As one that crashed before it knew that it was added.

@@ -45,7 +45,7 @@ enum MistakeScenario implements ManagedScenario {
       world.run(20);
 
       assertThat(ObedientOperator.says(host))
-          .contains("by this order before", "restore-from=" + newer + "@");
+          .contains("by this restore-from value before", "restore-from=" + newer + "@");
       new ObedientOperator(world).obey(host);
       world.settle();
       assertThat(world.counts).containsEntry("restored", 2);

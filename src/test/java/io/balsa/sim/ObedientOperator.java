@@ -44,7 +44,7 @@ final class ObedientOperator {
             rule("move the contents of every data directory", (host, found) -> setAllAside()),
             rule("restore-from=(/\\S+)@([0-9-]+)", (host, found) -> restore(parse(found))),
             rule(
-                "to begin a new, empty one, set found=([0-9-]+)",
+                "to begin a new, empty cluster, set found=([0-9-]+)",
                 (host, found) -> found(found.group(1))),
             rule(
                 "\\b(empty|delete) (the|every|their) data director",

@@ -126,7 +126,7 @@ enum RescueScenario implements ManagedScenario {
       world.findLeader().ifPresent(leader -> world.histories.checkWrites(leader.process));
       assertThat(world.counts).doesNotContainKey("recovered");
       assertThat(warning(hosts.get(0)))
-          .hasValueSatisfying(text -> assertThat(text).contains("most complete log"));
+          .hasValueSatisfying(text -> assertThat(text).contains("most up-to-date log"));
       assertThat(order(world).survivor())
           .isEqualTo(hosts.get(1).memberId())
           .isNotEqualTo(shorter.survivor());

@@ -120,7 +120,7 @@ class JoinGrantsTest {
     assertThat(answer.verdict()).isEqualTo(Verdict.REFUSED);
     assertThat(answer.reason())
         .isEqualTo(
-            "cluster id mismatch: expected c, found d: token and founders must be the same on all");
+            "cluster id mismatch: expected c, found d: token and founders must be the same on all members");
   }
 
   @Test
