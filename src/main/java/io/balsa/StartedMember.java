@@ -1,7 +1,7 @@
 package io.balsa;
 
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.MachineThreads;
-import io.balsa.bus.Placement;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.local.LocalLink;
@@ -43,10 +43,10 @@ final class StartedMember implements Balsa {
   }
 
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
-    Placement placement = Placement.ofCaller(vertx);
+    EventLoopPlacement eventLoopPlacement = EventLoopPlacement.ofCaller(vertx);
     return vertx
         .executeBlocking(() -> config(options)) // Reads files.
-        .compose(config -> start((VertxInternal) vertx, placement, config));
+        .compose(config -> start((VertxInternal) vertx, eventLoopPlacement, config));
   }
 
   private static MemberConfig config(BalsaOptions options) throws BadSettingException {
@@ -58,9 +58,9 @@ final class StartedMember implements Balsa {
   }
 
   private static Future<Balsa> start(
-      VertxInternal vertx, Placement placement, MemberConfig config) {
+      VertxInternal vertx, EventLoopPlacement eventLoopPlacement, MemberConfig config) {
     if (config.hazelcast().isEmpty()) {
-      return start(vertx, placement, config, null, Future::succeededFuture);
+      return start(vertx, eventLoopPlacement, config, null, Future::succeededFuture);
     }
     Future<HazelcastDiscovery> discovered = Member.discover(vertx, config);
     Supplier<Future<Void>> leave = () -> discovered.compose(HazelcastDiscovery::close);
@@ -70,7 +70,7 @@ final class StartedMember implements Balsa {
       return failAfter(leave.get(), Member.vertxClosed(config));
     }
     return discovered
-        .compose(discovery -> start(vertx, placement, config, discovery, leave))
+        .compose(discovery -> start(vertx, eventLoopPlacement, config, discovery, leave))
         .recover(failure -> failAfter(leave.get(), failure))
         .andThen(done -> vertx.removeCloseHook(leaves));
   }
@@ -78,13 +78,13 @@ final class StartedMember implements Balsa {
   /** The discovery is null unless it is Hazelcast. */
   private static Future<Balsa> start(
       VertxInternal vertx,
-      Placement placement,
+      EventLoopPlacement eventLoopPlacement,
       MemberConfig config,
       HazelcastDiscovery discovery,
       Supplier<Future<Void>> afterStop) {
     Promise<Balsa> started = Promise.promise();
-    ContextInternal own = (ContextInternal) placement.newOwnContext(); // Of the client.
-    Context handlers = placement.newHandlerContext();
+    ContextInternal own = (ContextInternal) eventLoopPlacement.newOwnContext(); // Of the client.
+    Context handlers = eventLoopPlacement.newHandlerContext();
     // On a new context: Vert.x would undeploy the verticles together with the verticle that starts
     // this member, and all at once. A member must stop them in order.
     vertx
@@ -93,7 +93,7 @@ final class StartedMember implements Balsa {
             none ->
                 Future.succeededFuture()
                     // What it throws fails the start.
-                    .compose(same -> Member.start(vertx, placement, config, discovery))
+                    .compose(same -> Member.start(vertx, eventLoopPlacement, config, discovery))
                     .compose(member -> withClient(own, handlers, config, member, afterStop))
                     .onComplete(started));
     return started.future();
@@ -112,7 +112,7 @@ final class StartedMember implements Balsa {
                 LocalLink.open(
                     vertx,
                     member.addresses(),
-                    member.bookings(),
+                    member.apiMemoryUsage(),
                     config.timing().requestMillis(),
                     config.limits().requestBytesMax()))
         .<Balsa>map(

@@ -17,7 +17,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.client.BalsaException;
 import io.balsa.engine.Envelope;
-import io.balsa.engine.membership.Decision;
+import io.balsa.engine.membership.ChangeDecision;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.JoinTally;
 import io.balsa.engine.membership.PeerGate;
@@ -100,7 +100,7 @@ class LayeringTest {
                   "client.scope.HeldScope",
                   "client.scope.ScopedCall",
                   "client.scope.ScopedCalls",
-                  "client.scope.Rounds",
+                  "client.scope.RoutineLoop",
                   "client.scope.Shutdown",
                   "client.spi",
                   "doctor",
@@ -160,7 +160,7 @@ class LayeringTest {
                   "mvcc",
                   "engine.machine",
                   "engine.membership.ManagedSettings",
-                  "engine.membership.Archive")),
+                  "engine.membership.BackupListing")),
           entry("engine.machine", List.of("data", "machine", "mvcc..")),
           entry(
               "engine.legacy",
@@ -239,8 +239,8 @@ class LayeringTest {
                   "raft.message",
                   "engine.PeerSignal",
                   "engine.MemberInfo",
-                  "engine.membership.Greeting",
-                  "engine.membership.Provenance",
+                  "engine.membership.PeerIdentity",
+                  "engine.membership.DirectoryHistory",
                   "wire..")),
           entry(
               "bus",
@@ -426,13 +426,13 @@ class LayeringTest {
   /** Who may use the {@code internal} packages of Vert.x: for contexts, close hooks and tracers. */
   private static final List<String> VERTX_INTERNAL_USERS =
       List.of(
-          "backup.LastBackup",
+          "backup.ShutdownBackup",
           "cli.server.BlockedThreadLog",
           "api.http.MethodOverride",
           "port.netty",
           "port.LazyApi",
           "StartedMember",
-          "member.ManagedLife",
+          "member.ManagedMemberRunner",
           "member.ManagedRun",
           "member.Member",
           "bus",
@@ -599,9 +599,9 @@ class LayeringTest {
     List<Class<?>> decisions =
         List.of(
             Envelope.Change.class,
-            Decision.class,
+            ChangeDecision.class,
             PeerGate.Ruling.class,
-            JoinStep.Ask.class,
+            JoinStep.ProbeRound.class,
             JoinStep.Refused.class);
     assertThat(
             BALSA.stream()
@@ -622,7 +622,9 @@ class LayeringTest {
     assertThat(
             BALSA.stream()
                 .filter(type -> matches(type, "verticle..") || matches(type, "member"))
-                .filter(type -> !matches(type, "verticle.peer.ClusterDescriptionCodec")) // It only encodes.
+                .filter(
+                    type ->
+                        !matches(type, "verticle.peer.ClusterDescriptionCodec")) // It only encodes.
                 .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
                 .filter(
                     call ->

@@ -50,12 +50,12 @@ final class BackupDirectory {
    * @param taken the time for its name
    * @param reserveBytes must stay free if the directory is on the data disk
    */
-  record Order(long clusterId, long memberId, Instant taken, long reserveBytes) {
-    static Order of(Reply.MemberStatus writer, Instant taken) {
+  record WriteRequest(long clusterId, long memberId, Instant taken, long reserveBytes) {
+    static WriteRequest of(Reply.MemberStatus writer, Instant taken) {
       // Room for the next snapshot, and for rewriting the values.
       long reserveBytes =
           RESERVE_BYTES_MIN + writer.memory().indexBytes() + writer.store().inUseBytes();
-      return new Order(writer.clusterId(), writer.self().id(), taken, reserveBytes);
+      return new WriteRequest(writer.clusterId(), writer.self().id(), taken, reserveBytes);
     }
   }
 
@@ -123,19 +123,19 @@ final class BackupDirectory {
 
   /** Marks a name as that of a last backup. False if it is marked already. */
   boolean mark(BackupName backup) throws IOException {
-    return store.open().createEmpty(backup.fileName() + Listing.LAST);
+    return store.open().createEmpty(backup.fileName() + Listing.SHUTDOWN_MARK);
   }
 
   /** Deletes a last backup, and only then its mark. */
   void deleteMarked(BackupName backup) throws IOException, StorageException {
     delete(backup.fileName());
-    delete(backup.fileName() + Listing.LAST);
+    delete(backup.fileName() + Listing.SHUTDOWN_MARK);
   }
 
   /** Writes a backup, which gets its name once it is durable and has been read back. */
-  BackupName write(Order order, Source source, Progress progress)
+  BackupName write(WriteRequest request, Source source, Progress progress)
       throws IOException, StorageException {
-    try (Draft draft = new Draft(order)) {
+    try (Draft draft = new Draft(request)) {
       BackupName backup = draft.fill(source, progress);
       draft.name(backup, progress);
       return backup;
@@ -144,14 +144,14 @@ final class BackupDirectory {
 
   /** A temporary file, which is deleted on closing unless it has got its name. */
   final class Draft implements AutoCloseable {
-    private final Order order;
+    private final WriteRequest request;
     private final String writer;
     private final String name;
     private boolean exists;
 
-    Draft(Order order) {
-      this.order = order;
-      this.writer = Text.format("balsa-%016x-%016x-", order.clusterId(), order.memberId());
+    Draft(WriteRequest request) {
+      this.request = request;
+      this.writer = Text.format("balsa-%016x-%016x-", request.clusterId(), request.memberId());
       this.name = Text.format("%s%016x.tmp", writer, UUID.randomUUID().getLeastSignificantBits());
     }
 
@@ -160,7 +160,7 @@ final class BackupDirectory {
       BackupStore files = store.open();
       // One process runs a member, and it writes one backup at a time.
       files.discard(TEMPORARY.asMatchPredicate().and(other -> other.startsWith(writer)));
-      try (BackupStore.Output output = files.create(name, order.reserveBytes())) {
+      try (BackupStore.Output output = files.create(name, request.reserveBytes())) {
         exists = true;
         output.discardOlder(TEMPORARY.asMatchPredicate(), Duration.ofMillis(WRITE_MILLIS_MAX));
         copy(source, output, progress);
@@ -168,7 +168,7 @@ final class BackupDirectory {
       EtcdBackupCheck.Found found = BackupFile.verify(new StoredFile(files, name), progress);
 
       progress.reached(0, 0);
-      return new BackupName(found.clusterId(), order.taken(), found.revision());
+      return new BackupName(found.clusterId(), request.taken(), found.revision());
     }
 
     long appliedIndex() throws BucketException {

@@ -38,22 +38,22 @@ final class BackupVerticle extends VerticleBase {
   private final BackupDirectory directory;
   private final boolean expectsPeers;
   private final Addresses addresses;
-  private final Supplier<Moment> clock;
+  private final Supplier<ClockReading> clock;
   private final Consumer<BackupState> publish;
-  private final long lookMillis;
-  private final Set<Long> unanswered = new HashSet<>();
+  private final long pollMillis;
+  private final Set<Long> pendingPeers = new HashSet<>();
   private ReplicaClient replica;
   private MemberStatus status; // The newest one with a cluster; null before the first.
   private Schedule schedule; // Of that cluster.
-  private Placement placement; // Of that cluster.
+  private BackupLocationCheck locationCheck; // Of that cluster.
   private boolean isOnDataDisk;
   private long failures;
   private Future<?> tick = Future.succeededFuture();
   private Future<?> attempt = Future.succeededFuture();
   private DirectoryJob<?> job; // The newest one; null before the first.
   private DirectoryJob<?> stalled; // The last one that was counted as a failure.
-  private Moment asked; // When the peers were last asked; null to ask them at once.
-  private long withoutReport; // The leader whose last answer had no backup state; 0 for none.
+  private ClockReading peersPolledAt; // When the peers were last asked; null to ask them at once.
+  private long leaderWithoutReport; // The leader whose last answer had no backup state; 0 for none.
   private boolean isStopped;
 
   BackupVerticle(
@@ -61,7 +61,7 @@ final class BackupVerticle extends VerticleBase {
       BackupDirectory directory,
       boolean expectsPeers,
       Addresses addresses,
-      Supplier<Moment> clock,
+      Supplier<ClockReading> clock,
       Consumer<BackupState> publish) {
     this.config = config;
     this.directory = directory;
@@ -69,14 +69,14 @@ final class BackupVerticle extends VerticleBase {
     this.addresses = addresses;
     this.clock = clock;
     this.publish = publish;
-    this.lookMillis = Schedule.lookMillis(config.intervalMillis());
+    this.pollMillis = Schedule.pollMillis(config.intervalMillis());
   }
 
   @Override
   public Future<?> start() {
     replica = ReplicaClient.trusted(vertx, addresses);
     tick();
-    vertx.setPeriodic(Math.min(TICK_MILLIS_MAX, lookMillis), timer -> tick());
+    vertx.setPeriodic(Math.min(TICK_MILLIS_MAX, pollMillis), timer -> tick());
     return Future.succeededFuture();
   }
 
@@ -95,47 +95,47 @@ final class BackupVerticle extends VerticleBase {
 
   private void tick() {
     if (tick.isComplete()) {
-      Future<MemberStatus> status = askStatus();
+      Future<MemberStatus> status = fetchStatus();
       tick = status;
-      status.onSuccess(this::take); // Not andThen: what it throws must reach the context.
+      status.onSuccess(this::onStatus); // Not andThen: what it throws must reach the context.
     }
   }
 
-  private Future<MemberStatus> askStatus() {
-    return ReplicaSource.ask(replica, new Request.Status(), Reply.Status.class)
+  private Future<MemberStatus> fetchStatus() {
+    return ReplicaSource.send(replica, new Request.Status(), Reply.Status.class)
         .map(Reply.Status::status);
   }
 
-  private void take(MemberStatus fresh) {
+  private void onStatus(MemberStatus fresh) {
     // A managed member may wait for its cluster, and a new cluster has no revision of its own yet.
     if (isStopped || fresh.clusterId() == 0 || fresh.management().awaitsHistory()) {
       return;
     }
     if (status == null || status.clusterId() != fresh.clusterId()) {
       schedule = new Schedule(config.intervalMillis());
-      placement = new Placement(config.intervalMillis());
-      asked = null;
+      locationCheck = new BackupLocationCheck(config.intervalMillis());
+      peersPolledAt = null;
     } else if (leaderOf(status) != leaderOf(fresh)) {
-      asked = null;
+      peersPolledAt = null;
     }
     status = fresh;
-    Moment now = clock.get();
+    ClockReading now = clock.get();
     if (!attempt.isComplete()) {
       noticeStall(now);
-    } else if (schedule.wantsLook(leads(status), now)) {
+    } else if (schedule.needsListing(leads(status), now)) {
       attempt = new Attempt().run();
     }
-    if (asked == null || now.millisSince(asked) >= lookMillis) {
-      asked = now;
-      askPeers();
+    if (peersPolledAt == null || now.millisSince(peersPolledAt) >= pollMillis) {
+      peersPolledAt = now;
+      pollPeers();
     }
     if (leads(status)) {
       boolean isAlone = followers().isEmpty() && !expectsPeers;
-      placement.lead(schedule.listing(), isAlone, isOnDataDisk, now);
+      locationCheck.updateAsLeader(schedule.listing(), isAlone, isOnDataDisk, now);
     } else {
-      placement.follow();
+      locationCheck.updateAsFollower();
     }
-    schedule.judge(leads(status), whyNoBackup(), now);
+    schedule.updateOverdue(leads(status), whyNoBackup(), now);
     publish.accept(state());
   }
 
@@ -162,7 +162,7 @@ final class BackupVerticle extends VerticleBase {
     if (leads(status)) {
       return leader + " has not finished writing one";
     }
-    return withoutReport == leaderOf(status)
+    return leaderWithoutReport == leaderOf(status)
         ? Text.format("the leader %s reports none: check that it has backup-dir", leader)
         : Text.format(
             "no new backup has appeared in %s, and the leader %s does not answer in time",
@@ -175,53 +175,53 @@ final class BackupVerticle extends VerticleBase {
         last.map(BackupName::fileName).orElse(""),
         last.map(backup -> backup.taken().toEpochMilli()).orElse(0L),
         schedule.listing().newest().map(BackupName::fileName).orElse(""),
-        placement.place(),
+        locationCheck.place(),
         schedule.overdue(),
         failures);
   }
 
-  private void askPeers() {
+  private void pollPeers() {
     if (leads(status)) {
-      followers().forEach(this::ask);
+      followers().forEach(this::pollPeer);
     } else if (status.leader() != null) {
-      ask(leaderOf(status));
+      pollPeer(leaderOf(status));
     }
   }
 
-  private void ask(long member) {
-    if (unanswered.add(member)) {
+  private void pollPeer(long member) {
+    if (pendingPeers.add(member)) {
       replica
           .statusOf(Long.toHexString(member))
           .map(json -> PeerReport.of(json.toJsonObject(), status.clusterId()))
-          .onComplete(answered -> unanswered.remove(member))
-          .onSuccess(found -> answered(member, found));
+          .onComplete(onPeerResponse -> pendingPeers.remove(member))
+          .onSuccess(found -> onPeerResponse(member, found));
     }
   }
 
-  private void answered(long member, Optional<PeerReport> report) {
+  private void onPeerResponse(long member, Optional<PeerReport> report) {
     if (member == leaderOf(status)) {
-      withoutReport = report.isEmpty() ? member : 0;
+      leaderWithoutReport = report.isEmpty() ? member : 0;
     }
-    report.ifPresent(found -> heard(member, found));
+    report.ifPresent(found -> onPeerReport(member, found));
   }
 
-  private void heard(long member, PeerReport report) {
-    Moment now = clock.get();
+  private void onPeerReport(long member, PeerReport report) {
+    ClockReading now = clock.get();
     if (leads(status)) {
-      report.last().ifPresent(backup -> schedule.heardFollower(backup, now));
-      placement.heardFollower(schedule.listing(), report.newestInDirectory(), now);
+      report.last().ifPresent(backup -> schedule.onFollowerReport(backup, now));
+      locationCheck.onFollowerReport(schedule.listing(), report.newestInDirectory(), now);
     } else if (member == leaderOf(status)) {
-      schedule.heardLeader(report.last(), report.overdue(), report.clockMillis(), now);
-      placement.heardLeader(report.place());
+      schedule.onLeaderReport(report.last(), report.overdue(), report.clockMillis(), now);
+      locationCheck.onLeaderReport(report.place());
     }
   }
 
-  private void noticeStall(Moment now) {
+  private void noticeStall(ClockReading now) {
     long millisMax = Math.min(STALL_MILLIS_MAX, schedule.graceMillis());
     if (job != stalled && job.stalledMillis(now) > millisMax) {
       stalled = job;
       String reason = explain("it does not respond");
-      count(reason, schedule.stalled(reason, now));
+      recordFailure(reason, schedule.stalled(reason, now));
     }
   }
 
@@ -229,7 +229,7 @@ final class BackupVerticle extends VerticleBase {
     return Text.format("%s cannot back up to %s: %s", status.self().name(), directory, failure);
   }
 
-  private void count(String reason, boolean isFirst) {
+  private void recordFailure(String reason, boolean isFirst) {
     failures += leads(status) ? 1 : 0;
     if (isFirst) {
       LOG.warn("backup directory failed, retrying reason={}", reason);
@@ -245,23 +245,23 @@ final class BackupVerticle extends VerticleBase {
     return Future.fromCompletionStage(started.result(), context);
   }
 
-  private record Look(Listing listing, boolean isOnDataDisk) {}
+  private record DirectoryScan(Listing listing, boolean isOnDataDisk) {}
 
   /** Keeps to the cluster that it began with: a member may go on in another. */
   private final class Attempt {
     private final long clusterId = status.clusterId();
-    private final Schedule own = schedule;
+    private final Schedule clusterSchedule = schedule;
     private boolean isPostponed;
 
     Future<Void> run() {
       return Future.succeededFuture()
-          .compose(none -> look(running -> directory.list(clusterId)))
-          .compose(this::consider)
+          .compose(none -> scan(running -> directory.list(clusterId)))
+          .compose(this::onListing)
           .andThen(done -> end(done.cause()));
     }
 
-    private Future<Listing> look(DirectoryJob.Work<Listing> list) {
-      return onDirectory(running -> new Look(list.run(running), directory.isOnDataDisk()))
+    private Future<Listing> scan(DirectoryJob.Work<Listing> list) {
+      return onDirectory(running -> new DirectoryScan(list.run(running), directory.isOnDataDisk()))
           .map(
               found -> {
                 isOnDataDisk = found.isOnDataDisk();
@@ -269,14 +269,14 @@ final class BackupVerticle extends VerticleBase {
               });
     }
 
-    private Future<Void> consider(Listing found) {
+    private Future<Void> onListing(Listing found) {
       if (!found.isAheadOf(status.revision())
-          && !(leads(status) && own.isDue(found, clock.get()))) {
-        return note(found);
+          && !(leads(status) && clusterSchedule.isDue(found, clock.get()))) {
+        return recordListing(found);
       }
       // The read waits until this member has every committed write, and fails without a quorum.
-      return ReplicaSource.ask(replica, new Request.MemberList(true), Reply.Members.class)
-          .compose(members -> askStatus())
+      return ReplicaSource.send(replica, new Request.MemberList(true), Reply.Members.class)
+          .compose(members -> fetchStatus())
           .transform(
               read -> {
                 // Ordinary during a start or an election, and no fault of the directory.
@@ -284,16 +284,16 @@ final class BackupVerticle extends VerticleBase {
                     read.failed()
                         || read.result().clusterId() != clusterId
                         || read.result().management().awaitsHistory();
-                return isPostponed ? Future.succeededFuture() : act(found, read.result());
+                return isPostponed ? Future.succeededFuture() : pinOrWrite(found, read.result());
               });
     }
 
-    private Future<Void> act(Listing found, MemberStatus current) {
+    private Future<Void> pinOrWrite(Listing found, MemberStatus current) {
       if (found.isAheadOf(current.revision())) {
-        return pin(found, current).compose(done -> act(Listing.EMPTY, current));
+        return pin(found, current).compose(done -> pinOrWrite(Listing.EMPTY, current));
       }
-      own.looked(found, clock.get());
-      boolean mustWrite = leads(current) && own.isDue(found, clock.get());
+      clusterSchedule.listed(found, clock.get());
+      boolean mustWrite = leads(current) && clusterSchedule.isDue(found, clock.get());
       return mustWrite ? write(current) : Future.succeededFuture();
     }
 
@@ -316,31 +316,31 @@ final class BackupVerticle extends VerticleBase {
     }
 
     private Future<Void> write(MemberStatus current) {
-      Moment start = clock.get();
-      BackupDirectory.Order order =
-          BackupDirectory.Order.of(current, Instant.ofEpochMilli(start.clockMillis()));
+      ClockReading start = clock.get();
+      BackupDirectory.WriteRequest request =
+          BackupDirectory.WriteRequest.of(current, Instant.ofEpochMilli(start.clockMillis()));
       return onDirectory(
               running -> {
                 try (ReplicaSource source = new ReplicaSource(context, replica, running)) {
-                  return directory.write(order, source, running);
+                  return directory.write(request, source, running);
                 }
               })
           .compose(
               backup -> {
-                Moment now = clock.get();
-                own.wrote(backup, start, now);
+                ClockReading now = clock.get();
+                clusterSchedule.wrote(backup, start, now);
                 LOG.info(
                     "backup written directory={} file={} millis={}",
                     directory,
                     backup.fileName(),
                     now.millisSince(start));
-                return look(running -> directory.prune(backup, config.kept(), running));
+                return scan(running -> directory.prune(backup, config.kept(), running));
               })
-          .compose(this::note);
+          .compose(this::recordListing);
     }
 
-    private Future<Void> note(Listing found) {
-      own.looked(found, clock.get());
+    private Future<Void> recordListing(Listing found) {
+      clusterSchedule.listed(found, clock.get());
       return Future.succeededFuture();
     }
 
@@ -353,8 +353,8 @@ final class BackupVerticle extends VerticleBase {
       }
       if (failure != null) {
         String reason = explain(BackupDirectory.reason(failure));
-        count(reason, own.failed(reason, clock.get()));
-      } else if (own.succeeded()) {
+        recordFailure(reason, clusterSchedule.failed(reason, clock.get()));
+      } else if (clusterSchedule.succeeded()) {
         LOG.info("backup directory works again directory={}", directory);
       }
     }

@@ -23,21 +23,21 @@ final class DirectoryJob<T> implements Progress {
     T run(DirectoryJob<?> job) throws IOException, StorageException;
   }
 
-  private final Supplier<Moment> clock;
-  private final Moment began;
+  private final Supplier<ClockReading> clock;
+  private final ClockReading began;
   private final CompletableFuture<T> result = new CompletableFuture<>();
-  private volatile Moment progressed;
+  private volatile ClockReading progressed;
   private volatile long doneBytes;
   private volatile CompletableFuture<?> awaited = new CompletableFuture<>();
   private volatile boolean isCancelled;
 
-  private DirectoryJob(Supplier<Moment> clock) {
+  private DirectoryJob(Supplier<ClockReading> clock) {
     this.clock = clock;
     this.began = clock.get();
     this.progressed = began;
   }
 
-  static <T> DirectoryJob<T> start(Supplier<Moment> clock, Work<T> work) {
+  static <T> DirectoryJob<T> start(Supplier<ClockReading> clock, Work<T> work) {
     DirectoryJob<T> job = new DirectoryJob<>(clock);
     BackupThreads.start("balsa-backup", () -> job.run(work));
     return job;
@@ -56,7 +56,7 @@ final class DirectoryJob<T> implements Progress {
   }
 
   /** For how long it has made no progress; 0 once it has ended. */
-  long stalledMillis(Moment now) {
+  long stalledMillis(ClockReading now) {
     return result.isDone() ? 0 : now.millisSince(progressed);
   }
 

@@ -12,17 +12,18 @@ import java.util.stream.Stream;
  * The backups of one cluster in a directory, without pinned ones. Pure.
  *
  * @param backups the scheduled ones, {@link BackupName#OLDEST_FIRST}
- * @param last those of stopping voters. They count neither for the schedule nor as history
+ * @param shutdownBackups those of stopping voters. They count neither for the schedule nor as
+ *     history
  */
-record Listing(List<BackupName> backups, List<BackupName> last) {
+record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
   /** A file with a backup's name and this ending marks it as a last backup. */
-  static final String LAST = ".last";
+  static final String SHUTDOWN_MARK = ".last";
 
   static final Listing EMPTY = new Listing(List.of(), List.of());
 
   Listing {
     backups = backups.stream().sorted(BackupName.OLDEST_FIRST).toList();
-    last = List.copyOf(last);
+    shutdownBackups = List.copyOf(shutdownBackups);
   }
 
   static Listing of(List<String> fileNames, long clusterId) {
@@ -32,15 +33,17 @@ record Listing(List<BackupName> backups, List<BackupName> last) {
             .filter(name -> !all.contains(name + BackupName.PIN))
             .flatMap(name -> BackupName.parse(name).stream())
             .filter(backup -> backup.clusterId() == clusterId)
-            .collect(Collectors.partitioningBy(backup -> all.contains(backup.fileName() + LAST)));
+            .collect(
+                Collectors.partitioningBy(
+                    backup -> all.contains(backup.fileName() + SHUTDOWN_MARK)));
     return new Listing(byMark.get(false), byMark.get(true));
   }
 
-  /** The cluster's backups that have a {@link #LAST} mark, but no file. */
+  /** The cluster's backups that have a {@link #SHUTDOWN_MARK} mark, but no file. */
   static List<BackupName> strayMarks(List<String> fileNames, long clusterId) {
     return fileNames.stream()
-        .filter(name -> name.endsWith(LAST))
-        .map(name -> name.substring(0, name.length() - LAST.length()))
+        .filter(name -> name.endsWith(SHUTDOWN_MARK))
+        .map(name -> name.substring(0, name.length() - SHUTDOWN_MARK.length()))
         .filter(name -> !fileNames.contains(name))
         .flatMap(name -> BackupName.parse(name).stream())
         .filter(backup -> backup.clusterId() == clusterId)
@@ -49,7 +52,9 @@ record Listing(List<BackupName> backups, List<BackupName> last) {
 
   /** Both kinds, {@link BackupName#OLDEST_FIRST}. */
   List<BackupName> all() {
-    return Stream.concat(backups.stream(), last.stream()).sorted(BackupName.OLDEST_FIRST).toList();
+    return Stream.concat(backups.stream(), shutdownBackups.stream())
+        .sorted(BackupName.OLDEST_FIRST)
+        .toList();
   }
 
   /** The newest scheduled backup. */

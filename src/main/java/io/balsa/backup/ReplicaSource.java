@@ -30,7 +30,7 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
   }
 
   /** Fails with the reason if the replica refuses. On the context of {@code replica}. */
-  static <R extends Reply> Future<R> ask(ReplicaClient replica, Request request, Class<R> type) {
+  static <R extends Reply> Future<R> send(ReplicaClient replica, Request request, Class<R> type) {
     return replica
         .call(request, TIMEOUT_MILLIS)
         .compose(
@@ -57,7 +57,7 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
     job.reached(0, 0); // A closed client must not open a backup.
     context.runOnContext(
         none ->
-            ask(replica, request, type).onComplete(reply::complete, reply::completeExceptionally));
+            send(replica, request, type).onComplete(reply::complete, reply::completeExceptionally));
     return job.await(reply, 2 * TIMEOUT_MILLIS);
   }
 

@@ -5,23 +5,23 @@ import java.util.Optional;
 
 /** When the next backup of one cluster is due, and when it is overdue. Pure. */
 final class Schedule {
-  private static final long LOOK_MILLIS_MIN = 250;
-  private static final long LOOK_MILLIS_MAX = 30_000;
+  private static final long POLL_MILLIS_MIN = 250;
+  private static final long POLL_MILLIS_MAX = 30_000;
   private static final long GRACE_MILLIS_MIN = 10_000;
   private static final long RETRY_MILLIS_MIN = 1_000;
   private static final long RETRY_MILLIS_MAX = 300_000;
 
   private final long intervalMillis;
   private Listing listing = Listing.EMPTY;
-  private Moment looked; // Null before the first look.
-  private Moment began; // Of this member's last good backup; null before the first.
+  private ClockReading listed; // Null before the first look.
+  private ClockReading began; // Of this member's last good backup; null before the first.
   private long tookMillis; // How long that backup took.
   private BackupName last; // The last good one in any member's directory; null for none known.
-  private Moment learned; // When that became known.
-  private Moment dueSince; // Null unless the next one is due.
-  private Moment failed; // Null unless the last attempt has failed.
+  private ClockReading learned; // When that became known.
+  private ClockReading dueSince; // Null unless the next one is due.
+  private ClockReading failed; // Null unless the last attempt has failed.
   private long retryMillis;
-  private String trouble = ""; // Why attempts keep failing.
+  private String persistentFailure = ""; // Why attempts keep failing.
   private String overdue = ""; // Only a recent backup clears it, so the warning cannot flap.
 
   Schedule(long intervalMillis) {
@@ -29,22 +29,22 @@ final class Schedule {
   }
 
   /** How often a member lists its directory, and asks other members. */
-  static long lookMillis(long intervalMillis) {
-    return Math.max(LOOK_MILLIS_MIN, Math.min(LOOK_MILLIS_MAX, intervalMillis / 8));
+  static long pollMillis(long intervalMillis) {
+    return Math.max(POLL_MILLIS_MIN, Math.min(POLL_MILLIS_MAX, intervalMillis / 8));
   }
 
   /** Whether to list the directory now, as the first step of each attempt. */
-  boolean wantsLook(boolean isLeader, Moment now) {
+  boolean needsListing(boolean isLeader, ClockReading now) {
     if (failed != null) {
       return now.millisSince(failed) >= retryMillis;
     }
-    return looked == null
-        || now.millisSince(looked) >= lookMillis(intervalMillis)
+    return listed == null
+        || now.millisSince(listed) >= pollMillis(intervalMillis)
         || (isLeader && isDue(listing, now));
   }
 
   /** Whether a leader that has found these backups must write the next. */
-  boolean isDue(Listing found, Moment now) {
+  boolean isDue(Listing found, ClockReading now) {
     // A script may move each file away at once.
     return (began == null || now.millisSince(began) >= intervalMillis)
         && current(found, now)
@@ -53,7 +53,7 @@ final class Schedule {
   }
 
   /** A file from the future must not put off backups until its time has come. */
-  private Optional<BackupName> current(Listing found, Moment now) {
+  private Optional<BackupName> current(Listing found, ClockReading now) {
     return found.newestUntil(now.clockMillis() + skewMillisMax());
   }
 
@@ -65,9 +65,9 @@ final class Schedule {
     return clockMillis - backup.taken().toEpochMilli();
   }
 
-  void looked(Listing found, Moment now) {
+  void listed(Listing found, ClockReading now) {
     listing = found;
-    looked = now;
+    listed = now;
     current(found, now).ifPresent(backup -> learn(backup, now));
   }
 
@@ -75,7 +75,7 @@ final class Schedule {
     return listing;
   }
 
-  void wrote(BackupName backup, Moment start, Moment now) {
+  void wrote(BackupName backup, ClockReading start, ClockReading now) {
     began = start;
     tookMillis = now.millisSince(start);
     last = backup;
@@ -85,13 +85,13 @@ final class Schedule {
   }
 
   /** A follower knows of this backup, which may lie in another directory. */
-  void heardFollower(BackupName itsLast, Moment now) {
-    if (age(itsLast, now.clockMillis()) >= -skewMillisMax()) {
-      learn(itsLast, now);
+  void onFollowerReport(BackupName peerLast, ClockReading now) {
+    if (age(peerLast, now.clockMillis()) >= -skewMillisMax()) {
+      learn(peerLast, now);
     }
   }
 
-  private void learn(BackupName backup, Moment now) {
+  private void learn(BackupName backup, ClockReading now) {
     if (last == null || BackupName.OLDEST_FIRST.compare(backup, last) > 0) {
       last = backup;
       learned = now;
@@ -109,24 +109,24 @@ final class Schedule {
   boolean succeeded() {
     boolean hadFailed = failed != null;
     failed = null;
-    trouble = "";
+    persistentFailure = "";
     return hadFailed;
   }
 
   /** Ends an attempt. Returns whether it is the first failure in a row, which is no trouble yet. */
-  boolean failed(String reason, Moment now) {
+  boolean failed(String reason, ClockReading now) {
     boolean isFirst = failed == null;
     long retryMillisMax = Math.min(intervalMillis, RETRY_MILLIS_MAX);
     retryMillis = isFirst ? RETRY_MILLIS_MIN : Math.min(2 * retryMillis, retryMillisMax);
     failed = now;
-    trouble = isFirst ? "" : reason;
+    persistentFailure = isFirst ? "" : reason;
     return isFirst;
   }
 
   /** As {@link #failed}, for an attempt that hangs. That is trouble at once. */
-  boolean stalled(String reason, Moment now) {
+  boolean stalled(String reason, ClockReading now) {
     boolean isFirst = failed(reason, now);
-    trouble = reason;
+    persistentFailure = reason;
     return isFirst;
   }
 
@@ -139,15 +139,20 @@ final class Schedule {
    * Takes over the leader's verdict. A leader that has just started has none yet, so only a recent
    * backup clears the warning.
    *
-   * @param itsOverdue see {@link #overdue}
+   * @param leaderOverdue see {@link #overdue}
    */
-  void heardLeader(
-      Optional<BackupName> itsLast, String itsOverdue, long itsClockMillis, Moment now) {
-    itsLast.ifPresent(backup -> learn(backup, now));
+  void onLeaderReport(
+      Optional<BackupName> peerLast,
+      String leaderOverdue,
+      long leaderClockMillis,
+      ClockReading now) {
+    peerLast.ifPresent(backup -> learn(backup, now));
     dueSince = null;
-    if (!itsOverdue.isEmpty()
-        || itsLast.filter(backup -> age(backup, itsClockMillis) <= ageMillisMax()).isPresent()) {
-      overdue = itsOverdue;
+    if (!leaderOverdue.isEmpty()
+        || peerLast
+            .filter(backup -> age(backup, leaderClockMillis) <= ageMillisMax())
+            .isPresent()) {
+      overdue = leaderOverdue;
     }
   }
 
@@ -161,7 +166,7 @@ final class Schedule {
    *
    * @param reason why there is no backup, unless this member leads and has trouble
    */
-  void judge(boolean isLeader, String reason, Moment now) {
+  void updateOverdue(boolean isLeader, String reason, ClockReading now) {
     long age =
         last == null
             ? Long.MAX_VALUE
@@ -172,13 +177,13 @@ final class Schedule {
       return;
     }
     dueSince = dueSince == null ? now : dueSince;
-    boolean hasTrouble = isLeader && !trouble.isEmpty();
-    if (now.millisSince(dueSince) > graceMillis() || (hasTrouble && age > ageMillisMax())) {
+    boolean keepsFailing = isLeader && !persistentFailure.isEmpty();
+    if (now.millisSince(dueSince) > graceMillis() || (keepsFailing && age > ageMillisMax())) {
       overdue =
           (last == null
                   ? "there is no backup yet: "
                   : "the last backup is from " + last.taken() + ": ")
-              + (hasTrouble ? trouble : reason);
+              + (keepsFailing ? persistentFailure : reason);
     }
   }
 

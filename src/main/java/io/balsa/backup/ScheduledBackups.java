@@ -73,9 +73,9 @@ public final class ScheduledBackups {
    *
    * @param engine the addresses of the replica itself
    */
-  public Optional<LastBackup> last(Context context, Addresses engine) {
+  public Optional<ShutdownBackup> shutdownBackup(Context context, Addresses engine) {
     return config.map(
-        given -> new LastBackup(context, engine, directory(given), ScheduledBackups::now));
+        given -> new ShutdownBackup(context, engine, directory(given), ScheduledBackups::now));
   }
 
   /** Opens the member's directories and buckets, also for a restore. */
@@ -83,8 +83,9 @@ public final class ScheduledBackups {
     return stores;
   }
 
-  private static Moment now() {
-    return new Moment(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+  private static ClockReading now() {
+    return new ClockReading(
+        System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
   }
 
   /** Gives up a backup in progress. Waits for the backup directory for at most a second. */

@@ -8,8 +8,8 @@
  * stops it before the member. The directory may hang, so only a {@code DirectoryJob} touches it, on
  * a thread that nobody waits for.
  *
- * <p>The last voters of a managed cluster take a {@link io.balsa.backup.LastBackup} when they stop.
- * The engine decides whether it is due, and {@code LastSlot} which one stays.
+ * <p>The last voters of a managed cluster take a {@link io.balsa.backup.ShutdownBackup} when they
+ * stop. The engine decides whether it is due, and {@code LastSlot} which one stays.
  *
  * <p>Three classes decide, without clock or IO: {@code Schedule} when a backup is due or overdue,
  * {@code Listing} which files may be deleted, and {@code Placement} whether they would survive

@@ -8,9 +8,9 @@ import io.vertx.core.tracing.TracingPolicy;
  * The local addresses of one member's verticles. The member's id is in each, so that several
  * members can live in one Vert.x. A managed member may change its id, and has a number instead.
  *
- * @param standIn takes the calls of clients in place of {@link #replica}; null for none
+ * @param replicaProxy takes the calls of clients in place of {@link #replica}; null for none
  */
-public record Addresses(String prefix, StandIn standIn) {
+public record Addresses(String prefix, ReplicaProxy replicaProxy) {
   /** Local only, with the codec that passes values as they are. */
   public static final DeliveryOptions LOCAL =
       new DeliveryOptions()

@@ -1,6 +1,6 @@
 package io.balsa.bus;
 
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -41,7 +41,8 @@ public final class Collector {
   public record Limit(long bytesMax, ToLongFunction<Bytes> length) {
     /** For one that stays in this process, where it is copied once: a quarter of the heap. */
     public static Limit inProcess() {
-      return new Limit(Bookings.collectedBytesMax(Runtime.getRuntime().maxMemory()), Bytes::length);
+      return new Limit(
+          ApiMemoryUsage.collectedBytesMax(Runtime.getRuntime().maxMemory()), Bytes::length);
     }
 
     /** For one that is also encoded and copied for another process: an eighth of the heap. */
@@ -70,7 +71,7 @@ public final class Collector {
 
     /** Books more, and returns the sum of this turn. */
     long book(long more) {
-      bookings.addCollected(more);
+      apiMemoryUsage.addCollected(more);
       bytes += more;
       return bytes;
     }
@@ -91,16 +92,17 @@ public final class Collector {
   private final Context context;
   private final ReplicaClient replica;
   private final Limit limit;
-  private final Bookings bookings;
+  private final ApiMemoryUsage apiMemoryUsage;
   private Turn newestTurn; // Null before the first.
   private boolean isClosed;
 
   /** Collects what {@code replica} is sent. */
-  public Collector(Context context, ReplicaClient replica, Limit limit, Bookings bookings) {
+  public Collector(
+      Context context, ReplicaClient replica, Limit limit, ApiMemoryUsage apiMemoryUsage) {
     this.context = context;
     this.replica = replica;
     this.limit = limit;
-    this.bookings = bookings;
+    this.apiMemoryUsage = apiMemoryUsage;
   }
 
   /** The least that an item counts, known before its value is read. */

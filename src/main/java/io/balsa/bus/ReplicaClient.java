@@ -47,7 +47,7 @@ public final class ReplicaClient {
   private final Credentials usual;
   private final CallTracer tracer; // Null if nothing is traced.
   private final String replica;
-  private final StandIn standIn; // Null unless the member is managed.
+  private final ReplicaProxy replicaProxy; // Null unless the member is managed.
   private final String peerStatus;
   private final String answers;
   private final MessageConsumer<Object> consumer;
@@ -81,7 +81,7 @@ public final class ReplicaClient {
     this.tracer = CallTracer.of(vertx);
     this.context = vertx.getOrCreateContext();
     this.replica = addresses.replica();
-    this.standIn = addresses.standIn();
+    this.replicaProxy = addresses.replicaProxy();
     this.peerStatus = addresses.peerStatus();
     this.answers = addresses.answers(NUMBERS.incrementAndGet());
     this.consumer = QuietConsumer.of(vertx, answers, this::receive);
@@ -251,24 +251,24 @@ public final class ReplicaClient {
   }
 
   private void send(ReplicaInput input) {
-    if (standIn == null) {
+    if (replicaProxy == null) {
       Addresses.send(vertx, replica, input);
     } else {
-      standIn.take(input);
+      replicaProxy.submit(input);
     }
   }
 
   private void receive(Object message) {
-    take(message instanceof StandIn.ReplicaLost lost ? inPlaceOf(lost) : (Answers) message);
+    take(message instanceof ReplicaProxy.ReplicaLost lost ? inPlaceOf(lost) : (Answers) message);
   }
 
   /** The answers that a failed replica owes. */
-  private Answers inPlaceOf(StandIn.ReplicaLost lost) {
+  private Answers inPlaceOf(ReplicaProxy.ReplicaLost lost) {
     unannounced = probes;
     String reason = "the member has failed: " + lost.reason();
     Reply unknown = new Reply.Refused(Refusal.STOPPING, true, reason);
     return new Answers(
-        header == null ? StandIn.NO_MEMBER : header,
+        header == null ? ReplicaProxy.NO_MEMBER : header,
         waiting.keySet().stream()
             .filter(number -> number <= lost.lastNumber())
             .map(number -> new Answers.Answer(number, unknown))

@@ -4,7 +4,7 @@ import io.balsa.data.DeniedAccess;
 import io.balsa.doctor.DirectoryFacts;
 import io.balsa.doctor.DirectoryFacts.Unfinished;
 import io.balsa.doctor.DirectoryFacts.WrongFile;
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.disk.ValueInspector;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -90,7 +90,7 @@ final class DirectoryReader {
     try {
       return read(user);
     } catch (IOException | StorageException e) {
-      Optional<Path> denied = DeniedAccess.behind(e);
+      Optional<Path> denied = DeniedAccess.deniedFile(e);
       if (denied.isEmpty()) {
         throw e;
       }
@@ -130,7 +130,7 @@ final class DirectoryReader {
         WalInspector.Report report = ValueInspector.inspect(files, directory);
         damage.addAll(report.damage());
         lastIndex = OptionalLong.of(report.log().last().index());
-        MembershipNotes.checkQualified(files, directory);
+        MembershipFiles.checkQualified(files, directory);
       } catch (DamagedException e) {
         damage.add(e.getMessage());
       } catch (OtherFormatException e) {

@@ -247,7 +247,7 @@ final class MemberCommand {
     }
     List<String> lines = new ArrayList<>(table.lines());
     if (hidden > 0) {
-      lines.add(RosterText.gone(hidden));
+      lines.add(RosterText.hiddenLearners(hidden));
     }
     return lines;
   }

@@ -39,7 +39,7 @@ final class RosterText {
   }
 
   /** Stands for the learners that a table leaves out. */
-  static String gone(long count) {
+  static String hiddenLearners(long count) {
     return Text.format(
         "%d stopped or absent learner%s not shown: see balsa member list --all",
         count, count == 1 ? " is" : "s are");

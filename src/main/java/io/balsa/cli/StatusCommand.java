@@ -202,7 +202,7 @@ final class StatusCommand implements Callable<Integer> {
     table.lines().forEach(out::println);
     int gone = cluster.getJsonArray("members").size() - members.size();
     if (gone > 0) {
-      out.println(RosterText.gone(gone));
+      out.println(RosterText.hiddenLearners(gone));
     }
     troubles.forEach(trouble -> out.println(UsageText.oneLine(trouble)));
     failuresTolerated(reports, leader).ifPresent(failures -> out.println(tolerance(failures)));

@@ -191,7 +191,7 @@ public final class BalsaClusterManager implements ClusterManager {
   private void activate() {
     if (node.connection().isManaged()) {
       readiness = new FirstReadiness(loop, node.connection().client());
-      readiness.follow();
+      readiness.poll();
       // Vert.x calls leave() only after it has undeployed all verticles.
       ((VertxInternal) vertx).addCloseHook(stopHook);
     }

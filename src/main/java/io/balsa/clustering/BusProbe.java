@@ -14,7 +14,7 @@ import java.net.ConnectException;
 final class BusProbe {
   private static final int CONNECT_MILLIS_MAX = 2_000;
 
-  enum Answer {
+  enum PortState {
     ACCEPTS,
     /** Its host says that nobody listens there. */
     REFUSES,
@@ -28,15 +28,15 @@ final class BusProbe {
   }
 
   /** Never fails. */
-  Future<Answer> ask(NodeInfo node) {
+  Future<PortState> probe(NodeInfo node) {
     return Future.succeededFuture()
         .compose(none -> client.connect(node.port(), node.host()))
         .andThen(ifSucceeded(socket -> socket.close()))
-        .map(Answer.ACCEPTS)
+        .map(PortState.ACCEPTS)
         .otherwise(
             failure ->
                 failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException)
-                    ? Answer.REFUSES
-                    : Answer.NONE);
+                    ? PortState.REFUSES
+                    : PortState.NONE);
   }
 }

@@ -24,7 +24,7 @@ final class Failovers implements NodeListener {
   private static final Logger LOG = LoggerFactory.getLogger(Failovers.class);
 
   // When a node without an entry leaves, Vert.x counts its quorum and looks for orphans.
-  private static final String NOBODY = "";
+  private static final String NO_NODE = "";
   private static final long LOCK_MILLIS = 10_000;
   private static final long PAUSE_MILLIS_MIN = 1_000;
   private static final long PAUSE_MILLIS_MAX = 8_000;
@@ -65,18 +65,18 @@ final class Failovers implements NodeListener {
 
   @Override
   public void nodeLeft(String id) {
-    update(NOBODY, PAUSE_MILLIS_MIN);
+    update(NO_NODE, PAUSE_MILLIS_MIN);
   }
 
   /** Any thread. */
   void refresh() {
-    nodes.inTurn(() -> update(NOBODY, PAUSE_MILLIS_MIN));
+    nodes.inTurn(() -> update(NO_NODE, PAUSE_MILLIS_MIN));
   }
 
   private void update(String added, long pauseMillis) {
     try {
       View view = await(this::view);
-      tell(view.ids(), view.listed(), view.ids().contains(added) ? added : NOBODY);
+      notifyVertx(view.ids(), view.listed(), view.ids().contains(added) ? added : NO_NODE);
       if (view.orphans().isEmpty() || failOver()) {
         return;
       }
@@ -88,14 +88,14 @@ final class Failovers implements NodeListener {
         () -> {
           retry.cancel();
           retry =
-              loop.scheduler().after(pauseMillis, () -> nodes.inTurn(() -> update(NOBODY, next)));
+              loop.scheduler().after(pauseMillis, () -> nodes.inTurn(() -> update(NO_NODE, next)));
         });
   }
 
-  private void tell(List<String> ids, List<Stored> entries, String added) {
+  private void notifyVertx(List<String> ids, List<Stored> entries, String added) {
     Runnable event =
-        added.equals(NOBODY) ? () -> vertx.nodeLeft(NOBODY) : () -> vertx.nodeAdded(added);
-    nodes.showing(ids, () -> map.showing(entries, event));
+        added.equals(NO_NODE) ? () -> vertx.nodeLeft(NO_NODE) : () -> vertx.nodeAdded(added);
+    nodes.showing(ids, () -> map.withSnapshot(entries, event));
   }
 
   /** Lets Vert.x deploy the orphans for which it chooses this node; true if there are none. */
@@ -113,10 +113,10 @@ final class Failovers implements NodeListener {
                   view.orphans().stream()
                       .flatMap(each -> each.entry().verticles().stream())
                       .toList()));
-      tell(
+      notifyVertx(
           view.ids(),
           Stream.concat(view.listed().stream(), view.orphans().stream()).toList(),
-          NOBODY);
+          NO_NODE);
       return false;
     } finally {
       loop.run(verticles::endFailover);
@@ -130,7 +130,7 @@ final class Failovers implements NodeListener {
 
   /** On the loop. */
   private Future<View> view() {
-    if (verticles.isOut()) {
+    if (verticles.isCutOff()) {
       return Future.succeededFuture(new View(List.of(), List.of(), List.of()));
     }
     return verticles.whileRunning(() -> store.all().compose(this::declareDead).map(this::view));

@@ -16,13 +16,13 @@ final class FirstReadiness {
   }
 
   /** Any thread. Ends with the loop. */
-  void follow() {
+  void poll() {
     loop.call(() -> loop.onLoop(client.admin().status()))
         .onComplete(
             status -> {
               isReached = status.succeeded() && status.result().notReadyReasons().isEmpty();
               if (!isReached && !loop.isClosing()) {
-                loop.scheduler().after(SAMPLE_MILLIS, this::follow);
+                loop.scheduler().after(SAMPLE_MILLIS, this::poll);
               }
             });
   }

@@ -36,9 +36,9 @@ record HaLeftovers(HaStore store, BusProbe probe) {
   }
 
   private Future<?> requireAlive(Optional<NodeInfo> bus) {
-    return bus.map(probe::ask)
-        .orElse(Future.succeededFuture(BusProbe.Answer.NONE))
-        .expecting(BusProbe.Answer.ACCEPTS::equals);
+    return bus.map(probe::probe)
+        .orElse(Future.succeededFuture(BusProbe.PortState.NONE))
+        .expecting(BusProbe.PortState.ACCEPTS::equals);
   }
 
   private Future<Optional<NodeInfo>> eventBus(Stored node) {

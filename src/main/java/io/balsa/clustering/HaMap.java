@@ -29,7 +29,7 @@ final class HaMap extends AbstractMap<String, String> {
   }
 
   /** Runs the node listener, which sees only these entries. */
-  void showing(Collection<Stored> entries, Runnable listener) {
+  void withSnapshot(Collection<Stored> entries, Runnable listener) {
     SNAPSHOT.set(texts(entries));
     try {
       listener.run();
@@ -69,12 +69,12 @@ final class HaMap extends AbstractMap<String, String> {
   }
 
   /** A node that is cut off counts nobody for its quorum. */
-  private <T> T read(Supplier<Future<T>> work, T whileOut) {
+  private <T> T read(Supplier<Future<T>> work, T whileCutOff) {
     return BlockingMap.await(
         loop.call(
             () ->
-                verticles.isOut()
-                    ? Future.succeededFuture(whileOut)
+                verticles.isCutOff()
+                    ? Future.succeededFuture(whileCutOff)
                     : verticles.whileRunning(work)));
   }
 

@@ -47,7 +47,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
    * @param lease of its node's key; null if that is missing
    * @param notice the entry that was orphaned
    */
-  record Fate(String lease, Optional<Stored> entry, Optional<Stored> notice) {}
+  record OwnKeys(String lease, Optional<Stored> entry, Optional<Stored> notice) {}
 
   private String key(String name) {
     return keys.syncMap(MAP) + TAG + name;
@@ -134,7 +134,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
         .mapEmpty();
   }
 
-  Future<Fate> fate() {
+  Future<OwnKeys> ownKeys() {
     Txn read = new Txn();
     List.of(keys.nodes() + self, key(self), keys.haNotice(self))
         .forEach(key -> read.then(Operation.get(key)));
@@ -142,7 +142,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
         .txn(read)
         .map(
             found ->
-                new Fate(
+                new OwnKeys(
                     item(found, 0) == null ? null : item(found, 0).leaseId(),
                     stored(self, item(found, 1)),
                     stored(self, item(found, 2))));
@@ -152,15 +152,17 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
     return found.results().get(index).items().stream().findFirst().orElse(null);
   }
 
-  /** Writes the entry of a node that is back; false if it was declared dead since {@link #fate}. */
-  Future<Boolean> reinstate(HaEntry entry, Fate fate) {
+  /**
+   * Writes the entry of a node that is back; false if it was declared dead since {@link #ownKeys}.
+   */
+  Future<Boolean> reinstate(HaEntry entry, OwnKeys ownKeys) {
     String notice = keys.haNotice(self);
     return client
         .txn(
             new Txn()
                 .when(
                     Condition.modRevisionIs(
-                        notice, fate.notice().map(Stored::modRevision).orElse(0L)))
+                        notice, ownKeys.notice().map(Stored::modRevision).orElse(0L)))
                 .then(Operation.delete(notice))
                 .then(Operation.put(key(self), value(entry))))
         .map(TxnResult::succeeded);

@@ -4,7 +4,7 @@ import static io.balsa.bus.Steps.ifFailed;
 
 import io.balsa.client.core.ClientErrors;
 import io.balsa.clustering.HaEntry.Verticle;
-import io.balsa.clustering.HaStore.Fate;
+import io.balsa.clustering.HaStore.OwnKeys;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -69,7 +69,7 @@ final class HaVerticles {
   }
 
   /** Whether the node has no verticles and no quorum, because it is cut off. */
-  boolean isOut() {
+  boolean isCutOff() {
     return state == State.STOPPED || state == State.RETURNING;
   }
 
@@ -188,7 +188,7 @@ final class HaVerticles {
     if (!loop.isClosing()) {
       check();
       if (state == State.STOPPED && host.safeLease() != null) {
-        comeBack();
+        rejoin();
       }
       loop.scheduler().after(CHECK_MILLIS, this::poll);
     }
@@ -234,19 +234,19 @@ final class HaVerticles {
             ifFailed(failure -> LOG.warn("cannot undeploy verticle={}", verticle.name(), failure)));
   }
 
-  private void comeBack() {
+  private void rejoin() {
     state = State.RETURNING;
     writing
-        .transform(earlier -> store.fate())
+        .transform(earlier -> store.ownKeys())
         .compose(
-            fate -> {
-              lease = fate.lease(); // Nobody can declare the node dead while that lives.
+            ownKeys -> {
+              lease = ownKeys.lease(); // Nobody can declare the node dead while that lives.
               if (lease == null || !lease.equals(host.safeLease())) {
                 return Future.succeededFuture(false);
               }
-              stopped.removeIf(verticle -> isTaken(verticle, fate));
+              stopped.removeIf(verticle -> isTaken(verticle, ownKeys));
               inherited.clear();
-              return store.reinstate(entry(true), fate);
+              return store.reinstate(entry(true), ownKeys);
             })
         .onComplete(
             isBack -> {
@@ -257,11 +257,11 @@ final class HaVerticles {
             });
   }
 
-  private boolean isTaken(Verticle verticle, Fate fate) {
+  private boolean isTaken(Verticle verticle, OwnKeys ownKeys) {
     boolean isTaken =
-        fate.notice().filter(notice -> notice.entry().has(verticle)).isPresent()
+        ownKeys.notice().filter(notice -> notice.entry().has(verticle)).isPresent()
             || (inherited.contains(verticle)
-                && fate.entry().filter(own -> own.entry().has(verticle)).isEmpty());
+                && ownKeys.entry().filter(own -> own.entry().has(verticle)).isEmpty());
     if (isTaken) {
       LOG.info(
           "not redeploying an HA verticle that is subject to failover verticle={}",

@@ -49,7 +49,7 @@ final class Node {
   private String process;
   private NodeInfo info; // Null until the event bus has started.
   private String member; // The ID of its member; null for a client.
-  private volatile HighAvailability ha; // Null unless Vert.x has it enabled.
+  private volatile HaComponents ha; // Null unless Vert.x has it enabled.
   private Connection connection; // It and what follows are null until the store is reached.
   private InternalClient data;
   private NodeLease lease;
@@ -61,7 +61,7 @@ final class Node {
   private ExpiryLeases expiry;
   private MapQueue mapQueue;
   private BusProbe probe;
-  private Detours detours;
+  private NodeBlocklist blocklist;
   private Predecessors predecessors;
   private HaStore haStore;
 
@@ -121,7 +121,7 @@ final class Node {
     expiry = new ExpiryLeases(client);
     mapQueue = new MapQueue(loop.scheduler());
     probe = new BusProbe(loop.vertx());
-    detours = new Detours(loop.scheduler(), probe, nodes, routes);
+    blocklist = new NodeBlocklist(loop.scheduler(), probe, nodes, routes);
     predecessors = new Predecessors(loop.scheduler(), client, keys, id);
     haStore = new HaStore(data, expiry, keys, id);
   }
@@ -217,7 +217,7 @@ final class Node {
   /** Any thread, once it has joined. */
   synchronized Map<String, String> haMap(Context application) {
     if (ha == null) {
-      ha = new HighAvailability(loop, application, nodes, lease, haStore, () -> info);
+      ha = new HaComponents(loop, application, nodes, lease, haStore, () -> info);
     }
     return ha.map();
   }
@@ -249,7 +249,7 @@ final class Node {
    */
   Future<NodeInfo> info(String node) {
     if (!node.equals(id)) {
-      detours.connecting(node);
+      blocklist.connecting(node);
     }
     return nodes
         .info(node)

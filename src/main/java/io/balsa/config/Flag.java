@@ -47,7 +47,7 @@ public enum Flag {
       null,
       "HOST,...",
       "Where to find the other instances: hosts, host:port or peer URLs. A DNS name stands for all its addresses. Default: the URLs of --initial-cluster"),
-  /** {@link ManagedSettings#foundsUntilMillis}. */
+  /** {@link ManagedSettings#bootstrapUntilMillis}. */
   FOUND(
       null,
       "DATE",

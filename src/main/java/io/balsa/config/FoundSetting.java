@@ -1,7 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Text;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.membership.ManagedSettings;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Reads {@link Flag#FOUND}, the permission to found a cluster. */
 final class FoundSetting {
-  private static final String LEAD = Flag.FOUND.key() + "=";
+  private static final String EXAMPLE_PREFIX = Flag.FOUND.key() + "=";
   // YAML parsers and templates add a time of day to a date.
   private static final Pattern YEAR_FIRST =
       Pattern.compile(
@@ -26,29 +26,29 @@ final class FoundSetting {
 
   private FoundSetting() {}
 
-  /** The end of the permission, as in {@link ManagedSettings#foundsUntilMillis}. */
+  /** The end of the permission, as in {@link ManagedSettings#bootstrapUntilMillis}. */
   static long untilMillis(Setting found, Instant now) throws BadSettingException {
-    return untilMillis(found, found.value().strip(), LEAD, now);
+    return untilMillis(found, found.value().strip(), EXAMPLE_PREFIX, now);
   }
 
   /** See {@link SettingsReview#mistakes}. */
   static Optional<String> mistake(Setting found, Instant now) {
-    return tooFarAhead(found.value().strip(), LEAD, now).map(found::remark);
+    return tooFarAhead(found.value().strip(), EXAMPLE_PREFIX, now).map(found::remark);
   }
 
   /**
    * The same for a date within a setting.
    *
-   * @param lead what precedes the date in an example
+   * @param prefix what precedes the date in an example
    */
-  static long untilMillis(Setting found, String text, String lead, Instant now)
+  static long untilMillis(Setting found, String text, String prefix, Instant now)
       throws BadSettingException {
     if (text.equalsIgnoreCase("always")) {
-      return ManagedSettings.FOUNDS_ALWAYS;
+      return ManagedSettings.BOOTSTRAP_ALWAYS;
     }
-    LocalDate day = day(text).orElseThrow(() -> found.refused(formatRule(lead, now)));
+    LocalDate day = day(text).orElseThrow(() -> found.refused(formatRule(prefix, now)));
     long endMillis = day.plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli();
-    return Math.max(ManagedSettings.FOUNDS_NEVER, endMillis);
+    return Math.max(ManagedSettings.BOOTSTRAP_NEVER, endMillis);
   }
 
   /** Whether it is {@code always} or a date. */
@@ -56,26 +56,26 @@ final class FoundSetting {
     return text.equalsIgnoreCase("always") || day(text).isPresent();
   }
 
-  static String formatRule(String lead, Instant now) {
-    return "must be always, or a date as year-month-day, such as " + example(lead, now);
+  static String formatRule(String prefix, Instant now) {
+    return "must be always, or a date as year-month-day, such as " + example(prefix, now);
   }
 
   /** The mistake of a date that is too far ahead. It may be the clock that is wrong. */
-  static Optional<String> tooFarAhead(String text, String lead, Instant now) {
-    LocalDate today = RestoreOrder.dayOf(now.toEpochMilli());
+  static Optional<String> tooFarAhead(String text, String prefix, Instant now) {
+    LocalDate today = RestoreRequest.dayOf(now.toEpochMilli());
     return day(text)
-        .filter(day -> day.isAfter(today.plusDays(RestoreOrder.DAYS_AHEAD_MAX)))
+        .filter(day -> day.isAfter(today.plusDays(RestoreRequest.DAYS_AHEAD_MAX)))
         .map(
             day ->
                 Text.format(
                     "must be at most %d days ahead, so that it cannot bootstrap a second"
                         + " cluster later, but the clock said %s at the start;"
                         + " correct the clock, or else use %s",
-                    RestoreOrder.DAYS_AHEAD_MAX, today, example(lead, now)));
+                    RestoreRequest.DAYS_AHEAD_MAX, today, example(prefix, now)));
   }
 
-  private static String example(String lead, Instant now) {
-    return lead + RestoreOrder.tomorrow(now.toEpochMilli());
+  private static String example(String prefix, Instant now) {
+    return prefix + RestoreRequest.tomorrow(now.toEpochMilli());
   }
 
   private static Optional<LocalDate> day(String text) {

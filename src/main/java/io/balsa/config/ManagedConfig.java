@@ -82,7 +82,7 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
     long foundsUntilMillis =
         found.isPresent()
             ? FoundSetting.untilMillis(found.get(), now)
-            : ManagedSettings.FOUNDS_NEVER;
+            : ManagedSettings.BOOTSTRAP_NEVER;
     return new ManagedConfig(
         new ManagedSettings(
             settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
@@ -94,8 +94,8 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
             isAlone,
             voterTimeoutMillis(settings, electionMillis),
             settings.get(Flag.UPGRADE_DELAY).millis(Duration.ZERO, UPGRADE_DELAY_MAX),
-            RescueSettings.restore(settings, foundsUntilMillis, now),
-            RescueSettings.recovery(settings),
+            DisasterRecoverySettings.restore(settings, foundsUntilMillis, now),
+            DisasterRecoverySettings.recovery(settings),
             SecretSetting.source(settings).isPresent(),
             mistakes),
         seeds);

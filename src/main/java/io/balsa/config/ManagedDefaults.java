@@ -23,7 +23,7 @@ final class ManagedDefaults {
   }
 
   /** A copy of {@code given} with the defaults of this host. Blocks for name lookups. */
-  static Settings added(Settings given, ThisHost host) throws BadSettingException {
+  static Settings withDefaults(Settings given, ThisHost host) throws BadSettingException {
     ManagedDefaults defaults = new ManagedDefaults(given.copy(), host);
     defaults.add();
     return defaults.settings;

@@ -272,7 +272,7 @@ public record MemberConfig(
 
   static MemberConfig of(Settings given, ThisHost host, Instant now) throws BadSettingException {
     boolean isManaged = ManagedConfig.isChosen(given);
-    Settings settings = isManaged ? ManagedDefaults.added(given, host) : given;
+    Settings settings = isManaged ? ManagedDefaults.withDefaults(given, host) : given;
     Setting name = settings.get(Flag.NAME);
     name.name(); // Other rules quote it.
     List<Endpoint> listenClientUrls = ListenUrls.of(settings, Flag.LISTEN_CLIENT_URLS);

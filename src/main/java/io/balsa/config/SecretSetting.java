@@ -13,7 +13,7 @@ final class SecretSetting {
   private static final int CHARACTERS_MIN = 32;
   private static final int SECRETS_MAX = 8;
   private static final int FILE_BYTES_MAX = 64 << 10;
-  private static final String CURE =
+  private static final String REMEDY =
       "; make a secret with \"" + COMMAND + "\", and rotate a running cluster to it";
 
   private SecretSetting() {}
@@ -65,7 +65,7 @@ final class SecretSetting {
       String mistake =
           "a comment or other text serves as the secret, because without that "
               + (secrets.isEmpty() ? "there is none" : broken.get())
-              + CURE
+              + REMEDY
               + ", with the present text in quotes as the old secret";
       return new Secrets(former, List.of(), List.of(source.remark(mistake)), List.of());
     }
@@ -74,7 +74,7 @@ final class SecretSetting {
     for (int i = 0; i < secrets.size(); i++) {
       String which = which(secrets, i);
       SecretText.mistake(secrets.get(i))
-          .ifPresent(why -> mistakes.add(source.remark(which + " " + why + CURE)));
+          .ifPresent(why -> mistakes.add(source.remark(which + " " + why + REMEDY)));
       if (isFile && secrets.size() > 1 && secrets.get(i).startsWith("#")) {
         doubts.add(
             source.remark(which + " begins with #, but is in use: a comment needs a space in it"));

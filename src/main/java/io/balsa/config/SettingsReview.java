@@ -95,8 +95,8 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
     void restoreFrom(Instant now) throws BadSettingException {
       Optional<Setting> given = settings.given(Flag.RESTORE_FROM);
       if (given.isPresent()) {
-        backups(RescueSettings.pathOf(given.get()));
-        RescueSettings.dateMistake(given.get(), now).ifPresent(mistakes::add);
+        backups(DisasterRecoverySettings.pathOf(given.get()));
+        DisasterRecoverySettings.dateMistake(given.get(), now).ifPresent(mistakes::add);
       }
     }
 

@@ -43,8 +43,8 @@ record TlsInput(
     try {
       return TlsMaterial.read(sources);
     } catch (UnusableTlsException e) {
-      TlsInput faulty = e.isOf(sources.certificate()) ? certificate : key;
-      if (e.isOf(sources.authorities())) {
+      TlsInput faulty = e.hasSource(sources.certificate()) ? certificate : key;
+      if (e.hasSource(sources.authorities())) {
         faulty = authorities;
       }
       throw faulty.refused(

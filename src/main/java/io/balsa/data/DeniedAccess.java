@@ -12,7 +12,7 @@ public final class DeniedAccess {
   private DeniedAccess() {}
 
   /** The file to which access was denied, if that caused the failure. Does not block. */
-  public static Optional<Path> behind(Throwable failure) {
+  public static Optional<Path> deniedFile(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof AccessDeniedException denied && denied.getFile() != null) {
         return Optional.of(Path.of(denied.getFile()));
@@ -57,19 +57,20 @@ public final class DeniedAccess {
         Files.isReadable(path) && (!Files.isDirectory(path) || Files.isExecutable(path));
     String user = user();
     String owner = owner(path);
-    String cure;
+    String remedy;
     if (!path.startsWith(root)) {
-      cure = isReadable ? "create " + root + " for that user" : "give that user access to it";
+      remedy = isReadable ? "create " + root + " for that user" : "give that user access to it";
     } else if (isDeniedDespiteMode(path, owner.equals(user))) {
-      cure = "check for a read-only mount, an ACL or a security policy";
+      remedy = "check for a read-only mount, an ACL or a security policy";
     } else if (owner.equals(user)) {
-      cure = "run chmod -R u+rwX " + word(root);
+      remedy = "run chmod -R u+rwX " + shellQuoted(root);
     } else {
-      cure = Text.format("run chown -R %s %s, or run Balsa as %s", user, word(root), owner);
+      remedy =
+          Text.format("run chown -R %s %s, or run Balsa as %s", user, shellQuoted(root), owner);
     }
     return Text.format(
         "%s is %s for user %s, and belongs to %s: %s",
-        path, isReadable ? "not writable" : "unreadable", user, owner, cure);
+        path, isReadable ? "not writable" : "unreadable", user, owner, remedy);
   }
 
   private static boolean isDeniedDespiteMode(Path path, boolean isOwner) {
@@ -81,7 +82,7 @@ public final class DeniedAccess {
     }
   }
 
-  private static String word(Path path) {
+  private static String shellQuoted(Path path) {
     String text = path.toString();
     return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }

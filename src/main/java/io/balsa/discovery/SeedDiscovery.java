@@ -127,7 +127,7 @@ public final class SeedDiscovery implements Discovery {
     private final Endpoint url;
     private final boolean isAddress;
     private List<Sighting> sightings;
-    private boolean isLooking;
+    private boolean isResolving;
     private long startedNanos;
 
     Seed(Endpoint url) {
@@ -142,24 +142,25 @@ public final class SeedDiscovery implements Discovery {
     }
 
     synchronized boolean isUnresolved() {
-      return sightings.isEmpty() || (isLooking && nanos.getAsLong() - startedNanos > OVERDUE_NANOS);
+      return sightings.isEmpty()
+          || (isResolving && nanos.getAsLong() - startedNanos > OVERDUE_NANOS);
     }
 
     synchronized void refresh() {
       long now = nanos.getAsLong();
-      if (isAddress || isClosed || isLooking || now - startedNanos < REFRESH_NANOS) {
+      if (isAddress || isClosed || isResolving || now - startedNanos < REFRESH_NANOS) {
         return;
       }
-      isLooking = true;
+      isResolving = true;
       startedNanos = now;
       try {
-        threads.execute(this::look);
+        threads.execute(this::resolve);
       } catch (RejectedExecutionException e) { // Vert.x is closing.
-        isLooking = false;
+        isResolving = false;
       }
     }
 
-    private void look() {
+    private void resolve() {
       List<Sighting> found = List.of();
       try {
         found = sightingsOf(url, resolver.addresses(url.host()));
@@ -172,7 +173,7 @@ public final class SeedDiscovery implements Discovery {
 
     private synchronized void finish(List<Sighting> found) {
       sightings = found;
-      isLooking = false;
+      isResolving = false;
     }
   }
 }

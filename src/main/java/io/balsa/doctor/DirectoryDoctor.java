@@ -118,7 +118,7 @@ public final class DirectoryDoctor {
       steps.add(Step.todo("Stop " + member.label()));
     }
     steps.addAll(
-        Rejoining.replace(
+        RejoinSteps.replace(
             cluster, commands, member, facts.hasData() ? List.of(facts.path()) : List.of()));
     return steps;
   }
@@ -236,7 +236,8 @@ public final class DirectoryDoctor {
     steps.add(Step.todo("If the cluster no longer needs it, no action is required"));
     steps.add(Step.todo("To add it again, with its peer URL in place of PEER-URL:"));
     steps.addAll(
-        Rejoining.join(cluster, commands.besides(cluster, own.id()), again, List.of(facts.path())));
+        RejoinSteps.join(
+            cluster, commands.atOtherMember(cluster, own.id()), again, List.of(facts.path())));
     return warning(
         CERTAIN,
         "removed",

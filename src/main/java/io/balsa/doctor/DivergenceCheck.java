@@ -112,7 +112,7 @@ final class DivergenceCheck {
     String dataDir = facts.report(member).map(Report::dataDir).orElse("DATA-DIR");
     List<Step> steps = new ArrayList<>();
     steps.add(Step.todo("Stop " + member.label()));
-    steps.addAll(Rejoining.replace(facts, tools, member, List.of(dataDir)));
+    steps.addAll(RejoinSteps.replace(facts, tools, member, List.of(dataDir)));
     return new Finding(
         CRITICAL,
         CERTAIN,

@@ -49,7 +49,7 @@ final class ForeignChecks {
                 clusters.size(),
                 clusters.stream().map(ForeignChecks::describe).collect(Collectors.joining("; ")),
                 isFoundedTwice ? FOUNDED_TWICE : ""),
-            cure(facts, isFoundedTwice)));
+            remedy(facts, isFoundedTwice)));
   }
 
   /** Only one of the clusters has answered. */
@@ -77,7 +77,7 @@ final class ForeignChecks {
     steps.add(
         Step.todo(
             "If you have just stopped it, check again in 30 s. Otherwise compare the clusters: diagnose again, with members of both as endpoints"));
-    steps.addAll(cure(facts, isFoundedTwice));
+    steps.addAll(remedy(facts, isFoundedTwice));
     return List.of(
         new Finding(
             isFoundedTwice ? CRITICAL : SilenceChecks.severity(facts),
@@ -105,7 +105,7 @@ final class ForeignChecks {
   }
 
   /** No step is a command: only a person knows which writes may be lost. */
-  private static List<Step> cure(ClusterFacts facts, boolean isFoundedTwice) {
+  private static List<Step> remedy(ClusterFacts facts, boolean isFoundedTwice) {
     List<Step> steps = new ArrayList<>();
     if (!isFoundedTwice) {
       steps.add(
@@ -131,7 +131,7 @@ final class ForeignChecks {
     }
     Stream.of(
             "Add each stopped member as a new one: remove it if it is listed, then add it as a learner",
-            "Start it with " + Rejoining.AS_EXISTING + ", and promote it")
+            "Start it with " + RejoinSteps.AS_EXISTING + ", and promote it")
         .map(Step::todo)
         .forEach(steps::add);
     return steps;
@@ -171,7 +171,7 @@ final class ForeignChecks {
     }
     // After a cure, a new member has the name of a foreign one that is still reported.
     boolean areConnected = isConnected(one, other) || isConnected(other, one);
-    return !areConnected && (hasMet(one, other) || hasMet(other, one));
+    return !areConnected && (reportsAsForeign(one, other) || reportsAsForeign(other, one));
   }
 
   private static boolean areInContact(List<Report> one, List<Report> other) {
@@ -180,16 +180,19 @@ final class ForeignChecks {
             .anyMatch(
                 first ->
                     other.stream()
-                        .anyMatch(second -> hasMet(first, second) || hasMet(second, first)));
+                        .anyMatch(
+                            second ->
+                                reportsAsForeign(first, second)
+                                    || reportsAsForeign(second, first)));
   }
 
   /** Members of earlier releases report no foreign members, only the refusals that they get. */
-  private static boolean hasMet(Report report, Report stranger) {
-    return report.foreign().contains(new Foreign(stranger.peerClusterId(), stranger.name()))
-        || (!report.peerClusterId().equals(stranger.peerClusterId())
+  private static boolean reportsAsForeign(Report report, Report candidate) {
+    return report.foreign().contains(new Foreign(candidate.peerClusterId(), candidate.name()))
+        || (!report.peerClusterId().equals(candidate.peerClusterId())
             && report.links().stream()
                 .anyMatch(
-                    link -> isRefused(link) && link.trouble().contains(stranger.peerClusterId())));
+                    link -> isRefused(link) && link.trouble().contains(candidate.peerClusterId())));
   }
 
   private static boolean isConnected(Report from, Report to) {

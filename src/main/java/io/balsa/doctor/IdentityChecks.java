@@ -45,7 +45,7 @@ final class IdentityChecks {
         .ifPresent(
             member ->
                 steps.addAll(
-                    Rejoining.replace(
+                    RejoinSteps.replace(
                         facts, tools, member, same.stream().map(Report::dataDir).toList())));
     return new Finding(
         CRITICAL,

@@ -104,7 +104,7 @@ final class MajorityCheck {
     for (Member member : voters) {
       if (!member.id().equals(furthest.id())) {
         steps.add(Step.todo(Text.format("Move the data directory of %s aside", member.label())));
-        steps.addAll(Rejoining.join(facts, tools.at(furthest.url()), member, List.of()));
+        steps.addAll(RejoinSteps.join(facts, tools.at(furthest.url()), member, List.of()));
       }
     }
     return steps;

@@ -134,7 +134,7 @@ final class SilenceChecks {
           List.of(
               Step.todo(
                   Text.format(
-                      "Start %s with %s. Or, if it is not needed:", name, Rejoining.AS_EXISTING)),
+                      "Start %s with %s. Or, if it is not needed:", name, RejoinSteps.AS_EXISTING)),
               tools.remove(member)));
     }
     String reason = facts.silence(member);

@@ -16,7 +16,7 @@ public sealed interface Tools permits Commands, JavaCalls {
   Tools at(String url);
 
   /** The same tools, directed at a member that answers and is not this one, best the leader. */
-  default Tools besides(ClusterFacts facts, String member) {
+  default Tools atOtherMember(ClusterFacts facts, String member) {
     Comparator<Report> isLeader =
         Comparator.comparing(report -> report.leader().equals(report.id()));
     return facts.reports().stream()

@@ -33,10 +33,10 @@ public record Lineage(List<Lineage.Link> links) {
       long revision,
       long index,
       long beganMillis,
-      Optional<RestoreOrder> restore,
-      Optional<RecoveryOrder> recovery) {
-    public boolean wasOrderedBy(RestoreOrder order) {
-      return restore.filter(order::isSame).isPresent();
+      Optional<RestoreRequest> restore,
+      Optional<RecoveryRequest> recovery) {
+    public boolean wasRequestedBy(RestoreRequest request) {
+      return restore.filter(request::isSame).isPresent();
     }
   }
 
@@ -73,8 +73,8 @@ public record Lineage(List<Lineage.Link> links) {
       writer.fixed64(link.predecessor()).fixed64(link.revision());
       writer.fixed64(link.index()).fixed64(link.beganMillis());
       writer.bool(link.restore().isPresent());
-      link.restore().ifPresent(order -> order.encode(writer));
-      writer.text(link.recovery().map(RecoveryOrder::toString).orElse(""));
+      link.restore().ifPresent(request -> request.encode(writer));
+      writer.text(link.recovery().map(RecoveryRequest::toString).orElse(""));
     }
   }
 
@@ -87,8 +87,8 @@ public record Lineage(List<Lineage.Link> links) {
               reader.fixed64(),
               reader.fixed64(),
               reader.fixed64(),
-              reader.bool() ? Optional.of(RestoreOrder.decode(reader)) : Optional.empty(),
-              RecoveryOrder.parse(reader.text())));
+              reader.bool() ? Optional.of(RestoreRequest.decode(reader)) : Optional.empty(),
+              RecoveryRequest.parse(reader.text())));
     }
     return new Lineage(links);
   }

@@ -31,7 +31,7 @@ public record LogSummary(
   }
 
   /** Whether it may have writes that a successor did not take over. */
-  public boolean goesBeyond(Lineage.Link successor) {
+  public boolean mayHaveWritesAfter(Lineage.Link successor) {
     return revision > successor.revision() || pendingIndex > successor.index();
   }
 

@@ -77,7 +77,7 @@ public sealed interface PeerInput {
       boolean isLed,
       boolean hadLeader,
       EntryId last,
-      Optional<RecoveryOrder> order,
+      Optional<RecoveryRequest> order,
       Optional<LogSummary> log,
       Optional<ServiceRecord> service)
       implements PeerInput {

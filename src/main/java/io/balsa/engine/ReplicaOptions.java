@@ -1,9 +1,9 @@
 package io.balsa.engine;
 
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Checks;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.mvcc.Effort;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public final class ReplicaOptions {
 
   public MemoryBudget budget = new MemoryBudget(2L << 30);
 
-  public Bookings bookings = new Bookings(); // Of the APIs.
+  public ApiMemoryUsage apiMemoryUsage = new ApiMemoryUsage(); // Of the APIs.
   public int release = ClusterVersion.LATEST; // The highest cluster version that it reports.
 
   public boolean peerUrlsChanged = true; // Whether those of self replace the ones in the log.
@@ -27,7 +27,8 @@ public final class ReplicaOptions {
 
   public Optional<ManagedSettings> managed = Optional.empty(); // Empty in manual mode.
   public Optional<ServiceRecord> service = Optional.empty(); // As earlier runs have kept it.
-  public Archive archive = Archive.NONE; // Of backup-dir, if the history has yet to begin.
+  public BackupListing backupListing =
+      BackupListing.NONE; // Of backup-dir, if the history has yet to begin.
   public MachineCode machines = MachineCode.NONE;
   public long machineTimeoutMillis =
       5_000; // A command, timer or query that runs longer is refused.
@@ -139,9 +140,9 @@ public final class ReplicaOptions {
   }
 
   /** Sets what a managed member has found at its start. */
-  public ReplicaOptions withPast(Optional<ServiceRecord> kept, Archive backups) {
+  public ReplicaOptions withPast(Optional<ServiceRecord> kept, BackupListing backups) {
     service = kept;
-    archive = backups;
+    backupListing = backups;
     return this;
   }
 
@@ -192,8 +193,8 @@ public final class ReplicaOptions {
   }
 
   /** With the accounts that the status adds to its own. */
-  public ReplicaOptions withBookings(Bookings ofApis) {
-    bookings = ofApis;
+  public ReplicaOptions withBookings(ApiMemoryUsage ofApis) {
+    apiMemoryUsage = ofApis;
     return this;
   }
 }

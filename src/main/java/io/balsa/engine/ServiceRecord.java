@@ -10,29 +10,29 @@ import java.util.Optional;
  * What a managed member remembers of the last time that it had a leader, which its log cannot tell.
  * It decides whether the member may give its data up for a successor's.
  *
- * @param order that its settings had then
+ * @param restore that its settings had then
  * @param wroteMillis no client's write was applied after this time of day
  * @param recovery the setting "recover" at that time, which is the empty text for none. Absent from
  *     a record of 0.6.0
  */
 public record ServiceRecord(
-    Optional<RestoreOrder> order, long wroteMillis, Optional<String> recovery) {
+    Optional<RestoreRequest> restore, long wroteMillis, Optional<String> recovery) {
   /** The scratch file that keeps it. */
   public static final String FILE = "service";
 
   /** Returns the stored form of the setting {@code recover}. */
-  public static Optional<String> recoveryOf(Optional<RecoveryOrder> setting) {
-    return Optional.of(setting.map(RecoveryOrder::toString).orElse(""));
+  public static Optional<String> recoveryOf(Optional<RecoveryRequest> setting) {
+    return Optional.of(setting.map(RecoveryRequest::toString).orElse(""));
   }
 
   /** Returns whether the member is known not to have had this value while it had a leader. */
-  public boolean lacks(RecoveryOrder value) {
+  public boolean lacks(RecoveryRequest value) {
     return recovery.isPresent() && !recovery.get().equals(value.toString());
   }
 
   public Bytes encode() {
-    ByteWriter writer = new ByteWriter(64).fixed64(wroteMillis).bool(order.isPresent());
-    order.ifPresent(it -> it.encode(writer));
+    ByteWriter writer = new ByteWriter(64).fixed64(wroteMillis).bool(restore.isPresent());
+    restore.ifPresent(it -> it.encode(writer));
     recovery.ifPresent(writer::text);
     return writer.toBytes();
   }
@@ -41,7 +41,7 @@ public record ServiceRecord(
     ByteReader reader = new ByteReader(bytes);
     long wroteMillis = reader.fixed64();
     return new ServiceRecord(
-        reader.bool() ? Optional.of(RestoreOrder.decode(reader)) : Optional.empty(),
+        reader.bool() ? Optional.of(RestoreRequest.decode(reader)) : Optional.empty(),
         wroteMillis,
         reader.remaining() > 0 ? Optional.of(reader.text()) : Optional.empty());
   }

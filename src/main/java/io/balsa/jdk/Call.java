@@ -7,7 +7,7 @@ import io.balsa.client.core.CallSite;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.config.BadSettingException;
 import io.balsa.watchdog.ErrorTrap;
-import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.HeapMonitor;
 import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -240,7 +240,7 @@ final class Call<T> {
   private final class Sent implements Loop.Timed {
     private final Consumer<Throwable> fail;
     private final long sentNanos = System.nanoTime();
-    private final int shortages = Heap.shortages();
+    private final int shortages = HeapMonitor.shortages();
     // The grace counts from here, since a full GC pauses the event loop too. Of the watchdog.
     private long foundOverdueNanos;
     private boolean isOverdue;
@@ -268,7 +268,7 @@ final class Call<T> {
       }
       if (loop.isStalled()) {
         timeOut(nanos, "an event loop does not respond");
-      } else if (shortages != Heap.shortages() && now - foundOverdueNanos > GRACE_NANOS) {
+      } else if (shortages != HeapMonitor.shortages() && now - foundOverdueNanos > GRACE_NANOS) {
         timeOut(nanos, "the heap was full meanwhile");
       }
       return OVERDUE_LOOK_NANOS;

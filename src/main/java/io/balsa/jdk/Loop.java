@@ -9,7 +9,7 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.scope.Shutdown;
 import io.balsa.client.spi.InternalClient;
-import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.HeapMonitor;
 import io.balsa.watchdog.OwnVertx;
 import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Future;
@@ -52,7 +52,7 @@ final class Loop {
   private volatile String lossReason; // Null unless an error has ended it.
   private volatile CompletableFuture<Void> idleEnd = CompletableFuture.completedFuture(null);
   private volatile boolean isProbing;
-  private int shortages = Heap.look(); // This and the next are the watchdog's.
+  private int shortages = HeapMonitor.poll(); // This and the next are the watchdog's.
   private long probeNanos;
 
   /** A close hook that the watchdog also checks. */
@@ -168,11 +168,11 @@ final class Loop {
     if (client == null || isClosed()) {
       return;
     }
-    if (shortages != Heap.shortages()) {
+    if (shortages != HeapMonitor.shortages()) {
       isProbing = true;
       probeNanos = Watchdog.awakeNanos();
       run(() -> client.admin().status().onComplete(any -> isProbing = false));
-      shortages = Heap.shortages();
+      shortages = HeapMonitor.shortages();
     } else if (isProbing && own.isStalled()) { // The probe may be waiting for its turn.
       probeNanos = Watchdog.awakeNanos();
     } else if (isProbing

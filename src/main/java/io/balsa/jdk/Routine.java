@@ -2,7 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
-import io.balsa.client.scope.Rounds;
+import io.balsa.client.scope.RoutineLoop;
 import io.balsa.client.scope.ScopedCalls;
 import io.vertx.core.Future;
 import java.util.Set;
@@ -34,7 +34,7 @@ public class Routine implements AutoCloseable {
   private volatile boolean isClosed;
 
   // These two are confined to the loop. A suspension ends the rounds, and resuming starts new ones.
-  private Rounds rounds;
+  private RoutineLoop routineLoop;
   private boolean isSuspending;
 
   /** The function is called on the loop, each time that the routine starts or resumes. */
@@ -75,12 +75,12 @@ public class Routine implements AutoCloseable {
   }
 
   private void startIfAllowed() {
-    if (rounds != null || isClosed || groups.stream().anyMatch(RoutineGroup::isSuspended)) {
+    if (routineLoop != null || isClosed || groups.stream().anyMatch(RoutineGroup::isSuspended)) {
       return;
     }
     try {
-      rounds = (Rounds) start.apply(thread);
-      rounds.ended().onComplete(none -> loop.run(this::afterRounds));
+      routineLoop = (RoutineLoop) start.apply(thread);
+      routineLoop.ended().onComplete(none -> loop.run(this::afterRounds));
     } catch (BalsaException e) {
       LOG.warn("routine not started reason=\"{}\"", e.getMessage());
       markClosed();
@@ -88,7 +88,7 @@ public class Routine implements AutoCloseable {
   }
 
   private void afterRounds() {
-    rounds = null;
+    routineLoop = null;
     if (isSuspending) {
       isSuspending = false;
       startIfAllowed();
@@ -102,15 +102,15 @@ public class Routine implements AutoCloseable {
     boolean isCalledByWork = thread.isCurrent();
     return loop.releaseAfterWork(
         () -> {
-          if (rounds == null) {
+          if (routineLoop == null) {
             return Future.succeededFuture();
           }
           isSuspending = true;
           if (isCalledByWork) { // An interrupt would cut short the shutdown that the work performs.
-            rounds.stopAfterRound();
+            routineLoop.stopAfterRound();
             return Future.succeededFuture();
           }
-          return rounds.stopWork();
+          return routineLoop.stopWork();
         });
   }
 
@@ -140,7 +140,8 @@ public class Routine implements AutoCloseable {
     if (isJvmExiting()) {
       loop.withShutdown(shutdown -> shutdown.begin(Runtime.getRuntime()));
     }
-    return loop.releaseAfterWork(() -> rounds == null ? Future.succeededFuture() : rounds.close());
+    return loop.releaseAfterWork(
+        () -> routineLoop == null ? Future.succeededFuture() : routineLoop.close());
   }
 
   private void markClosed() {

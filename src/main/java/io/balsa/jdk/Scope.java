@@ -72,7 +72,7 @@ public class Scope {
    */
   public boolean isCancelled() {
     if (loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0) {
-      scope.tell();
+      scope.markCancellationObserved();
     }
     return scope.isCancelled();
   }
@@ -106,14 +106,14 @@ public class Scope {
     } finally {
       own.scope.call().leaveThread();
       if (own.latch.getCount() == 0 && (own.isListening || !hasReturned)) {
-        own.scope.tell();
+        own.scope.markCancellationObserved();
       }
     }
   }
 
   /** The work has consumed the interrupt that cancelled it. */
   void noteInterrupt() {
-    scope.tell();
+    scope.markCancellationObserved();
   }
 
   /** Runs a quick action on the loop when it is cancelled; at once if it is. */

@@ -81,7 +81,7 @@ abstract class JsonType {
           raw,
           raw.getName()
               + " is not supported: "
-              + KotlinTypes.cure(raw).orElse("use a record, or a Codec of your own"));
+              + KotlinTypes.advice(raw).orElse("use a record, or a Codec of your own"));
     }
 
     Unsupported(Class<?> raw, String reason) {

@@ -18,7 +18,7 @@ final class KotlinTypes {
   }
 
   /** The cure for an unsupported type; empty if Kotlin did not compile it. */
-  static Optional<String> cure(Class<?> type) {
+  static Optional<String> advice(Class<?> type) {
     if (type.getName().equals("kotlin.Unit")) {
       return Optional.of("declare the result as Void, and return null");
     }

@@ -2,9 +2,9 @@ package io.balsa.member;
 
 import io.balsa.backupstore.BackupStores;
 import io.balsa.backupstore.BackupThreads;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.backup.Progress;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.engine.membership.BackupSelection;
 import io.balsa.engine.membership.BackupView;
@@ -34,14 +34,15 @@ final class BackupLookup implements BackupView {
   private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
   // An instance may wait for days.
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final Archive HUNG = Archive.unreadable("", "backup-dir does not respond");
+  private static final BackupListing HUNG =
+      BackupListing.unreadable("", "backup-dir does not respond");
 
   private final Context context;
   private final LongSupplier nanos;
-  private final Optional<RestoreOrder> order;
-  private final Supplier<Archive> list;
-  private final Function<Archive, BackupOffer> select;
-  private final Task<Archive> listing = new Task<>();
+  private final Optional<RestoreRequest> request;
+  private final Supplier<BackupListing> list;
+  private final Function<BackupListing, BackupOffer> select;
+  private final Task<BackupListing> listing = new Task<>();
   private final Task<BackupOffer> selection = new Task<>();
 
   /**
@@ -53,12 +54,12 @@ final class BackupLookup implements BackupView {
   BackupLookup(
       Context context,
       LongSupplier nanos,
-      Optional<RestoreOrder> order,
-      Supplier<Archive> list,
-      Function<Runnable, Function<Archive, BackupOffer>> selector) {
+      Optional<RestoreRequest> request,
+      Supplier<BackupListing> list,
+      Function<Runnable, Function<BackupListing, BackupOffer>> selector) {
     this.context = context;
     this.nanos = nanos;
-    this.order = order;
+    this.request = request;
     this.list = list;
     this.select = selector.apply(selection::noteProgress);
   }
@@ -76,8 +77,8 @@ final class BackupLookup implements BackupView {
             member
                 .config()
                 .backups()
-                .map(config -> scheduled.archive(config.location()))
-                .orElse(Archive.NONE),
+                .map(config -> scheduled.backupListing(config.location()))
+                .orElse(BackupListing.NONE),
         progress -> {
           BackupSource requested =
               new BackupSource(
@@ -98,15 +99,15 @@ final class BackupLookup implements BackupView {
   }
 
   @Override
-  public Optional<Archive> archive() {
+  public Optional<BackupListing> backupListing() {
     listing.repeat(
-        list, failure -> Archive.unreadable("", "backup-dir cannot be read: " + failure));
+        list, failure -> BackupListing.unreadable("", "backup-dir cannot be read: " + failure));
     return listing.isHung() ? Optional.of(HUNG) : listing.result;
   }
 
   @Override
   public Optional<BackupOffer> offer() {
-    archive()
+    backupListing()
         .ifPresent(
             own ->
                 selection.repeat(
@@ -116,34 +117,36 @@ final class BackupLookup implements BackupView {
                             BackupOffer.State.UNUSABLE, "the backup cannot be read: " + failure)));
     return selection.isHung()
         ? Optional.of(
-            notReady(BackupOffer.State.CHECKING, order.orElseThrow().path() + " does not respond"))
+            notReady(
+                BackupOffer.State.CHECKING, request.orElseThrow().path() + " does not respond"))
         : selection.result;
   }
 
   private BackupOffer notReady(BackupOffer.State state, String why) {
-    return BackupOffer.notReady(state, why).under(BackupOffer.Terms.of(order.orElseThrow(), true));
+    return BackupOffer.notReady(state, why)
+        .withRanking(BackupOffer.RankingInfo.of(request.orElseThrow(), true));
   }
 
   /**
    * Returns the backups above which a new cluster must begin its revisions. It waits only briefly,
    * and never fails.
    *
-   * @param isFounding whether this start has founded an empty cluster
+   * @param isBootstrap whether this start has founded an empty cluster
    */
-  Future<Archive> earlierBackups(boolean isFounding, boolean isBucket) {
-    Archive known = archive().orElse(HUNG);
+  Future<BackupListing> earlierBackups(boolean isBootstrap, boolean isBucket) {
+    BackupListing known = backupListing().orElse(HUNG);
     return listing
         .running
         .timeout(
-            isFounding && isBucket ? COLD_BUCKET_MILLIS_MAX : START_MILLIS_MAX,
+            isBootstrap && isBucket ? COLD_BUCKET_MILLIS_MAX : START_MILLIS_MAX,
             TimeUnit.MILLISECONDS)
         .otherwise(known)
         .andThen(
             found ->
                 found
                     .result()
-                    .foundingWarning()
-                    .filter(any -> isFounding)
+                    .bootstrapWarning()
+                    .filter(any -> isBootstrap)
                     .ifPresent(text -> LOG.warn("{}", text)));
   }
 

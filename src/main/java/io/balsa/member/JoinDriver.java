@@ -3,14 +3,14 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.discovery.Discovery;
-import io.balsa.engine.disk.KeptGrants;
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.JoinGrantStore;
+import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.membership.Candidate;
+import io.balsa.engine.membership.DiscoveryResult;
 import io.balsa.engine.membership.JoinGrants;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.Sight;
 import io.balsa.net.ForeignText;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.balsa.verticle.peer.PeerPort;
@@ -43,8 +43,8 @@ final class JoinDriver {
   private final Joining joining;
   private final Promise<JoinStep> last = Promise.promise();
   private volatile JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
-  private Supplier<Future<?>> beforeAsking = Future::succeededFuture;
-  private MembershipNotes notes; // Null unless it shows candidates.
+  private Supplier<Future<?>> beforeProbing = Future::succeededFuture;
+  private MembershipFiles notes; // Null unless it shows candidates.
   private Consumer<String> waiting = line -> {};
   private volatile Optional<Candidate> shown = Optional.empty();
   private Future<PeerPort> port; // Null unless it was opened.
@@ -68,11 +68,11 @@ final class JoinDriver {
   }
 
   /** For a process without a transport: answers on its peer port while it asks others. */
-  JoinDriver answering(Optional<KeptGrants> grants) {
+  JoinDriver answering(Optional<JoinGrantStore> grants) {
     if (!member.config().hasPeerUrl()) {
       return this;
     }
-    beforeAsking =
+    beforeProbing =
         () -> {
           if (port == null) {
             port =
@@ -90,13 +90,13 @@ final class JoinDriver {
    *
    * @param waiting gets the newest reason in each round, with the port open; empty before the first
    */
-  JoinDriver asCandidate(MembershipNotes notes, Consumer<String> waiting) {
+  JoinDriver asCandidate(MembershipFiles notes, Consumer<String> waiting) {
     this.notes = notes;
     this.waiting = waiting;
     return this;
   }
 
-  /** Returns the last step, which is not an {@link JoinStep.Ask}. */
+  /** Returns the last step, which is not an {@link JoinStep.ProbeRound}. */
   Future<JoinStep> run() {
     next(Map.of());
     return last.future().eventually(this::closePort);
@@ -118,11 +118,11 @@ final class JoinDriver {
       return;
     }
     Future.succeededFuture() // What is thrown must not be lost in a timer.
-        .map(none -> joining.next(answers, sight(), System.nanoTime()))
+        .map(none -> joining.next(answers, discover(), System.nanoTime()))
         .compose(
             step -> {
-              if (step instanceof JoinStep.Ask ask) {
-                return ask(ask).andThen(ifSucceeded(this::next));
+              if (step instanceof JoinStep.ProbeRound probe) {
+                return probe(probe).andThen(ifSucceeded(this::next));
               }
               last.tryComplete(step);
               return Future.succeededFuture();
@@ -130,26 +130,26 @@ final class JoinDriver {
         .onFailure(last::tryFail);
   }
 
-  private Sight sight() {
-    if (discovery == null || !joining.needsSight(System.nanoTime())) {
-      return Sight.NONE;
+  private DiscoveryResult discover() {
+    if (discovery == null || !joining.needsDiscovery(System.nanoTime())) {
+      return DiscoveryResult.NONE;
     }
-    return new Sight(
+    return new DiscoveryResult(
         discovery.sightings().stream()
-            .map(each -> new Sight.Peer(each.name(), each.peerUrls()))
+            .map(each -> new DiscoveryResult.Peer(each.name(), each.peerUrls()))
             .toList(),
         discovery.failure().orElse(""),
         discovery.isFailureTransient());
   }
 
-  private Future<Map<String, PeerAnswer>> ask(JoinStep.Ask ask) {
-    granting = ask.granting();
-    log(ask.waitingFor(), ask.needsOperator());
-    return keep(ask.conflict())
-        .compose(kept -> show(ask.candidate()))
-        .compose(kept -> unlessOver(() -> beforeAsking.get().mapEmpty()))
-        .compose(open -> unlessOver(() -> pause(ask)))
-        .compose(paused -> unlessOver(() -> askAll(ask)));
+  private Future<Map<String, PeerAnswer>> probe(JoinStep.ProbeRound probe) {
+    granting = probe.granting();
+    log(probe.waitingFor(), probe.needsOperator());
+    return keep(probe.conflict())
+        .compose(kept -> show(probe.candidate()))
+        .compose(kept -> unlessOver(() -> beforeProbing.get().mapEmpty()))
+        .compose(open -> unlessOver(() -> pause(probe)))
+        .compose(paused -> unlessOver(() -> probeAll(probe)));
   }
 
   private <T> Future<T> unlessOver(Supplier<Future<T>> step) {
@@ -163,7 +163,7 @@ final class JoinDriver {
     keptConflict = conflict;
     return vertx.executeBlocking(
         () -> {
-          notes.keepConflict(conflict);
+          notes.storeConflict(conflict);
           return null;
         });
   }
@@ -175,28 +175,28 @@ final class JoinDriver {
     return vertx.executeBlocking(
         () -> {
           if (candidate.isPresent()) {
-            notes.keep(candidate.get());
+            notes.store(candidate.get());
           }
           shown = candidate;
           return null;
         });
   }
 
-  private Future<Void> pause(JoinStep.Ask ask) {
+  private Future<Void> pause(JoinStep.ProbeRound probe) {
     waiting.accept(ForeignText.of(logged));
-    return vertx.timer(Math.max(1, ask.pauseMillis()));
+    return vertx.timer(Math.max(1, probe.pauseMillis()));
   }
 
-  private Future<Map<String, PeerAnswer>> askAll(JoinStep.Ask ask) {
-    PeerDirectory peers = new PeerDirectory(vertx, tls.peer(), ask.timeoutMillis());
-    List<Future<PeerAnswer>> asked =
-        ask.urls().stream().map(url -> peers.ask(url, ask.question())).toList();
-    return Future.all(asked)
+  private Future<Map<String, PeerAnswer>> probeAll(JoinStep.ProbeRound probe) {
+    PeerDirectory peers = new PeerDirectory(vertx, tls.peer(), probe.timeoutMillis());
+    List<Future<PeerAnswer>> pending =
+        probe.urls().stream().map(url -> peers.ask(url, probe.question())).toList();
+    return Future.all(pending)
         .map(
             done -> {
               Map<String, PeerAnswer> answers = new LinkedHashMap<>();
-              for (int i = 0; i < asked.size(); i++) {
-                answers.put(ask.urls().get(i), asked.get(i).result());
+              for (int i = 0; i < pending.size(); i++) {
+                answers.put(probe.urls().get(i), pending.get(i).result());
               }
               LOG.debug("asked peers answers={}", ForeignText.of(answers.toString()));
               return answers;

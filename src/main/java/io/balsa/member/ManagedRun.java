@@ -2,18 +2,18 @@ package io.balsa.member;
 
 import static io.balsa.bus.Steps.ifSucceeded;
 
-import io.balsa.backup.LastBackup;
+import io.balsa.backup.ShutdownBackup;
 import io.balsa.bus.Addresses;
 import io.balsa.config.BackupConfig;
-import io.balsa.engine.disk.Healings;
 import io.balsa.engine.disk.ManagedDirectory;
+import io.balsa.engine.disk.RejoinLimiter;
 import io.balsa.engine.life.Failure;
 import io.balsa.engine.life.LifeCycle;
 import io.balsa.engine.life.Run;
 import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.JoinReason;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
-import io.balsa.engine.membership.Newcomer;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.state.StateMachine;
@@ -37,26 +37,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the steps of one {@link Run} with files, sockets and verticles, on the context. */
-final class ManagedRun implements Run, Incarnation.Events {
+final class ManagedRun implements Run, MemberRuntime.Events {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedRun.class);
 
   private final MemberContext member;
   private final ContextInternal context;
   private final Addresses engine;
-  private final Healings healings;
+  private final RejoinLimiter rejoinLimiter;
   private final LifeCycle cycle;
   private final Consumer<Runnable> reports;
   private final Promise<Void> aborted; // Fails to end all questions, and long work on files.
   private final Promise<Void> released; // Fails if the engine's stop has failed.
-  private final Rescue rescue;
+  private final DisasterRecovery disasterRecovery;
   private final BackupLookup backups;
   private Future<?> step = Future.succeededFuture(); // The last one, which a release waits for.
   private boolean isReleasing;
   private ManagedDirectory files; // Null until the directory is taken.
   private MemberData data; // Null but from its reading until the engine starts: it is large.
-  private Optional<Discovered> discovered = Optional.empty();
-  private Optional<LastBackup> lastBackup = Optional.empty();
-  private volatile Incarnation incarnation; // Null until the engine starts.
+  private Optional<DiscoveryState> discoveryState = Optional.empty();
+  private Optional<ShutdownBackup> shutdownBackup = Optional.empty();
+  private volatile MemberRuntime runtime; // Null until the engine starts.
 
   private interface FileWork {
     void run() throws StorageException;
@@ -70,18 +70,18 @@ final class ManagedRun implements Run, Incarnation.Events {
   ManagedRun(
       MemberContext member,
       Addresses engine,
-      Healings healings,
+      RejoinLimiter rejoinLimiter,
       LifeCycle cycle,
       Consumer<Runnable> reports) {
     this.member = member;
     this.context = (ContextInternal) member.context();
     this.engine = engine;
-    this.healings = healings;
+    this.rejoinLimiter = rejoinLimiter;
     this.cycle = cycle;
     this.reports = reports;
     this.aborted = context.promise();
     this.released = context.promise();
-    this.rescue = new Rescue(member, aborted.future()::failed);
+    this.disasterRecovery = new DisasterRecovery(member, aborted.future()::failed);
     this.backups = BackupLookup.of(member, aborted.future()::failed);
   }
 
@@ -94,12 +94,12 @@ final class ManagedRun implements Run, Incarnation.Events {
             report(
                 () -> {
                   if (!isReleasing) {
-                    goOn(done, then);
+                    proceed(done, then);
                   }
                 }));
   }
 
-  private <T> void goOn(AsyncResult<T> outcome, Consumer<T> then) {
+  private <T> void proceed(AsyncResult<T> outcome, Consumer<T> then) {
     if (outcome.failed()) {
       cycle.failed(this, failure(outcome.cause()));
       return;
@@ -112,7 +112,7 @@ final class ManagedRun implements Run, Incarnation.Events {
   }
 
   private <T> Future<T> explained(Throwable failure) {
-    return files == null || incarnation != null
+    return files == null || runtime != null
         ? Future.failedFuture(failure)
         : member.explainDenial(failure);
   }
@@ -152,7 +152,7 @@ final class ManagedRun implements Run, Incarnation.Events {
 
   @Override
   public void recover(JoinStep.Recover recover, Runnable then) {
-    step(() -> rescue.recover(recover), none -> then.run());
+    step(() -> disasterRecovery.recover(recover), none -> then.run());
   }
 
   @Override
@@ -161,7 +161,7 @@ final class ManagedRun implements Run, Incarnation.Events {
         () ->
             member.openDirectory(
                 directory -> {
-                  files = new ManagedDirectory(directory, healings);
+                  files = new ManagedDirectory(directory, rejoinLimiter);
                   return Future.succeededFuture();
                 }),
         none -> then.run());
@@ -173,7 +173,7 @@ final class ManagedRun implements Run, Incarnation.Events {
   }
 
   @Override
-  public void permitHealing(String damage, Consumer<Newcomer.Damaged> then) {
+  public void permitHealing(String damage, Consumer<JoinReason.Damaged> then) {
     step(() -> blocking(() -> files.permitHealing(damage)), then);
   }
 
@@ -191,7 +191,7 @@ final class ManagedRun implements Run, Incarnation.Events {
   public void restore(JoinStep.Restore restore, Runnable then) {
     step(
         () ->
-            rescue
+            disasterRecovery
                 .restore(files.directory(), restore)
                 .compose(done -> read(restore.identity(), /* isFounding= */ false)),
         none -> then.run());
@@ -209,7 +209,7 @@ final class ManagedRun implements Run, Incarnation.Events {
     step(() -> read(identity, admitted.cluster().isEmpty()), none -> then.run());
   }
 
-  private Future<Void> read(Identity identity, boolean isFounding) {
+  private Future<Void> read(Identity identity, boolean isBootstrap) {
     return blocking(
             () ->
                 MemberData.open(
@@ -220,15 +220,15 @@ final class ManagedRun implements Run, Incarnation.Events {
                         MemberStart.ofManaged(
                             store, member.joinSettings(), values, new SecureRandom())))
         .andThen(ifSucceeded(opened -> data = opened))
-        .compose(opened -> lookBack(opened.recovery().state(), isFounding));
+        .compose(opened -> listEarlierBackups(opened.recovery().state(), isBootstrap));
   }
 
-  private Future<Void> lookBack(StateMachine state, boolean isFounding) {
+  private Future<Void> listEarlierBackups(StateMachine state, boolean isBootstrap) {
     return !state.cluster().awaitsHistory()
         ? Future.succeededFuture()
         : backups
             .earlierBackups(
-                isFounding, member.config().backups().filter(BackupConfig::isBucket).isPresent())
+                isBootstrap, member.config().backups().filter(BackupConfig::isBucket).isPresent())
             .andThen(ifSucceeded(found -> data = data.withArchive(found)))
             .mapEmpty();
   }
@@ -251,19 +251,19 @@ final class ManagedRun implements Run, Incarnation.Events {
 
   @Override
   public void resume(Identity stored, Consumer<JoinStep> then) {
-    rescue.noteUnused();
+    disasterRecovery.logIfRestoreIgnored();
     Identity named = new Identity(stored.clusterId(), stored.memberId(), member.config().name());
     step(
         () ->
             read(named, /* isFounding= */ false)
                 .compose(
                     done ->
-                        ask(
-                            Joining.ofReturning(
+                        runJoining(
+                            Joining.ofRestart(
                                 member.joinSettings(),
                                 member.managed(),
                                 data.identity(),
-                                data.start().holdings(),
+                                data.start().logState(),
                                 new SecureRandom())))
                 .compose(last -> findDiscovered().map(last)),
         then);
@@ -274,14 +274,14 @@ final class ManagedRun implements Run, Incarnation.Events {
     Recovery recovery = data.recovery();
     boolean isConverting = recovery.knowsMembers() && !recovery.state().membership().isManaged();
     return isConverting && member.config().hazelcast().isPresent()
-        ? blocking(() -> Discovered.open(files.directory()))
-            .andThen(ifSucceeded(opened -> discovered = Optional.of(opened)))
+        ? blocking(() -> DiscoveryState.open(files.directory()))
+            .andThen(ifSucceeded(opened -> discoveryState = Optional.of(opened)))
         : Future.succeededFuture();
   }
 
   @Override
-  public void enroll(Newcomer newcomer, Consumer<JoinStep> then) {
-    if (newcomer instanceof Newcomer.Replaced replaced) {
+  public void enroll(JoinReason joinReason, Consumer<JoinStep> then) {
+    if (joinReason instanceof JoinReason.Replaced replaced) {
       LOG.warn(
           "joining the cluster that has taken over; the old files stay until this instance is"
               + " admitted as a new member cluster={}",
@@ -289,18 +289,18 @@ final class ManagedRun implements Run, Incarnation.Events {
     }
     step(
         () ->
-            ask(
+            runJoining(
                 Joining.ofManaged(
                     member.joinSettings(),
                     member.managed(),
-                    newcomer,
+                    joinReason,
                     new SecureRandom(),
                     System::currentTimeMillis,
                     backups)),
         then);
   }
 
-  private Future<JoinStep> ask(Joining joining) {
+  private Future<JoinStep> runJoining(Joining joining) {
     return new JoinDriver(member, joining, aborted.future())
         .answering(Optional.empty())
         .asCandidate(files.notes(), line -> report(() -> cycle.waiting(this, line)))
@@ -308,21 +308,21 @@ final class ManagedRun implements Run, Incarnation.Events {
   }
 
   @Override
-  public void keepInTouch(Consumer<JoinStep> then) {
-    new JoinDriver(member, incarnation.lookout(backups), aborted.future())
+  public void startProbing(Consumer<JoinStep> then) {
+    new JoinDriver(member, runtime.peerProber(backups), aborted.future())
         .run()
         .onComplete(
             last ->
                 report(
                     () -> {
                       if (!aborted.future().isComplete()) {
-                        goOn(last, then);
+                        proceed(last, then);
                       }
                     }));
   }
 
   @Override
-  public void endQuestions() {
+  public void stopProbing() {
     aborted.tryFail("the member is stopping");
   }
 
@@ -331,56 +331,58 @@ final class ManagedRun implements Run, Incarnation.Events {
   @Override
   public void startEngine(Optional<ClusterDescription> cluster, Runnable then) {
     MemberData first = data;
-    incarnation = new Incarnation(member, engine, first.store(), this);
+    runtime = new MemberRuntime(member, engine, first.store(), this);
     data = null;
     step(
         () ->
-            incarnation.deploy(
-                first, discovered, () -> Future.succeededFuture(cluster.orElseThrow())),
+            runtime.deploy(
+                first, discoveryState, () -> Future.succeededFuture(cluster.orElseThrow())),
         none -> then.run());
   }
 
   Future<Void> awaitLeader() {
-    return incarnation.awaitLeader();
+    return runtime.awaitLeader();
   }
 
   /** Any thread. */
   List<PeerStats> peerStats() {
-    Incarnation running = incarnation;
+    MemberRuntime running = runtime;
     return running == null || released.future().isComplete() ? List.of() : running.peerStats();
   }
 
   @Override
   public void announceStop() {
     LOG.info("announcing the stop name={}", member.config().name());
-    incarnation.leave();
+    runtime.leave();
   }
 
   @Override
   public void beginStop() {
-    incarnation.beginStop();
+    runtime.beginStop();
   }
 
   @Override
   public void findLastBackupDue(Consumer<Boolean> then) {
-    lastBackup = member.backups().last(context, engine);
-    step(() -> lastBackup.map(LastBackup::isDue).orElse(Future.succeededFuture(false)), then);
+    shutdownBackup = member.backups().shutdownBackup(context, engine);
+    step(
+        () -> shutdownBackup.map(ShutdownBackup::isDue).orElse(Future.succeededFuture(false)),
+        then);
   }
 
   @Override
   public void leaveConsensus(Runnable then) {
-    step(incarnation::leaveConsensus, none -> then.run());
+    step(runtime::leaveConsensus, none -> then.run());
   }
 
   @Override
   public void takeLastBackup(Runnable then) {
-    step(lastBackup.orElseThrow()::take, none -> then.run());
+    step(shutdownBackup.orElseThrow()::take, none -> then.run());
   }
 
   @Override
   public void refuseCalls() {
-    if (incarnation != null) { // Its creation may have failed.
-      incarnation.refuseCalls();
+    if (runtime != null) { // Its creation may have failed.
+      runtime.refuseCalls();
     }
   }
 
@@ -390,7 +392,7 @@ final class ManagedRun implements Run, Incarnation.Events {
     step.transform(over -> close()).onComplete(released);
     Future<Void> awaited =
         hasFailed
-            ? released.future().timeout(Incarnation.FAILED_STOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+            ? released.future().timeout(MemberRuntime.FAILED_STOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
             : released.future();
     awaited.onComplete(
         done ->
@@ -403,9 +405,9 @@ final class ManagedRun implements Run, Incarnation.Events {
   }
 
   private Future<Void> close() {
-    if (incarnation != null) {
-      incarnation.beginStop();
-      return incarnation.stop();
+    if (runtime != null) {
+      runtime.beginStop();
+      return runtime.stop();
     }
     Future<Void> store = data == null ? Future.succeededFuture() : member.close(data.store());
     data = null;
@@ -428,14 +430,14 @@ final class ManagedRun implements Run, Incarnation.Events {
   }
 
   void vertxCloses() {
-    if (incarnation != null) {
-      incarnation.vertxCloses();
+    if (runtime != null) {
+      runtime.vertxCloses();
     }
   }
 
   /** Gives back what it can without an event loop. Any thread; blocks. */
   void abandon() throws InterruptedException, StorageException {
-    Incarnation running = incarnation;
+    MemberRuntime running = runtime;
     if (running != null) {
       running.abandon();
     }

@@ -3,15 +3,15 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifFailed;
 import static io.balsa.bus.Steps.ifSucceeded;
 
-import io.balsa.backup.LastBackup;
 import io.balsa.backup.ScheduledBackups;
+import io.balsa.backup.ShutdownBackup;
 import io.balsa.backupstore.BackupStores;
 import io.balsa.bus.Addresses;
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.bus.Placement;
 import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Endpoint;
 import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
@@ -49,20 +49,20 @@ import org.slf4j.LoggerFactory;
 /**
  * One member in a Vert.x, from its data directory to its client port. Any thread.
  *
- * <p>A start takes the listen addresses, starts a {@link Life} on the data directory, and opens the
- * client ports. A stop gives all of it back in the opposite order.
+ * <p>A start takes the listen addresses, starts a {@link MemberRunner} on the data directory, and
+ * opens the client ports. A stop gives all of it back in the opposite order.
  */
 public final class Member {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
   /** The longest that a last backup delays the stop of a managed member. */
-  public static final long LAST_BACKUP_MILLIS_MAX = LastBackup.MILLIS_MAX;
+  public static final long LAST_BACKUP_MILLIS_MAX = ShutdownBackup.MILLIS_MAX;
 
   // For a disk that hangs.
   private static final long ABANDON_MILLIS_MAX = 2_000;
 
   private final Vertx vertx;
-  private final Placement placement;
+  private final EventLoopPlacement eventLoopPlacement;
   private volatile MemberConfig config; // Gets its ports when the addresses are taken.
   private final Discovery discovery; // Null if the configuration lists the members.
   // Not the context of a verticle, whose thread may end before the last verticle has stopped.
@@ -76,16 +76,20 @@ public final class Member {
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
   private SeedDiscovery seeds; // Null without seeds.
-  private final Bookings bookings = new Bookings();
+  private final ApiMemoryUsage apiMemoryUsage = new ApiMemoryUsage();
   private final ScheduledBackups backups;
-  private volatile Life life; // Null until the certificates are read.
+  private volatile MemberRunner memberRunner; // Null until the certificates are read.
   private volatile ClientVerticles clients; // Null until the life has started.
   private volatile String versionWatch; // Its deployment; null if none is needed.
   private Future<Void> stopped;
 
-  private Member(Vertx vertx, Placement placement, MemberConfig config, Discovery discovery) {
+  private Member(
+      Vertx vertx,
+      EventLoopPlacement eventLoopPlacement,
+      MemberConfig config,
+      Discovery discovery) {
     this.vertx = vertx;
-    this.placement = placement;
+    this.eventLoopPlacement = eventLoopPlacement;
     this.config = config;
     this.discovery = discovery;
     this.context = vertx.getOrCreateContext();
@@ -113,7 +117,7 @@ public final class Member {
 
   /** The same where the others are discovered. */
   public static Future<Member> start(Vertx vertx, MemberConfig config, Discovery discovery) {
-    return start(vertx, Placement.besideCaller(vertx), config, discovery);
+    return start(vertx, EventLoopPlacement.onCallerLoop(vertx), config, discovery);
   }
 
   /**
@@ -122,8 +126,11 @@ public final class Member {
    * @param discovery null if the configuration lists the others
    */
   public static Future<Member> start(
-      Vertx vertx, Placement placement, MemberConfig config, Discovery discovery) {
-    return start(new Member(vertx, placement, config, discovery));
+      Vertx vertx,
+      EventLoopPlacement eventLoopPlacement,
+      MemberConfig config,
+      Discovery discovery) {
+    return start(new Member(vertx, eventLoopPlacement, config, discovery));
   }
 
   /**
@@ -186,7 +193,8 @@ public final class Member {
 
   private void vertxCloses(Completable<Void> done) {
     aborted.tryFail(vertxClosed(config));
-    Future<Void> quiet = life == null ? Future.succeededFuture() : life.vertxCloses();
+    Future<Void> quiet =
+        memberRunner == null ? Future.succeededFuture() : memberRunner.vertxCloses();
     // Once Vert.x is closed, a start could neither fail nor release its addresses and its
     // directory.
     Future.join(started.future(), quiet)
@@ -224,20 +232,20 @@ public final class Member {
               MemberContext member =
                   new MemberContext(
                       vertx,
-                      placement,
+                      eventLoopPlacement,
                       context,
                       config,
                       tls,
-                      bookings,
+                      apiMemoryUsage,
                       startDiscovery(),
                       this::warnings,
                       backups);
-              life =
+              memberRunner =
                   config.managed().isPresent()
-                      ? new ManagedLife(member, new Ending())
-                      : new ConfiguredLife(member, aborted.future(), new Ending());
-              return failingOnThrow(life::start)
-                  .compose(done -> backups.start(life.addresses()))
+                      ? new ManagedMemberRunner(member, new Ending())
+                      : new ManualMemberRunner(member, aborted.future(), new Ending());
+              return failingOnThrow(memberRunner::start)
+                  .compose(done -> backups.start(memberRunner.addresses()))
                   .compose(done -> watchVersion())
                   .compose(done -> deployClients(member.options()))
                   .recover(failure -> stop().transform(done -> Future.failedFuture(failure)));
@@ -262,7 +270,7 @@ public final class Member {
   private Future<?> watchVersion() {
     return tls.awaitsVersion()
         ? vertx
-            .deployVerticle(new VersionWatch(life.addresses(), tls))
+            .deployVerticle(new VersionWatch(memberRunner.addresses(), tls))
             .andThen(ifSucceeded(deployment -> versionWatch = deployment))
         : Future.succeededFuture();
   }
@@ -285,13 +293,17 @@ public final class Member {
   private Future<Void> deployClients(MemberOptions options) {
     clients =
         new ClientVerticles(
-            vertx, placement, life.addresses(), trap, /* isLazy= */ config.isEmbedded());
+            vertx,
+            eventLoopPlacement,
+            memberRunner.addresses(),
+            trap,
+            /* isLazy= */ config.isEmbedded());
     return (config.eventBus() == MemberConfig.EventBus.OFF
             ? ((ContextInternal) context).<Void>succeededFuture()
-            : clients.deployEventBusApi(options.eventBus(), bookings))
+            : clients.deployEventBusApi(options.eventBus(), apiMemoryUsage))
         // After an outage all clients come at once. Before there is a leader they would only take
         // the time in which the members find each other.
-        .compose(done -> life.awaitLeader())
+        .compose(done -> memberRunner.awaitLeader())
         .compose(done -> deployApis(options))
         .compose(done -> aborted.future().failed() ? aborted.future() : Future.succeededFuture());
   }
@@ -302,7 +314,7 @@ public final class Member {
       return Future.succeededFuture();
     }
     int instances = hasClientUrls ? Runtime.getRuntime().availableProcessors() : 1;
-    ApiOptions api = options.api(tls, instances, new PeerMetrics(life::peerStats));
+    ApiOptions api = options.api(tls, instances, new PeerMetrics(memberRunner::peerStats));
     return clients
         .deployApis(api, instances, tls.secretClients())
         .andThen(ifSucceeded(done -> tls.useForClients(clients.api()::renew)))
@@ -320,7 +332,7 @@ public final class Member {
 
   /** The event bus addresses of its verticles in this Vert.x. */
   public Addresses addresses() {
-    return life.addresses();
+    return memberRunner.addresses();
   }
 
   /** Ends the member after an error; also for the contexts of a client in its process. */
@@ -329,8 +341,8 @@ public final class Member {
   }
 
   /** Where a client in its process books memory. */
-  public Bookings bookings() {
-    return bookings;
+  public ApiMemoryUsage apiMemoryUsage() {
+    return apiMemoryUsage;
   }
 
   /** The ports on which clients are served, in the order of the configuration. */
@@ -349,7 +361,7 @@ public final class Member {
    * @return succeeds when the other members no longer need this one, or after a bounded time
    */
   public Future<Void> announceStop() {
-    return life.announceStop();
+    return memberRunner.announceStop();
   }
 
   /**
@@ -360,12 +372,12 @@ public final class Member {
   public synchronized Future<Void> stop() {
     if (stopped == null) {
       tls.close();
-      life.beginStop();
+      memberRunner.beginStop();
       stopped =
           (clients == null ? Future.<Void>succeededFuture() : clients.undeploy())
               .eventually(this::endVersionWatch)
               .eventually(backups::stop)
-              .eventually(life::stop)
+              .eventually(memberRunner::stop)
               .eventually(() -> seeds == null ? Future.succeededFuture() : seeds.close())
               .andThen(done -> leaveAddresses());
     }
@@ -404,8 +416,8 @@ public final class Member {
         List.of(
             () -> Optional.ofNullable(clients).ifPresent(ClientVerticles::abandon),
             () -> {
-              if (life != null) {
-                life.abandon();
+              if (memberRunner != null) {
+                memberRunner.abandon();
               }
             },
             this::endVersionWatch,
@@ -423,7 +435,7 @@ public final class Member {
   }
 
   /** Stops the member when its life has ended. */
-  private final class Ending implements Life.End {
+  private final class Ending implements MemberRunner.EndListener {
     @Override
     public void removed() {
       LOG.info("removed from the cluster name={}", config.name());
@@ -443,7 +455,7 @@ public final class Member {
       }
       // Without memory, a stop may neither succeed nor fail.
       Watchdog.Check limit =
-          Watchdog.after(Incarnation.FAILED_STOP_MILLIS_MAX, () -> abandon(cause));
+          Watchdog.after(MemberRuntime.FAILED_STOP_MILLIS_MAX, () -> abandon(cause));
       ended.future().onComplete(how -> Watchdog.remove(limit));
       context.runOnContext(none -> aborted.tryFail(cause));
       stopByItself().onComplete(done -> ended.tryFail(cause), failure -> abandon(cause));

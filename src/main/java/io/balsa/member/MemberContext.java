@@ -3,9 +3,9 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifFailed;
 
 import io.balsa.backup.ScheduledBackups;
-import io.balsa.bus.Placement;
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.config.MemberConfig;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.DeniedAccess;
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.membership.JoinSettings;
@@ -34,16 +34,16 @@ import java.util.function.Supplier;
  */
 record MemberContext(
     Vertx vertx,
-    Placement placement,
+    EventLoopPlacement eventLoopPlacement,
     Context context,
     MemberConfig config,
     MemberTls tls,
-    Bookings bookings,
+    ApiMemoryUsage apiMemoryUsage,
     Discovery discovery,
     Supplier<List<Reply.Warning>> warnings,
     ScheduledBackups backups) {
   MemberOptions options(Identity identity) {
-    return new MemberOptions(config, identity, bookings);
+    return new MemberOptions(config, identity, apiMemoryUsage);
   }
 
   /** For a process that has no member ID. */
@@ -86,7 +86,7 @@ record MemberContext(
   /** A start as another user may have left single files that only that user can open. */
   <T> Future<T> explainDenial(Throwable failure) {
     Path root = config.dataDir().toAbsolutePath().normalize();
-    Optional<Path> denied = DeniedAccess.behind(failure).filter(file -> file.startsWith(root));
+    Optional<Path> denied = DeniedAccess.deniedFile(failure).filter(file -> file.startsWith(root));
     return denied.isEmpty()
         ? Future.failedFuture(failure)
         : vertx

@@ -3,7 +3,7 @@ package io.balsa.member;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Text;
 import io.balsa.engine.disk.ValueOptions;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.replica.snapshot.AdvertisedUrls;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The data directory of a member, opened and read. Closing the store gives the directory back. */
-record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged, Archive archive) {
+record MemberData(
+    MemberStore store, MemberStart start, boolean peerUrlsChanged, BackupListing backupListing) {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
   /** Founds the cluster in a store, or recovers it. */
@@ -63,7 +64,7 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged,
           start,
           AdvertisedUrls.haveChanged(
               directory, recovery, identity.memberId(), config.advertisePeerUrls()),
-          Archive.NONE);
+          BackupListing.NONE);
     } catch (StorageException | RuntimeException | Error e) {
       store.close();
       throw e;
@@ -77,7 +78,7 @@ record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged,
   }
 
   /** With the backups of earlier clusters. */
-  MemberData withArchive(Archive found) {
+  MemberData withArchive(BackupListing found) {
     return new MemberData(store, start, peerUrlsChanged, found);
   }
 

@@ -2,7 +2,7 @@ package io.balsa.member;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.config.MemberConfig;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.LeaderPriority;
 import io.balsa.data.Version;
 import io.balsa.engine.LogMemory;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Derives the options of each part of a member from its configuration and its memory budget. */
-record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) {
+record MemberOptions(MemberConfig config, Identity identity, ApiMemoryUsage apiMemoryUsage) {
   // Log entries kept behind a snapshot for members that lag a little.
   private static final long CATCH_UP_ENTRIES_MAX = 5_000;
   // G1 allocates larger objects separately, which is slow.
@@ -84,7 +84,7 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
                 config.timing().electionMillis(),
                 config.autoCompaction())
             .withBudget(config.budget())
-            .withBookings(bookings)
+            .withBookings(apiMemoryUsage)
             .withMachines(config.machines())
             .withMachineTimeoutMillis(config.timing().machineMillis())
             .withPromotion(
@@ -138,7 +138,7 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
                 budget.watchBytes() / 2,
                 budget.connectionBytes(),
                 instances);
-    bookings.add(options.memory()::use);
+    apiMemoryUsage.add(options.memory()::reservedBytes);
     return options;
   }
 

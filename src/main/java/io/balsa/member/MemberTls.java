@@ -5,11 +5,11 @@ import static io.balsa.bus.Steps.ifFailed;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.PeerSecurity;
 import io.balsa.engine.ClusterVersion;
-import io.balsa.engine.disk.TlsNote;
+import io.balsa.engine.disk.PeerTlsFile;
 import io.balsa.engine.membership.TlsTransition.Stage;
 import io.balsa.engine.request.Reply;
+import io.balsa.net.CertificateExpiries;
 import io.balsa.net.Certificates;
-import io.balsa.net.Expiries;
 import io.balsa.net.TlsMaterial;
 import io.balsa.net.TlsSources;
 import io.balsa.port.netty.SecretClients;
@@ -51,7 +51,8 @@ final class MemberTls {
   private final SecretGuard secret; // Null without one.
   private final AcceptedSecrets secrets;
   private final AtomicBoolean hasWarnedOfFormer = new AtomicBoolean();
-  private volatile TlsNote entered; // Null until a member with a secret has opened its directory.
+  private volatile PeerTlsFile
+      entered; // Null until a member with a secret has opened its directory.
   private volatile boolean isClosed;
 
   private MemberTls(
@@ -130,7 +131,7 @@ final class MemberTls {
    * @return fails if the directory needs a secret that the settings lack
    */
   Future<Void> enter(DataDir directory) {
-    TlsNote note = new TlsNote(directory);
+    PeerTlsFile note = new PeerTlsFile(directory);
     return vertx.executeBlocking(
         () -> {
           if (secret != null) {
@@ -142,14 +143,14 @@ final class MemberTls {
         });
   }
 
-  private void begin(TlsNote note) throws StorageException {
+  private void begin(PeerTlsFile note) throws StorageException {
     entered = note;
     if (secrets.mayNeedFormer() && note.hasEndedFormerSecrets()) {
       secrets.clusterVersion(ClusterVersion.LINEAGE);
     }
     Stage before = secret.stage(); // A healing may find the directory emptied.
     if (before == Stage.SEALED) {
-      note.keep(before);
+      note.store(before);
     }
     Stage stage = note.start(before == Stage.MIXED || config.peerSecurity().allowsPlainText());
     secret.begin(stage, () -> keepSeal(note));
@@ -159,14 +160,14 @@ final class MemberTls {
   }
 
   /** A member that has not stored its seal gets it from its peers again. */
-  private Future<?> keepSeal(TlsNote note) {
+  private Future<?> keepSeal(PeerTlsFile note) {
     if (isClosed) {
       return Future.succeededFuture();
     }
     return vertx
         .executeBlocking(
             () -> {
-              note.keep(Stage.SEALED);
+              note.store(Stage.SEALED);
               return null;
             },
             false)
@@ -281,7 +282,7 @@ final class MemberTls {
     return Stream.of(used)
         .flatMap(Stream::ofNullable)
         .flatMap(each -> each.firstExpiry().stream())
-        .min(Comparator.comparing(Expiries.Expiry::ends))
+        .min(Comparator.comparing(CertificateExpiries.Expiry::ends))
         .map(
             first ->
                 new Reply.Certificate(

@@ -10,14 +10,14 @@ import io.vertx.core.VerticleBase;
 
 /** Tells {@link MemberTls} the cluster version, until that has ended the former secrets. */
 final class VersionWatch extends VerticleBase {
-  private static final long LOOK_MILLIS = 1_000;
+  private static final long POLL_MILLIS = 1_000;
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final Addresses addresses;
   private final MemberTls tls;
   private ReplicaClient replica;
   private long timer;
-  private Future<Reply> asked = Future.succeededFuture();
+  private Future<Reply> pendingStatus = Future.succeededFuture();
   private Future<?> kept = Future.succeededFuture(); // Must end before the directory is given back.
 
   VersionWatch(Addresses addresses, MemberTls tls) {
@@ -28,18 +28,18 @@ final class VersionWatch extends VerticleBase {
   @Override
   public Future<?> start() {
     replica = ReplicaClient.trusted(vertx, addresses);
-    timer = vertx.setPeriodic(0, LOOK_MILLIS, id -> look());
+    timer = vertx.setPeriodic(0, POLL_MILLIS, id -> poll());
     return Future.succeededFuture();
   }
 
-  private void look() {
-    if (asked.isComplete()) {
-      asked = replica.call(new Request.Status(), TIMEOUT_MILLIS);
-      asked.onSuccess(this::take);
+  private void poll() {
+    if (pendingStatus.isComplete()) {
+      pendingStatus = replica.call(new Request.Status(), TIMEOUT_MILLIS);
+      pendingStatus.onSuccess(this::onStatus);
     }
   }
 
-  private void take(Reply reply) {
+  private void onStatus(Reply reply) {
     if (reply instanceof Reply.Status answer) {
       int version = answer.status().agreement().clusterVersion();
       tls.clusterVersion(version);

@@ -41,7 +41,7 @@ final class WaitingStatus {
         new Reply.Tolerance(Reply.Tolerance.NO_QUORUM, List.of()),
         new Reply.Management(
             true,
-            member.managed().foundsAlways(),
+            member.managed().bootstrapsAlways(),
             false,
             false,
             false,

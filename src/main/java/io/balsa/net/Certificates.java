@@ -1,7 +1,7 @@
 package io.balsa.net;
 
-import io.balsa.net.Expiries.Expiry;
-import io.balsa.net.Expiries.Kind;
+import io.balsa.net.CertificateExpiries.Expiry;
+import io.balsa.net.CertificateExpiries.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -70,9 +70,12 @@ public final class Certificates {
     return current;
   }
 
-  /** The certificate that expires first, by the rules of {@link Expiries}; empty without any. */
+  /**
+   * The certificate that expires first, by the rules of {@link CertificateExpiries}; empty without
+   * any.
+   */
   public Optional<Expiry> firstExpiry() {
-    return current.expiries().first(Instant.now());
+    return current.certificateExpiries().first(Instant.now());
   }
 
   /**
@@ -161,7 +164,7 @@ public final class Certificates {
     if (!material.chain().isEmpty()) {
       X509Certificate certificate = material.chain().get(0);
       Expiry leaf = Expiry.of(Kind.LEAF, certificate);
-      if (Chains.isValid(certificate, now)) {
+      if (CertificateChains.isValid(certificate, now)) {
         LOG.info(
             "certificate in use for=\"{}\" subject=\"{}\" until={}",
             user,
@@ -177,7 +180,7 @@ public final class Certificates {
       }
     }
     material
-        .expiries()
+        .certificateExpiries()
         .first(now)
         .filter(first -> first.kind() != Kind.LEAF && first.ends().isBefore(now))
         .ifPresent(

@@ -35,7 +35,7 @@ public final class TlsMaterial {
   private final KeyManagerFactory keys;
   private final List<X509Certificate> authorities;
   private final TrustManagerFactory trust;
-  private final Expiries expiries;
+  private final CertificateExpiries certificateExpiries;
 
   /** Refuses what could not be used, such as a truncated file or the key of another certificate. */
   TlsMaterial(TlsSources files, Reading reading) throws UnusableTlsException {
@@ -50,7 +50,8 @@ public final class TlsMaterial {
     }
     authorities = reading.authorities() == null ? null : reading.authorities().authorities();
     trust = authorities == null ? null : trust(files.authorities(), authorities);
-    expiries = new Expiries(chain, authorities == null ? List.of() : authorities);
+    certificateExpiries =
+        new CertificateExpiries(chain, authorities == null ? List.of() : authorities);
   }
 
   /** Reads and checks the sources once. Blocks. */
@@ -68,7 +69,7 @@ public final class TlsMaterial {
     }
     List<X509Certificate> chain;
     try {
-      chain = Chains.of(identity.key(), identity.certificates(), Instant.now());
+      chain = CertificateChains.of(identity.key(), identity.certificates(), Instant.now());
     } catch (GeneralSecurityException e) {
       throw UnusableTlsException.of(keySource, e);
     }
@@ -141,7 +142,7 @@ public final class TlsMaterial {
     return chain;
   }
 
-  Expiries expiries() {
-    return expiries;
+  CertificateExpiries certificateExpiries() {
+    return certificateExpiries;
   }
 }

@@ -38,7 +38,7 @@ public final class UnusableTlsException extends IOException {
 
   /** By identity, because one file may serve as both the certificate and the CAs. */
   @SuppressWarnings("ReferenceEquality")
-  public boolean isOf(TlsSource other) {
+  public boolean hasSource(TlsSource other) {
     return source == other;
   }
 

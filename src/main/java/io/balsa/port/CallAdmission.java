@@ -2,7 +2,7 @@ package io.balsa.port;
 
 import static io.balsa.port.netty.OpenStreams.STREAM_BYTES;
 
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Text;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
@@ -51,8 +51,8 @@ public final class CallAdmission {
   }
 
   /** What is booked now, also by other event loops. Any thread. */
-  public Bookings.Use use() {
-    return memory.use();
+  public ApiMemoryUsage.ReservedBytes reservedBytes() {
+    return memory.reservedBytes();
   }
 
   // ---- Requests

@@ -62,12 +62,12 @@ public final class LazyApi implements Handler<HttpServerRequest> {
     if (api != null) {
       api.handle(request);
     } else {
-      hold(request);
+      awaitLoad(request);
     }
   }
 
-  private void hold(HttpServerRequest request) {
-    ContextInternal ofRequest = ContextInternal.current();
+  private void awaitLoad(HttpServerRequest request) {
+    ContextInternal requestContext = ContextInternal.current();
     request.pause();
     Future<Void> loaded = load();
     waiting++;
@@ -77,7 +77,7 @@ public final class LazyApi implements Handler<HttpServerRequest> {
       reading.pause();
       loaded.onComplete(done -> reading.resume());
     }
-    loaded.onComplete(done -> ofRequest.dispatch(none -> release(request, done)));
+    loaded.onComplete(done -> requestContext.dispatch(none -> release(request, done)));
   }
 
   private void release(HttpServerRequest request, AsyncResult<Void> loaded) {

@@ -1,6 +1,6 @@
 package io.balsa.port;
 
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.port.netty.ConnectionMemory;
 import io.balsa.port.netty.OpenStreams;
 import java.util.List;
@@ -84,17 +84,17 @@ public final class PortMemory {
     return connections;
   }
 
-  /** Lets {@link #use} see an event loop. */
+  /** Lets {@link #reservedBytes} see an event loop. */
   void add(CallAdmission admission, ResponsePool pool) {
     admissions.add(admission);
     pools.add(pool);
   }
 
   /** What is booked now. The stream of a request in flight counts once. */
-  public Bookings.Use use() {
+  public ApiMemoryUsage.ReservedBytes reservedBytes() {
     long inFlight = admissions.stream().mapToLong(CallAdmission::requests).sum();
     long otherStreams = Math.max(0, streams.used.get() - inFlight * OpenStreams.STREAM_BYTES);
-    return new Bookings.Use(
+    return new ApiMemoryUsage.ReservedBytes(
         connections.usedBytes(),
         calls.used.get() + otherStreams + refusals.used.get(),
         pools.stream().mapToLong(ResponsePool::answerBytes).sum(),

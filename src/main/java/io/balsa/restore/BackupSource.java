@@ -8,8 +8,8 @@ import io.balsa.data.BucketUrl;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
-import io.balsa.engine.membership.Archive;
 import io.balsa.engine.membership.BackupFiles;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.engine.membership.BackupOffer.State;
 import io.balsa.restore.BackupFile.Header;
@@ -46,15 +46,15 @@ public final class BackupSource implements BackupFiles {
   }
 
   @Override
-  public Optional<Archive> list(String path) {
+  public Optional<BackupListing> list(String path) {
     if (BucketUrl.parse(path).isEmpty()) {
-      return Files.isDirectory(Path.of(path)) ? Optional.of(archive(path)) : Optional.empty();
+      return Files.isDirectory(Path.of(path)) ? Optional.of(backupListing(path)) : Optional.empty();
     }
     if (path.endsWith(".db")) {
       return Optional.empty();
     }
     // A bucket has no directories, so any other URL is a prefix unless it names an object.
-    return Optional.of(archive(path))
+    return Optional.of(backupListing(path))
         .filter(
             found -> !found.backups().isEmpty() || !found.failure().isEmpty() || !isObject(path));
   }
@@ -73,25 +73,25 @@ public final class BackupSource implements BackupFiles {
   }
 
   /** Lists a directory or a bucket prefix. A directory that does not exist is empty. */
-  public Archive archive(String location) {
+  public BackupListing backupListing(String location) {
     try {
-      return new Archive(location, saved(stores.open(location, () -> false)), "");
+      return new BackupListing(location, listedBackup(stores.open(location, () -> false)), "");
     } catch (IOException e) {
-      return Archive.unreadable(location, why(location, e));
+      return BackupListing.unreadable(location, why(location, e));
     }
   }
 
-  private List<Archive.Saved> saved(BackupStore store) throws IOException {
+  private List<BackupListing.ListedBackup> listedBackup(BackupStore store) throws IOException {
     Set<String> files = Set.copyOf(store.list());
     List<BackupName> names = BackupName.parseAll(files);
     Map<Long, BackupName> newest = new HashMap<>();
     names.forEach(name -> newest.put(name.clusterId(), name));
-    List<Archive.Saved> saved = new ArrayList<>();
+    List<BackupListing.ListedBackup> listedBackup = new ArrayList<>();
     for (BackupName name : names) {
       StoredFile file = new StoredFile(store, name.fileName());
       Header header = newest.containsValue(name) ? headerOf(file) : Header.NONE;
-      saved.add(
-          new Archive.Saved(
+      listedBackup.add(
+          new BackupListing.ListedBackup(
               file.toString(),
               name.clusterId(),
               name.taken().toEpochMilli(),
@@ -100,7 +100,7 @@ public final class BackupSource implements BackupFiles {
               header.label(),
               header.appliedIndex()));
     }
-    return saved;
+    return listedBackup;
   }
 
   /**

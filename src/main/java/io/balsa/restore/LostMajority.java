@@ -7,7 +7,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput.KeepLeaderLoss;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.membership.JoinStep;
@@ -64,8 +64,8 @@ public final class LostMajority implements AutoCloseable {
       Path dataDir, JoinStep.Recover step, MachineCode code, Progress progress)
       throws StorageException {
     try (LostMajority lost = open(dataDir, code, progress)) {
-      RecoveryOrder order = step.order();
-      RecoveryOrder found = lost.survivor.order();
+      RecoveryRequest order = step.request();
+      RecoveryRequest found = lost.survivor.order();
       if (!found.equals(order)) {
         throw new StorageException(
             Text.format("data directory %s has the log of %s, not of %s", dataDir, found, order));

@@ -4,7 +4,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Lineage;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
 import io.balsa.engine.backup.Progress;
@@ -111,10 +111,10 @@ public final class Restorer {
         new ClusterState.Beginning(
             step.clusterVersion(),
             identity.clusterId(),
-            lineage(clockMillis, step.backup().terms().map(BackupOffer.Terms::order))));
+            lineage(clockMillis, step.backup().ranking().map(BackupOffer.RankingInfo::request))));
   }
 
-  private Lineage lineage(long beganMillis, Optional<RestoreOrder> order) {
+  private Lineage lineage(long beganMillis, Optional<RestoreRequest> order) {
     Backup.Origin origin = backup.origin();
     return origin
         .lineage()

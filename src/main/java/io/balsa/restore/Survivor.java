@@ -4,7 +4,7 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.Lineage;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.ValueOptions;
@@ -124,8 +124,8 @@ public final class Survivor {
   }
 
   /** The order that names it. */
-  public RecoveryOrder order() {
-    return new RecoveryOrder(old.clusterId(), old.memberId(), last());
+  public RecoveryRequest order() {
+    return new RecoveryRequest(old.clusterId(), old.memberId(), last());
   }
 
   /** The last entry that it knows to be committed. */

@@ -80,7 +80,7 @@ public final class DataDir implements AutoCloseable {
   }
 
   private static StorageException failure(String message, Path root, IOException cause) {
-    return DeniedAccess.behind(cause)
+    return DeniedAccess.deniedFile(cause)
         .map(file -> denied(root, file))
         .orElseGet(() -> new StorageException(message, cause));
   }

@@ -2,8 +2,8 @@ package io.balsa.verticle;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
-import io.balsa.bus.Placement;
-import io.balsa.data.Bookings;
+import io.balsa.bus.EventLoopPlacement;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
@@ -31,15 +31,19 @@ public final class ClientVerticles {
    * @param isLazy whether each API is loaded at its first request, and not before its port opens
    */
   public ClientVerticles(
-      Vertx vertx, Placement placement, Addresses addresses, ErrorTrap trap, boolean isLazy) {
+      Vertx vertx,
+      EventLoopPlacement eventLoopPlacement,
+      Addresses addresses,
+      ErrorTrap trap,
+      boolean isLazy) {
     this.isLazy = isLazy;
     this.vertx = vertx;
     this.addresses = addresses;
-    this.deployments = new Deployments(vertx, placement, trap::guardShared);
+    this.deployments = new Deployments(vertx, eventLoopPlacement, trap::guardShared);
   }
 
-  public Future<Void> deployEventBusApi(EventBusOptions options, Bookings bookings) {
-    return deployments.deploy(new EventBusApiVerticle(options, addresses, bookings));
+  public Future<Void> deployEventBusApi(EventBusOptions options, ApiMemoryUsage apiMemoryUsage) {
+    return deployments.deploy(new EventBusApiVerticle(options, addresses, apiMemoryUsage));
   }
 
   /**

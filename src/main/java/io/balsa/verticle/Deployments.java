@@ -1,6 +1,6 @@
 package io.balsa.verticle;
 
-import io.balsa.bus.Placement;
+import io.balsa.bus.EventLoopPlacement;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -18,13 +18,13 @@ final class Deployments {
   private static final int PLACEMENTS_MAX = 16;
 
   private final Vertx vertx;
-  private final Placement placement;
+  private final EventLoopPlacement eventLoopPlacement;
   private final Consumer<Context> guard;
   private final Deque<Supplier<Future<Void>>> undeployments = new ArrayDeque<>(); // In order.
 
   /** The guard gets the context of each verticle, before that starts. */
-  Deployments(Vertx vertx, Placement placement, Consumer<Context> guard) {
-    this.placement = placement;
+  Deployments(Vertx vertx, EventLoopPlacement eventLoopPlacement, Consumer<Context> guard) {
+    this.eventLoopPlacement = eventLoopPlacement;
     this.guard = guard;
     this.vertx = vertx;
   }
@@ -39,7 +39,8 @@ final class Deployments {
    * and is undeployed. It must not fail: Vert.x keeps failed deployments, and with them the member.
    */
   private Future<Void> deploy(Deployable verticle, int attempts) {
-    Guarded attempt = new Guarded(verticle, context -> attempts == 1 || placement.allows(context));
+    Guarded attempt =
+        new Guarded(verticle, context -> attempts == 1 || eventLoopPlacement.allows(context));
     return vertx
         .deployVerticle(attempt)
         .compose(

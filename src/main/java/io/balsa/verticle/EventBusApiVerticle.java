@@ -3,7 +3,7 @@ package io.balsa.verticle;
 import io.balsa.api.eventbus.EventBusApi;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -11,18 +11,19 @@ import io.vertx.core.VerticleBase;
 public final class EventBusApiVerticle extends VerticleBase {
   private final EventBusOptions options;
   private final Addresses addresses;
-  private final Bookings bookings;
+  private final ApiMemoryUsage apiMemoryUsage;
   private EventBusApi api;
 
-  public EventBusApiVerticle(EventBusOptions options, Addresses addresses, Bookings bookings) {
+  public EventBusApiVerticle(
+      EventBusOptions options, Addresses addresses, ApiMemoryUsage apiMemoryUsage) {
     this.options = options;
     this.addresses = addresses;
-    this.bookings = bookings;
+    this.apiMemoryUsage = apiMemoryUsage;
   }
 
   @Override
   public Future<?> start() {
-    api = new EventBusApi(vertx, options, addresses, bookings);
+    api = new EventBusApi(vertx, options, addresses, apiMemoryUsage);
     return api.start();
   }
 

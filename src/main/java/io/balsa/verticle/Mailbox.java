@@ -2,7 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.QuietConsumer;
-import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.HeapMonitor;
 import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -27,7 +27,7 @@ final class Mailbox {
   private record Sent(Object input, int shortages) {}
 
   private final String address;
-  private final Queue<Sent> underWay = new ConcurrentLinkedQueue<>(); // The bus holds them too.
+  private final Queue<Sent> inFlight = new ConcurrentLinkedQueue<>(); // The bus holds them too.
   private volatile Context consumer; // Null until it is registered.
   private volatile boolean isProbing;
   private volatile boolean hasGap;
@@ -44,7 +44,7 @@ final class Mailbox {
   synchronized void send(Vertx vertx, Object input) {
     if (!isClosed) {
       if (consumer != null) {
-        underWay.add(new Sent(input, Heap.shortages()));
+        inFlight.add(new Sent(input, HeapMonitor.shortages()));
       }
       Addresses.send(vertx, address, input);
     }
@@ -65,17 +65,17 @@ final class Mailbox {
 
   @SuppressWarnings("ReferenceEquality") // Equal inputs are different messages.
   private boolean isInOrder(Object input) {
-    Sent next = underWay.peek();
-    if (next != null && (next.input() == input || isUnderWay(input))) {
-      hasGap = next.input() != input && Heap.look() != next.shortages();
-      while (underWay.remove().input() != input) {}
+    Sent next = inFlight.peek();
+    if (next != null && (next.input() == input || isInFlight(input))) {
+      hasGap = next.input() != input && HeapMonitor.poll() != next.shortages();
+      while (inFlight.remove().input() != input) {}
     }
     return !hasGap;
   }
 
   @SuppressWarnings("ReferenceEquality") // As above.
-  private boolean isUnderWay(Object input) {
-    for (Sent sent : underWay) {
+  private boolean isInFlight(Object input) {
+    for (Sent sent : inFlight) {
       if (sent.input() == input) {
         return true;
       }
@@ -86,12 +86,12 @@ final class Mailbox {
   /** Ask repeatedly, on the watchdog. A consumer that is merely stalled answers no probe. */
   @SuppressWarnings("ReferenceEquality") // As above.
   boolean hasLostMessage() {
-    Sent oldest = underWay.peek();
+    Sent oldest = inFlight.peek();
     if (oldest != suspect) {
       suspect = oldest;
       probes = 0;
     }
-    if (oldest == null || oldest.shortages() == Heap.shortages() || isProbing) {
+    if (oldest == null || oldest.shortages() == HeapMonitor.shortages() || isProbing) {
       return hasGap;
     }
     if (probes == 0 || Watchdog.awakeNanos() - probeNanos > PROBE_NANOS) {

@@ -1,14 +1,14 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.Placement;
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.replica.Replica;
@@ -69,7 +69,7 @@ public final class MemberVerticles {
    */
   public MemberVerticles(
       Vertx vertx,
-      Placement placement,
+      EventLoopPlacement eventLoopPlacement,
       Addresses addresses,
       long member,
       long tickMillis,
@@ -79,7 +79,7 @@ public final class MemberVerticles {
     this.vertx = vertx;
     this.addresses = addresses;
     this.trap = new ErrorTrap(vertx, failed);
-    this.deployments = new Deployments(vertx, placement, trap::guard);
+    this.deployments = new Deployments(vertx, eventLoopPlacement, trap::guard);
     this.tickMillis = tickMillis;
     this.failed = cause -> fail(cause, failed);
     this.traces = Traces.of(vertx, member);
@@ -153,7 +153,8 @@ public final class MemberVerticles {
    *
    * @param grants present if members are discovered
    */
-  public Future<Void> deployPeers(PeerOptions options, PeerGate gate, Optional<KeptGrants> grants) {
+  public Future<Void> deployPeers(
+      PeerOptions options, PeerGate gate, Optional<JoinGrantStore> grants) {
     peers = new PeerVerticle(options, addresses, bus.peer, gate, grants, traces);
     return deploy(sharedLoop).compose(done -> deployShared(peers));
   }

@@ -3,7 +3,7 @@ package io.balsa.verticle;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerStats;
@@ -25,7 +25,7 @@ public final class PeerVerticle extends VerticleBase {
   private final Addresses addresses;
   private final Mailbox mailbox;
   private final PeerGate gate;
-  private final Optional<KeptGrants> grants;
+  private final Optional<JoinGrantStore> grants;
   private final Traces traces;
   private PeerTransport transport;
 
@@ -39,7 +39,7 @@ public final class PeerVerticle extends VerticleBase {
       PeerOptions options,
       Addresses addresses,
       PeerGate gate,
-      Optional<KeptGrants> grants,
+      Optional<JoinGrantStore> grants,
       Traces traces) {
     this(options, addresses, new Mailbox(addresses.peer()), gate, grants, traces);
   }
@@ -49,7 +49,7 @@ public final class PeerVerticle extends VerticleBase {
       Addresses addresses,
       Mailbox mailbox,
       PeerGate gate,
-      Optional<KeptGrants> grants,
+      Optional<JoinGrantStore> grants,
       Traces traces) {
     this.mailbox = mailbox;
     this.gate = gate;

@@ -20,8 +20,8 @@ final class RaftVerticle extends VerticleBase {
   private final Handler<Throwable> failed;
   private Turns turns;
   private TickSchedule ticks;
-  private Alarm nextTick;
-  private Alarm holdEnd;
+  private DeadlineTimer nextTick;
+  private DeadlineTimer holdEnd;
 
   RaftVerticle(RaftLoop raft, Mailbox mailbox, long tickMillis, Handler<Throwable> failed) {
     this.raft = raft;
@@ -34,8 +34,8 @@ final class RaftVerticle extends VerticleBase {
   public Future<?> start() {
     turns = new Turns(context, this::flush, failed, System::nanoTime);
     ticks = new TickSchedule(TimeUnit.MILLISECONDS.toNanos(tickMillis), System.nanoTime());
-    nextTick = new Alarm(context, () -> turns.take(this::tick));
-    holdEnd = new Alarm(context, () -> take(new RaftInput.HoldEnded()));
+    nextTick = new DeadlineTimer(context, () -> turns.take(this::tick));
+    holdEnd = new DeadlineTimer(context, () -> take(new RaftInput.HoldEnded()));
     mailbox.consume(vertx, this::take);
     turns.again();
     return Future.succeededFuture();

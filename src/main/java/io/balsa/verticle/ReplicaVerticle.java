@@ -24,7 +24,7 @@ final class ReplicaVerticle extends VerticleBase {
   private final long tickNanos;
   private final Handler<Throwable> failed;
   private Turns turns;
-  private Alarm nextTick;
+  private DeadlineTimer nextTick;
   private MachineExecutor machines;
   private volatile Long stopBegunNanos; // Null unless the member stops in order.
   private Promise<Void> stopping; // Null before a stop in order.
@@ -51,7 +51,7 @@ final class ReplicaVerticle extends VerticleBase {
             replica,
             () -> context.runOnContext(none -> turns.again()),
             this::fail);
-    nextTick = new Alarm(context, () -> take(new ReplicaInput.Tick()));
+    nextTick = new DeadlineTimer(context, () -> take(new ReplicaInput.Tick()));
     mailbox.consume(vertx, this::take);
     turns.again();
     return Future.succeededFuture();

@@ -26,7 +26,7 @@ public final class ErrorTrap implements Watchdog.Check {
   private final Handler<Throwable> owner;
   private volatile EventExecutor[] loops = {};
   private volatile Throwable caught; // Null before the first.
-  private volatile boolean isOver;
+  private volatile boolean isClosed;
   private int shortages; // This and the next are the watchdog's.
   private int calmWaits;
 
@@ -71,7 +71,7 @@ public final class ErrorTrap implements Watchdog.Check {
   }
 
   public void close() {
-    isOver = true;
+    isClosed = true;
     Watchdog.remove(this);
   }
 
@@ -143,9 +143,9 @@ public final class ErrorTrap implements Watchdog.Check {
     if (caught == null && hasDeadLoop()) {
       caught = new IllegalStateException("an event loop has died, usually of an OutOfMemoryError");
     }
-    boolean isCalm = shortages == Heap.shortages();
-    shortages = Heap.shortages();
-    if (isOver || caught == null) {
+    boolean isCalm = shortages == HeapMonitor.shortages();
+    shortages = HeapMonitor.shortages();
+    if (isClosed || caught == null) {
       return Watchdog.ROUND_NANOS;
     }
     // While the heap is full, the owner's stop would lose tasks too.

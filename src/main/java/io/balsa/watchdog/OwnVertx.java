@@ -39,7 +39,7 @@ public final class OwnVertx {
   private final Context context;
   private final EventExecutor[] loops;
   private final ErrorTrap trap;
-  private final int shortages = Heap.look();
+  private final int shortages = HeapMonitor.poll();
   private final AtomicInteger pulses = new AtomicInteger(); // That have not run yet.
   private long pulseNanos = Watchdog.awakeNanos() - PULSE_NANOS; // The watchdog's.
 
@@ -170,7 +170,7 @@ public final class OwnVertx {
     @Override
     public long check() {
       boolean isDead = isStopping.get() ? hasDeadLoop : trap.hasDeadLoop();
-      if (!isDead && !trap.hasCaught() && shortages == Heap.shortages()) {
+      if (!isDead && !trap.hasCaught() && shortages == HeapMonitor.shortages()) {
         return Watchdog.ROUND_NANOS;
       }
       long age = Watchdog.awakeNanos() - stepNanos;

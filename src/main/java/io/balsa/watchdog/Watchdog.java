@@ -18,7 +18,7 @@ public final class Watchdog {
 
   private static volatile Check[] checks = {};
   private static Thread thread; // Null while there is no check.
-  private static long lookedNanos = System.nanoTime();
+  private static long lastReadNanos = System.nanoTime();
   private static long awakeNanos;
 
   /** It must not block. If it throws, as it may while the heap is full, it just runs again. */
@@ -80,8 +80,8 @@ public final class Watchdog {
   /** A clock that leaves out long pauses of the process, in which no thread could make progress. */
   public static synchronized long awakeNanos() {
     long now = System.nanoTime();
-    awakeNanos += Math.min(now - lookedNanos, PAUSE_NANOS);
-    lookedNanos = now;
+    awakeNanos += Math.min(now - lastReadNanos, PAUSE_NANOS);
+    lastReadNanos = now;
     return awakeNanos;
   }
 
@@ -97,7 +97,7 @@ public final class Watchdog {
   private static void run() {
     for (Check[] all = next(); all != null; all = next()) {
       long nanos = ROUND_NANOS;
-      Heap.look();
+      HeapMonitor.poll();
       for (Check check : all) {
         try {
           nanos = Math.min(nanos, check.check());

@@ -2,8 +2,8 @@ package io.balsa.wire;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.membership.Greeting;
-import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.membership.DirectoryHistory;
+import io.balsa.engine.membership.PeerIdentity;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ public sealed interface Frame {
       long to,
       List<String> peerUrls,
       boolean readsSignals,
-      Provenance provenance,
+      DirectoryHistory directoryHistory,
       String listenAddress)
       implements Frame {
     /** The most URLs of one member. */
@@ -48,7 +48,8 @@ public sealed interface Frame {
         long to,
         List<String> peerUrls,
         boolean readsSignals) {
-      this(version, clusterId, from, name, to, peerUrls, readsSignals, Provenance.UNKNOWN, "");
+      this(
+          version, clusterId, from, name, to, peerUrls, readsSignals, DirectoryHistory.UNKNOWN, "");
     }
 
     /** As release 0.4.0 sends it. */
@@ -63,8 +64,8 @@ public sealed interface Frame {
     }
 
     /** Who the sender says it is. */
-    public Greeting greeting() {
-      return new Greeting(clusterId, from, name, provenance);
+    public PeerIdentity peerIdentity() {
+      return new PeerIdentity(clusterId, from, name, directoryHistory);
     }
 
     /**

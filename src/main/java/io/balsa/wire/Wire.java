@@ -8,7 +8,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Text;
-import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.membership.DirectoryHistory;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
@@ -94,7 +94,7 @@ public final class Wire {
     ProtoWriter out = new ProtoWriter(128);
     if (frame instanceof Frame.Hello hello) {
       out.text(9, hello.listenAddress());
-      write(hello.provenance(), out);
+      write(hello.directoryHistory(), out);
       out.bool(7, hello.readsSignals());
       for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
         out.text(6, hello.peerUrls().get(i));
@@ -256,29 +256,29 @@ public final class Wire {
         hello.getTo(),
         urls,
         hello.getReadsSignals(),
-        provenance(hello.getProvenance()),
+        directoryHistory(hello.getProvenance()),
         text("listen address", hello.getListenAddress()));
   }
 
-  private static void write(Provenance provenance, ProtoWriter out) {
-    if (provenance.equals(Provenance.UNKNOWN)) {
+  private static void write(DirectoryHistory directoryHistory, ProtoWriter out) {
+    if (directoryHistory.equals(DirectoryHistory.UNKNOWN)) {
       return;
     }
     int before = out.size();
-    out.bool(6, provenance.hasHistory());
-    out.fixed64s(5, List.copyOf(provenance.founders().values()));
-    out.fixed64s(4, List.copyOf(provenance.founders().keySet()));
-    out.fixed64s(3, provenance.runs());
-    out.number(2, provenance.starts());
-    out.fixed64(1, provenance.directory());
+    out.bool(6, directoryHistory.hasHistory());
+    out.fixed64s(5, List.copyOf(directoryHistory.founders().values()));
+    out.fixed64s(4, List.copyOf(directoryHistory.founders().keySet()));
+    out.fixed64s(3, directoryHistory.runs());
+    out.number(2, directoryHistory.starts());
+    out.fixed64(1, directoryHistory.directory());
     out.message(8, before);
   }
 
-  private static Provenance provenance(Origin origin) throws MalformedException {
+  private static DirectoryHistory directoryHistory(Origin origin) throws MalformedException {
     int count = origin.getFoundersCount();
     if (count != origin.getFounderDirectoriesCount()
-        || count > Provenance.FOUNDERS_MAX
-        || origin.getRunsCount() > Provenance.RUNS_MAX
+        || count > DirectoryHistory.FOUNDERS_MAX
+        || origin.getRunsCount() > DirectoryHistory.RUNS_MAX
         || origin.getStarts() < origin.getRunsCount()) {
       throw new MalformedException(
           Text.format(
@@ -292,7 +292,7 @@ public final class Wire {
     for (int i = 0; i < count; i++) {
       founders.put(origin.getFounders(i), origin.getFounderDirectories(i));
     }
-    return new Provenance(
+    return new DirectoryHistory(
         origin.getDirectory(),
         origin.getStarts(),
         origin.getRunsList(),

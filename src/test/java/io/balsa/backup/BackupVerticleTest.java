@@ -46,7 +46,7 @@ class BackupVerticleTest {
                 new BackupDirectory(new LocalFileSystem(), backups, root),
                 /* expectsPeers= */ true,
                 addresses,
-                () -> new Moment(millis.get(), millis.get()),
+                () -> new ClockReading(millis.get(), millis.get()),
                 fresh -> state = fresh)));
   }
 

@@ -100,8 +100,8 @@ class BadDirectoryTest {
     return new BackupDirectory(files, backups, root.resolve("data"));
   }
 
-  private Moment now() {
-    return new Moment(
+  private ClockReading now() {
+    return new ClockReading(
         System.currentTimeMillis() + skippedMillis.get(),
         System.nanoTime() / 1_000_000 + skippedMillis.get());
   }
@@ -109,7 +109,7 @@ class BadDirectoryTest {
   private Future<Void> takeLast() {
     Context context = vertx.getOrCreateContext();
     Promise<Void> taken = Promise.promise();
-    LastBackup last = new LastBackup(context, member.addresses(), directory(), this::now);
+    ShutdownBackup last = new ShutdownBackup(context, member.addresses(), directory(), this::now);
     context.runOnContext(none -> last.take().onComplete(taken));
     return taken.future();
   }
@@ -274,7 +274,10 @@ class BadDirectoryTest {
     skippedMillis.addAndGet(5_100);
 
     await(taken);
-    assertThat(log.find("WARN")).singleElement().asString().contains("took no shutdown", "no progress");
+    assertThat(log.find("WARN"))
+        .singleElement()
+        .asString()
+        .contains("took no shutdown", "no progress");
     server.release(100);
     until("the late job deletes its file, and names none", () -> files().isEmpty());
   }

@@ -13,21 +13,21 @@ import org.junit.jupiter.api.Test;
 class ScheduleTest {
   private final Schedule schedule = new Schedule(3_600_000);
 
-  static Moment at(long seconds) {
+  static ClockReading at(long seconds) {
     return at(seconds, seconds);
   }
 
-  private static Moment at(long clockSeconds, long steadySeconds) {
-    return new Moment(clockSeconds * 1_000, steadySeconds * 1_000);
+  private static ClockReading at(long clockSeconds, long steadySeconds) {
+    return new ClockReading(clockSeconds * 1_000, steadySeconds * 1_000);
   }
 
-  private String asLeader(Moment now) {
-    schedule.judge(true, "slow", now);
+  private String asLeader(ClockReading now) {
+    schedule.updateOverdue(true, "slow", now);
     return schedule.overdue();
   }
 
-  private String asFollower(Moment now) {
-    schedule.judge(false, "no leader", now);
+  private String asFollower(ClockReading now) {
+    schedule.updateOverdue(false, "no leader", now);
     return schedule.overdue();
   }
 
@@ -55,20 +55,20 @@ class ScheduleTest {
 
   @Test
   void followersLookNowAndThenButALeaderAsSoonAsABackupIsDue() {
-    assertThat(schedule.wantsLook(false, at(3_590))).isTrue();
-    schedule.looked(listing(backup(0, 1)), at(3_590));
+    assertThat(schedule.needsListing(false, at(3_590))).isTrue();
+    schedule.listed(listing(backup(0, 1)), at(3_590));
 
-    assertThat(schedule.wantsLook(true, at(3_599))).isFalse();
-    assertThat(schedule.wantsLook(true, at(3_600))).isTrue();
-    assertThat(schedule.wantsLook(false, at(3_619))).isFalse();
-    assertThat(schedule.wantsLook(false, at(3_620))).isTrue();
+    assertThat(schedule.needsListing(true, at(3_599))).isFalse();
+    assertThat(schedule.needsListing(true, at(3_600))).isTrue();
+    assertThat(schedule.needsListing(false, at(3_619))).isFalse();
+    assertThat(schedule.needsListing(false, at(3_620))).isTrue();
   }
 
   @Test
   void failuresBackOffAndOnlyTheFirstInARowIsNews() {
     List<Integer> attempts = new ArrayList<>();
     for (int second = 0; second < 1_200; second++) {
-      if (schedule.wantsLook(true, at(second))) {
+      if (schedule.needsListing(true, at(second))) {
         attempts.add(second);
         assertThat(schedule.failed("full", at(second))).isEqualTo(second == 0);
       }
@@ -88,7 +88,7 @@ class ScheduleTest {
 
   @Test
   void anOldBackupAtAStartWarnsOnlyOnceAttemptsKeepFailing() {
-    schedule.looked(listing(backup(0, 1)), at(90_000));
+    schedule.listed(listing(backup(0, 1)), at(90_000));
     schedule.failed("full", at(90_000));
     assertThat(asLeader(at(90_000))).isEmpty();
 
@@ -131,14 +131,14 @@ class ScheduleTest {
 
   @Test
   void aFollowerKeepsTheLeadersWarningThroughARestartOfTheLeader() {
-    schedule.heardLeader(Optional.of(backup(0, 1)), "late", 9_000_000, at(9_000));
+    schedule.onLeaderReport(Optional.of(backup(0, 1)), "late", 9_000_000, at(9_000));
     assertThat(asFollower(at(9_000))).isEqualTo("late");
 
-    schedule.heardLeader(Optional.empty(), "", 9_010_000, at(9_010));
-    schedule.heardLeader(Optional.of(backup(0, 1)), "", 9_020_000, at(9_020));
+    schedule.onLeaderReport(Optional.empty(), "", 9_010_000, at(9_010));
+    schedule.onLeaderReport(Optional.of(backup(0, 1)), "", 9_020_000, at(9_020));
     assertThat(asFollower(at(9_020))).isEqualTo("late");
 
-    schedule.heardLeader(Optional.of(backup(9_025, 2)), "", 9_030_000, at(9_030));
+    schedule.onLeaderReport(Optional.of(backup(9_025, 2)), "", 9_030_000, at(9_030));
     assertThat(asFollower(at(9_030))).isEmpty();
     assertThat(schedule.last()).contains(backup(9_025, 2));
   }
@@ -146,8 +146,8 @@ class ScheduleTest {
   @Test
   void aFollowerJudgesForItselfOnlyWhileNoLeaderReports() {
     for (long second = 0; second <= 3_000; second += 30) { // Its clock is a day ahead.
-      Moment now = at(86_400 + second, second);
-      schedule.heardLeader(Optional.of(backup(0, 1)), "", second * 1_000, now);
+      ClockReading now = at(86_400 + second, second);
+      schedule.onLeaderReport(Optional.of(backup(0, 1)), "", second * 1_000, now);
       assertThat(asFollower(now)).isEmpty();
     }
 
@@ -158,7 +158,7 @@ class ScheduleTest {
   void aFollowerThatHearsNoLeaderIsContentWhileSlowBackupsAppear() {
     for (long second = 0; second < 20_000; second += 100) { // Each is an interval old by then.
       long begun = second / 1_500 * 1_500 - 3_600;
-      schedule.looked(listing(backup(begun, 1)), at(second));
+      schedule.listed(listing(backup(begun, 1)), at(second));
       assertThat(asFollower(at(second))).isEmpty();
     }
   }
@@ -166,13 +166,13 @@ class ScheduleTest {
   @Test
   void aRecentBackupInTheDirectoryEndsAFollowersWarning() {
     asFollower(at(0));
-    schedule.looked(listing(backup(-9_000, 1)), at(0));
+    schedule.listed(listing(backup(-9_000, 1)), at(0));
     asFollower(at(0));
     assertThat(asFollower(at(1_801))).isNotEmpty();
 
-    schedule.looked(listing(backup(-8_000, 2)), at(1_802));
+    schedule.listed(listing(backup(-8_000, 2)), at(1_802));
     assertThat(asFollower(at(1_802))).isNotEmpty();
-    schedule.looked(listing(backup(1_800, 3)), at(1_803));
+    schedule.listed(listing(backup(1_800, 3)), at(1_803));
     assertThat(asFollower(at(1_803))).isEmpty();
   }
 
@@ -180,9 +180,9 @@ class ScheduleTest {
   void aNewLeaderCountsABackupOnAFollowersDiskUnlessItIsFromTheFuture() {
     schedule.stalled("hangs", at(100));
 
-    schedule.heardFollower(backup(99_000, 1), at(100));
+    schedule.onFollowerReport(backup(99_000, 1), at(100));
     assertThat(asLeader(at(100))).isNotEmpty();
-    schedule.heardFollower(backup(50, 1), at(101));
+    schedule.onFollowerReport(backup(50, 1), at(101));
     assertThat(asLeader(at(101))).isEmpty();
   }
 }

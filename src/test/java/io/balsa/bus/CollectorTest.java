@@ -4,7 +4,7 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("extended")
 class CollectorTest {
   @TempVertx private static Vertx vertx;
-  private static final Bookings BOOKINGS = new Bookings();
+  private static final ApiMemoryUsage BOOKINGS = new ApiMemoryUsage();
   private static final int KEYS = 30;
   private static final long DELETE = 32;
   private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("a"));

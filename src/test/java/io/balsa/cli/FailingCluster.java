@@ -7,7 +7,7 @@ import io.balsa.api.eventbus.EventBusApi;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.client.BalsaClient;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
@@ -130,7 +130,7 @@ final class FailingCluster implements AutoCloseable {
             vertx,
             EventBusOptions.of(false, 1 << 20, REQUEST_MILLIS),
             addresses.get(index),
-            new Bookings());
+            new ApiMemoryUsage());
     Context context = ((VertxInternal) vertx).createEventLoopContext();
     await(on(context, api::start));
     return () -> on(context, api::stop);

@@ -3,7 +3,7 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
@@ -44,7 +44,7 @@ final class ManagedProcesses implements AutoCloseable {
 
   /** Returns a date that is valid for {@code found} and {@code restore-from}. */
   static LocalDate tomorrow() {
-    return RestoreOrder.tomorrow(System.currentTimeMillis());
+    return RestoreRequest.tomorrow(System.currentTimeMillis());
   }
 
   /** Starts a cluster with settings of the form {@code name=value}, and waits until it is ready. */

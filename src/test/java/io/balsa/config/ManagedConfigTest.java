@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Endpoint;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.raft.message.EntryId;
 import io.netty.util.NetUtil;
@@ -121,7 +121,7 @@ class ManagedConfigTest {
                 .replace("/run/secrets/balsa", secret.toString()));
 
     assertThat(config.advertisePeerUrls()).containsExactly("http://10.1.0.7:2380");
-    assertThat(config.managed().orElseThrow().settings().foundsUntilMillis())
+    assertThat(config.managed().orElseThrow().settings().bootstrapUntilMillis())
         .isEqualTo(Instant.parse("2027-01-06T00:00:00Z").toEpochMilli());
   }
 
@@ -132,7 +132,7 @@ class ManagedConfigTest {
     ManagedSettings settings = settings(managed(String.join(" ", Files.readAllLines(file))));
 
     assertThat(settings.restores(NOW.toEpochMilli())).isTrue();
-    assertThat(settings.recovery().map(RecoveryOrder::last)).contains(new EntryId(7, 48_211));
+    assertThat(settings.recovery().map(RecoveryRequest::last)).contains(new EntryId(7, 48_211));
   }
 
   @ParameterizedTest
@@ -156,7 +156,7 @@ class ManagedConfigTest {
   @ValueSource(strings = {"f0a1b2c3d4e5f607-1b-7-1234", "recover=F0A1B2C3D4E5F607-1B-7-1234,"})
   void takesAnOrderAsItIsCopiedFromAWarning(String value) throws BadSettingException {
     assertThat(settings(managed("recover=" + value)).recovery())
-        .contains(new RecoveryOrder(0xf0a1b2c3d4e5f607L, 0x1b, new EntryId(7, 1234)));
+        .contains(new RecoveryRequest(0xf0a1b2c3d4e5f607L, 0x1b, new EntryId(7, 1234)));
   }
 
   @Test
@@ -284,8 +284,8 @@ class ManagedConfigTest {
 
   @Test
   void aDateMayBePastOrAWeekAhead() throws Exception {
-    assertThat(settings(managed("found=1960-01-01")).foundsUntilMillis()).isZero();
-    assertThat(Instant.ofEpochMilli(settings(managed("found=2027-01-11")).foundsUntilMillis()))
+    assertThat(settings(managed("found=1960-01-01")).bootstrapUntilMillis()).isZero();
+    assertThat(Instant.ofEpochMilli(settings(managed("found=2027-01-11")).bootstrapUntilMillis()))
         .isEqualTo("2027-01-12T00:00:00Z");
   }
 
@@ -328,7 +328,7 @@ class ManagedConfigTest {
 
     assertThat(seeds(config)).containsExactly("http://a:2380", "http://b:9");
     assertThat(settings(config).zone()).isEqualTo("z");
-    assertThat(settings(config).foundsUntilMillis()).isGreaterThan(NOW.toEpochMilli());
+    assertThat(settings(config).bootstrapUntilMillis()).isGreaterThan(NOW.toEpochMilli());
   }
 
   @ParameterizedTest

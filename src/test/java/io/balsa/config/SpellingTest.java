@@ -3,7 +3,7 @@ package io.balsa.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.kit.Seed;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,7 +143,7 @@ class SpellingTest {
         Source.OPTIONS.read(
             Map.of(Flag.MEMBERSHIP, "managed", Flag.RESTORE_FROM, typed), directory);
 
-    assertThat(config.managed().orElseThrow().settings().restore().map(RestoreOrder::toString))
+    assertThat(config.managed().orElseThrow().settings().restore().map(RestoreRequest::toString))
         .contains("/srv/b@2027-01-05");
     assertThat(config.review().warnings()).isEmpty();
   }

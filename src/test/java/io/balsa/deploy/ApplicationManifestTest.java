@@ -80,11 +80,15 @@ class ApplicationManifestTest {
                 .managed()
                 .orElseThrow()
                 .settings()
-                .foundsUntilMillis())
-        .isEqualTo(ManagedSettings.FOUNDS_NEVER);
+                .bootstrapUntilMillis())
+        .isEqualTo(ManagedSettings.BOOTSTRAP_NEVER);
     assertThat(
-            config(container(file), created).managed().orElseThrow().settings().foundsUntilMillis())
-        .isEqualTo(ManagedSettings.FOUNDS_ALWAYS);
+            config(container(file), created)
+                .managed()
+                .orElseThrow()
+                .settings()
+                .bootstrapUntilMillis())
+        .isEqualTo(ManagedSettings.BOOTSTRAP_ALWAYS);
   }
 
   @ParameterizedTest

@@ -66,7 +66,8 @@ class ComposeTest {
       assertThat(managed.seeds())
           .map(Endpoint::host)
           .containsExactlyInAnyOrderElementsOf(file.services().keySet());
-      assertThat(managed.settings().foundsUntilMillis()).isEqualTo(ManagedSettings.FOUNDS_NEVER);
+      assertThat(managed.settings().bootstrapUntilMillis())
+          .isEqualTo(ManagedSettings.BOOTSTRAP_NEVER);
       assertThat(service.environment()).containsEntry("BALSA_FOUND", "${BALSA_FOUND:-}");
     }
   }

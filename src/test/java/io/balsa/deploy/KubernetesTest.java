@@ -155,7 +155,8 @@ class KubernetesTest {
       assertThat(config.advertisePeerUrls()).containsExactly(MadeUpHost.url(2380));
       assertThat(managed.seeds()).hasToString("[http://" + domain + ":2380]");
       assertThat(managed.settings().instancesMin()).isEqualTo(set.getSpec().getReplicas());
-      assertThat(managed.settings().foundsUntilMillis()).isEqualTo(ManagedSettings.FOUNDS_NEVER);
+      assertThat(managed.settings().bootstrapUntilMillis())
+          .isEqualTo(ManagedSettings.BOOTSTRAP_NEVER);
     }
     assertThat(set.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
   }

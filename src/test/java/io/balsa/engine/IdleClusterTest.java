@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What an idle member does, and that its rest delays no deadline. Ten heartbeats are a second. */
 class IdleClusterTest {
   private static final ManagedSettings MANAGED =
-      new ManagedSettings("token", 3, 3, "", ManagedSettings.FOUNDS_ALWAYS, false, 30_000, 0);
+      new ManagedSettings("token", 3, 3, "", ManagedSettings.BOOTSTRAP_ALWAYS, false, 30_000, 0);
   private static final KeyRange KEY = KeyRange.of(Bytes.utf8("key"));
   private static final Request WATCH = new Request.WatchOpen(1, KEY, 0, false, 1_000, null, true);
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.disk.ValueOptions;
-import io.balsa.engine.replica.machine.MachineDesk;
+import io.balsa.engine.replica.machine.MachineHandler;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.LogLines;
@@ -117,7 +117,7 @@ class MachineTimersTest {
         state -> {
           throw new IllegalStateException("too late for " + add(state, "n"));
         });
-    try (LogLines log = LogLines.of(MachineDesk.class.getPackage())) {
+    try (LogLines log = LogLines.of(MachineHandler.class.getPackage())) {
       cluster.schedule("t", 0, "work");
       engines.ticks(50);
       assertThat(log.count("WARN", "timer t", "is parked", "too late for 1")).isEqualTo(1);

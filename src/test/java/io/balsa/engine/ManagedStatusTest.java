@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 /** What the status of a whole engine says of the management of its cluster. */
 class ManagedStatusTest {
   private static final ManagedSettings SETTINGS =
-      new ManagedSettings("token", 3, 3, "east", ManagedSettings.FOUNDS_ALWAYS, false, 30_000, 0);
+      new ManagedSettings(
+          "token", 3, 3, "east", ManagedSettings.BOOTSTRAP_ALWAYS, false, 30_000, 0);
 
   private final EngineCluster cluster = new EngineCluster(Seed.of(ManagedStatusTest.class));
 

@@ -3,7 +3,7 @@ package io.balsa.engine;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
@@ -41,7 +41,7 @@ class OldCopyTest {
 
     copy.restart(0); // The power fails, and the next start meets no leader.
     try (DataDir directory = DataDir.open(copy, EngineMember.DIRECTORY)) {
-      assertThatThrownBy(new MembershipNotes(directory)::checkQualified)
+      assertThatThrownBy(new MembershipFiles(directory)::checkQualified)
           .hasMessageContaining("must never vote again: this member has acknowledged entry");
     }
   }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ServiceRecordTest {
-  private static final RecoveryOrder VALUE = RecoveryOrder.parse("7-1-2-30").orElseThrow();
+  private static final RecoveryRequest VALUE = RecoveryRequest.parse("7-1-2-30").orElseThrow();
 
-  private static ServiceRecord storedWith(Optional<RecoveryOrder> setting)
+  private static ServiceRecord storedWith(Optional<RecoveryRequest> setting)
       throws MalformedException {
     return ServiceRecord.decode(
         new ServiceRecord(Optional.empty(), 5, ServiceRecord.recoveryOf(setting)).encode());
@@ -22,7 +22,7 @@ class ServiceRecordTest {
     Bytes ofRelease6 = new ByteWriter(16).fixed64(5).bool(false).toBytes();
 
     assertThat(storedWith(Optional.empty()).lacks(VALUE)).isTrue();
-    assertThat(storedWith(RecoveryOrder.parse("7-1-2-29")).lacks(VALUE)).isTrue();
+    assertThat(storedWith(RecoveryRequest.parse("7-1-2-29")).lacks(VALUE)).isTrue();
     assertThat(storedWith(Optional.of(VALUE)).lacks(VALUE)).isFalse();
     assertThat(ServiceRecord.decode(ofRelease6).lacks(VALUE)).isFalse();
   }

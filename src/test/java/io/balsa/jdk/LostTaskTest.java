@@ -24,7 +24,7 @@ import io.balsa.machine.Codec;
 import io.balsa.machine.Machine;
 import io.balsa.machine.MachineType;
 import io.balsa.machine.State;
-import io.balsa.watchdog.Heap;
+import io.balsa.watchdog.HeapMonitor;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -116,10 +116,10 @@ class LostTaskTest {
 
   /** Harms nobody, but looks like a full heap. */
   private static void shortenHeap() {
-    int before = Heap.look();
+    int before = HeapMonitor.poll();
     assertThatThrownBy(() -> assertThat(new long[Integer.MAX_VALUE - 8]).isNull())
         .isInstanceOf(OutOfMemoryError.class);
-    assertThat(Heap.look()).isGreaterThan(before);
+    assertThat(HeapMonitor.poll()).isGreaterThan(before);
   }
 
   private void assertServes() {

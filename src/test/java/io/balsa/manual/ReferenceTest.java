@@ -57,7 +57,7 @@ class ReferenceTest {
             constant("mvcc.command.Once", "ANSWER_BYTES_MAX"),
             (long) replica.pendingMax,
             (long) replica.watchesMax,
-            constant("engine.membership.Changes", "MEMBERS_MAX"),
+            constant("engine.membership.ChangePlanner", "MEMBERS_MAX"),
             constant("client.lock.HolderLimit", "PERMITS_MAX"),
             constant(machine, "LOOKUPS"),
             constant(machine, "READ_KEYS"),

@@ -3,8 +3,8 @@ package io.balsa.member;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.RestoreOrder;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.RestoreRequest;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Context;
@@ -29,10 +29,10 @@ class BackupLookupTest {
       new BackupLookup(
           context,
           () -> TimeUnit.SECONDS.toNanos(seconds.get()),
-          Optional.of(new RestoreOrder("/share", RestoreOrder.ALWAYS, true)),
+          Optional.of(new RestoreRequest("/share", RestoreRequest.ALWAYS, true)),
           () -> {
             share.join();
-            return Archive.NONE;
+            return BackupListing.NONE;
           },
           noteProgress -> {
             progress.set(noteProgress);
@@ -51,7 +51,7 @@ class BackupLookupTest {
   @Test
   void aShareIsCalledHungAfterTenSecondsWithoutProgressUntilItResponds() {
     assertThat(at(0, lookup::offer)).isEmpty();
-    assertThat(at(10, lookup::archive).orElseThrow().failure())
+    assertThat(at(10, lookup::backupListing).orElseThrow().failure())
         .isEqualTo("backup-dir does not respond");
     assertThat(at(10, lookup::offer)).isEmpty();
     seconds.set(15);
@@ -64,6 +64,6 @@ class BackupLookupTest {
     until(
         () ->
             at(25, lookup::offer).equals(Optional.of(ready))
-                && at(25, lookup::archive).equals(Optional.of(Archive.NONE)));
+                && at(25, lookup::backupListing).equals(Optional.of(BackupListing.NONE)));
   }
 }

@@ -14,7 +14,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.local.LocalLink;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -72,7 +72,8 @@ class MemberTest {
     for (int life = 0; life < 3; life++) {
       Member member =
           await(Member.start(vertx, BalsaOptionsAccess.config(TestMember.small(directory))));
-      Link link = await(LocalLink.open(vertx, member.addresses(), new Bookings(), 7_000, 1_000));
+      Link link =
+          await(LocalLink.open(vertx, member.addresses(), new ApiMemoryUsage(), 7_000, 1_000));
       String expected = life == 0 ? null : "life " + (life - 1);
       Buffer key = Buffer.buffer("k");
 

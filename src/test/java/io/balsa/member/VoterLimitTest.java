@@ -19,7 +19,7 @@ import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.Settings;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.discovery.Sighting;
 import io.balsa.kit.Await;
 import io.balsa.kit.Http;
@@ -99,7 +99,7 @@ class VoterLimitTest {
         LocalLink link =
             await(
                 LocalLink.open(
-                    vertx, started.result().addresses(), new Bookings(), 20_000, 1 << 20));
+                    vertx, started.result().addresses(), new ApiMemoryUsage(), 20_000, 1 << 20));
         InternalClient opened = InternalClient.over(vertx, link);
         // Or its close would wait out a timeout for each call to the member that has ended.
         started.result().ended().onComplete(how -> opened.abort(name + " has ended"));

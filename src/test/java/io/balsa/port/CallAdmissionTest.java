@@ -116,9 +116,9 @@ class CallAdmissionTest {
     CallAdmission loop = afterAThousandRefusals(memory);
 
     assertThat(loop.delayRefusal(0, 30)).isEqualTo(30);
-    assertThat(memory.use().requests()).isPositive();
+    assertThat(memory.reservedBytes().requests()).isPositive();
     loop.delayEnded();
-    assertThat(memory.use().requests()).isZero();
+    assertThat(memory.reservedBytes().requests()).isZero();
   }
 
   /** With memory for two delayed refusals. */

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.backupstore.BackupStores;
 import io.balsa.engine.BackupLabel;
 import io.balsa.engine.Lineage;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.backup.Progress;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.engine.membership.BackupOffer.State;
 import io.balsa.engine.membership.BackupSelection;
@@ -61,18 +61,18 @@ class BackupSourceTest {
     return new Lineage.Link(cluster, revision, 1, 1, Optional.empty(), Optional.empty());
   }
 
-  private static Lineage.Link from(long cluster, long revision, RestoreOrder order) {
+  private static Lineage.Link from(long cluster, long revision, RestoreRequest order) {
     return new Lineage.Link(cluster, revision, 1, 1, Optional.of(order), Optional.empty());
   }
 
-  private static RestoreOrder order(Path path, long untilMillis) {
-    return new RestoreOrder(path.toString(), untilMillis, true);
+  private static RestoreRequest order(Path path, long untilMillis) {
+    return new RestoreRequest(path.toString(), untilMillis, true);
   }
 
-  private BackupOffer offer(RestoreOrder order) {
-    Archive own =
+  private BackupOffer offer(RestoreRequest order) {
+    BackupListing own =
         new BackupSource(new BackupStores(Optional.empty()), Progress.NONE)
-            .archive(directory.toString());
+            .backupListing(directory.toString());
     return new BackupSelection(order, TOKEN, own, source, NOW).offer();
   }
 
@@ -172,7 +172,7 @@ class BackupSourceTest {
   @Test
   void anOrderForAFileActsOnceAndANewDateIsANewOrder() throws IOException {
     Path file = backUp(1, 1_000, 5);
-    RestoreOrder order = order(file, TODAY);
+    RestoreRequest order = order(file, TODAY);
     assertThat(offer(order).state()).isEqualTo(State.READY);
 
     Path newer = backUp(3, 2_000, 9, from(1, 5, order), from(2, 7));
@@ -181,17 +181,17 @@ class BackupSourceTest {
     assertThat(offer(order).detail()).contains("restore-from=" + newer + "@2027-01-06");
     BackupOffer renewed = offer(order(file, TODAY + DAY));
     assertThat(renewed.state()).isEqualTo(State.READY);
-    assertThat(renewed.terms().orElseThrow().caution()).contains(newer.toString());
+    assertThat(renewed.ranking().orElseThrow().caution()).contains(newer.toString());
   }
 
   @Test
   void alwaysActsAgainWithAWarning() throws IOException {
     Path file = backUp(1, 1_000, 5);
-    RestoreOrder order = order(file, RestoreOrder.ALWAYS);
+    RestoreRequest order = order(file, RestoreRequest.ALWAYS);
     Path newer = backUp(2, 500, 9, from(1, 5, order));
 
     assertThat(offer(order).state()).isEqualTo(State.READY);
-    assertThat(offer(order).terms().orElseThrow().caution()).contains(newer.toString());
+    assertThat(offer(order).ranking().orElseThrow().caution()).contains(newer.toString());
   }
 
   @Test
@@ -208,11 +208,12 @@ class BackupSourceTest {
     Path file = backUp(1, 1_000, 5);
 
     BackupOffer offer =
-        new BackupSelection(order(file, TODAY), TOKEN, source.archive(file.toString()), source, NOW)
+        new BackupSelection(
+                order(file, TODAY), TOKEN, source.backupListing(file.toString()), source, NOW)
             .offer();
 
     assertThat(offer.state()).isEqualTo(State.READY);
-    assertThat(offer.terms().orElseThrow().caution()).contains("cannot be read");
+    assertThat(offer.ranking().orElseThrow().caution()).contains("cannot be read");
   }
 
   @Test

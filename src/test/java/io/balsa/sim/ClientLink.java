@@ -274,7 +274,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   }
 
   @Override
-  protected void askIfLeader(Endpoint endpoint, Runnable ifLeader) {
+  protected void probeLeader(Endpoint endpoint, Runnable ifLeader) {
     Connection via = connectionTo(endpoint);
     if (via != null) {
       via.ping(
@@ -288,7 +288,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
   /** All endpoints lead to one cluster at a time, so there is nothing to compare. */
   @Override
-  protected Future<String> askClusterId(Endpoint endpoint) {
+  protected Future<String> fetchClusterId(Endpoint endpoint) {
     return Future.succeededFuture("simulated");
   }
 
@@ -483,7 +483,10 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
       } else if (!isOver) {
         check =
             ConnectionCheck.start(
-                scheduler, timeoutMillis(), () -> ping(() -> {}), () -> silent(endpoint, this));
+                scheduler,
+                timeoutMillis(),
+                () -> ping(() -> {}),
+                () -> handleSilence(endpoint, this));
         opened.complete();
       }
     }

@@ -189,7 +189,7 @@ enum DamageScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       world.instancesMin = 1;
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
       SimHost host = world.deploy(1).get(0);
 
       world.corrupt(host);

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.membership.ManagedSettings;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,13 +84,13 @@ enum Disaster {
     @Override
     void strike(ManagedWorld world, ObedientOperator operator) {
       TOTAL_LOSS.strike(world, operator);
-      RestoreOrder order =
+      RestoreRequest order =
           ObedientOperator.orderFor(
                   world, world.any(world.volume.shared).facts().path(), world.random.nextInt(4) - 1)
               .orElseThrow();
       operator.restore(
           world.random.nextInt(4) == 0
-              ? new RestoreOrder(order.path(), RestoreOrder.ALWAYS, true)
+              ? new RestoreRequest(order.path(), RestoreRequest.ALWAYS, true)
               : order);
     }
   },
@@ -100,7 +100,7 @@ enum Disaster {
     @Override
     void strike(ManagedWorld world, ObedientOperator operator) {
       long before = world.foundsUntilMillis;
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
       TOTAL_LOSS.strike(world, operator);
       world.foundsUntilMillis = before;
     }

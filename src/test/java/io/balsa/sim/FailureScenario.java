@@ -240,7 +240,7 @@ enum FailureScenario implements ManagedScenario {
     assertThat(state.membership().roster().absent()).hasSizeLessThan(membersMax);
     assertThat(state.proposalOrigins()).isLessThanOrEqualTo(membersMax);
     assertThat(host.engine().streams.links()).hasSizeLessThan(membersMax);
-    assertThat(host.engine().streams.gate.reception().describe().orElseThrow().met())
+    assertThat(host.engine().streams.gate.joinHandler().describe().orElseThrow().seen())
         .hasSizeLessThan(membersMax);
     assertThat(state.snapshotBytes()).isLessThan(snapshotBytesMax);
   }

@@ -35,7 +35,7 @@ enum FoundingScenario implements ManagedScenario {
   ONE_PERMISSION_IS_ENOUGH {
     @Override
     public void play(ManagedWorld world) {
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_NEVER;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_NEVER;
       SimHost first = world.add(3).get(0);
       world.run(20);
       assertThat(first.process.waitingFor).contains("set found=2027-01-16");
@@ -118,7 +118,7 @@ enum FoundingScenario implements ManagedScenario {
   FOUND_ALWAYS_AFTER_A_TOTAL_LOSS {
     @Override
     public void play(ManagedWorld world) {
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
       List<SimHost> old = world.deploy(3);
       world.run(5);
       old.forEach(world::destroy);

@@ -2,9 +2,9 @@ package io.balsa.sim;
 
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.membership.DiscoveryResult;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Sight;
 import io.balsa.storage.file.SimulatedFileSystem;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ abstract class HostWorld {
   abstract JoinSettings settings(SimHost host);
 
   /** What discovery shows to a host now. */
-  abstract Sight sight(SimHost host);
+  abstract DiscoveryResult discovered(SimHost host);
 
   /** Completes the options of a replica that is about to start. */
   abstract void configure(SimProcess process, ReplicaOptions options);

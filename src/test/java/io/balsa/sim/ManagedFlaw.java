@@ -6,9 +6,9 @@ import io.balsa.engine.RosterEntry.Kind;
 import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.StartupLogState;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import java.util.LinkedHashMap;
@@ -44,8 +44,8 @@ enum ManagedFlaw {
   /** A sole voter starts without asking its seeds. */
   SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "beside a witness") {
     @Override
-    Holdings holdings(Holdings real) {
-      return new Holdings(
+    StartupLogState logState(StartupLogState real) {
+      return new StartupLogState(
           real.knowsMembers(),
           false,
           real.last(),
@@ -98,8 +98,8 @@ enum ManagedFlaw {
   /** A member that returns does not remember its last order, nor its last write. */
   FORGETS_ITS_SERVICE(MistakeScenario.LEFTOVER_ORDER_RETIRES_NOBODY, "without a new order") {
     @Override
-    Holdings holdings(Holdings real) {
-      return new Holdings(
+    StartupLogState logState(StartupLogState real) {
+      return new StartupLogState(
           real.knowsMembers(),
           real.isSoleVoter(),
           real.last(),
@@ -114,8 +114,8 @@ enum ManagedFlaw {
   FORGETS_ITS_RECOVER_VALUE(
       CombinedDisasterScenario.ALL_RESTART_AFTER_A_RECOVERY, "the replaced voter") {
     @Override
-    Holdings holdings(Holdings real) {
-      return FORGETS_ITS_SERVICE.holdings(real);
+    StartupLogState logState(StartupLogState real) {
+      return FORGETS_ITS_SERVICE.logState(real);
     }
   },
 
@@ -213,7 +213,7 @@ enum ManagedFlaw {
     return given;
   }
 
-  Holdings holdings(Holdings real) {
+  StartupLogState logState(StartupLogState real) {
     return real;
   }
 

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.engine.disk.Healings;
+import io.balsa.engine.disk.RejoinLimiter;
 import io.balsa.engine.life.Host;
 import io.balsa.engine.life.LifeCycle;
 import io.balsa.engine.life.Run;
@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class ManagedInstance implements Host {
   final LifeCycle cycle;
-  final Healings healings;
+  final RejoinLimiter rejoinLimiter;
 
   private final SimHost host;
   private ManagedProcess current; // Between two runs, the next one.
@@ -24,7 +24,7 @@ final class ManagedInstance implements Host {
   ManagedInstance(SimHost host, long openNanos) {
     this.host = host;
     this.cycle = new LifeCycle(this, host.managed.orElseThrow());
-    this.healings = new Healings(() -> Instant.ofEpochMilli(host.world.wallMillis()));
+    this.rejoinLimiter = new RejoinLimiter(() -> Instant.ofEpochMilli(host.world.wallMillis()));
     this.current = new ManagedProcess(host, this, null, openNanos);
     host.process = current;
   }
@@ -83,7 +83,7 @@ final class ManagedInstance implements Host {
   }
 
   @Override
-  public void holdCalls(String reason) {
+  public void queueCalls(String reason) {
     current.waitingFor = reason;
   }
 

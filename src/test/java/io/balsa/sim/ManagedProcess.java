@@ -7,14 +7,14 @@ import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.life.Failure;
 import io.balsa.engine.life.Run;
 import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.Holdings;
+import io.balsa.engine.membership.DiscoveryResult;
+import io.balsa.engine.membership.JoinReason;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
-import io.balsa.engine.membership.Lookout;
 import io.balsa.engine.membership.ManagedSettings;
-import io.balsa.engine.membership.Newcomer;
 import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.Sight;
+import io.balsa.engine.membership.PeerProber;
+import io.balsa.engine.membership.StartupLogState;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -84,7 +84,7 @@ final class ManagedProcess extends SimProcess implements Run {
   // ---- The directory
 
   private ManagedDirectory files() {
-    return new ManagedDirectory(directory, instance.healings);
+    return new ManagedDirectory(directory, instance.rejoinLimiter);
   }
 
   /** New data takes the place of the old at once, as it does by a rename. */
@@ -135,11 +135,11 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void permitHealing(String damage, Consumer<Newcomer.Damaged> then) {
+  public void permitHealing(String damage, Consumer<JoinReason.Damaged> then) {
     step(
         0,
         () -> {
-          Newcomer.Damaged stored;
+          JoinReason.Damaged stored;
           try {
             stored = files().permitHealing(damage);
           } catch (StorageException e) {
@@ -248,10 +248,10 @@ final class ManagedProcess extends SimProcess implements Run {
         () -> {
           read(identity);
           long sinceNanos = world.timeline.now();
-          List<SimProcess> witnesses = witnesses(identity, start.holdings());
+          List<SimProcess> witnesses = witnesses(identity, start.logState());
           drive(
-              Joining.ofReturning(
-                  settings, managed, identity, flaw.holdings(start.holdings()), world.random),
+              Joining.ofRestart(
+                  settings, managed, identity, flaw.logState(start.logState()), world.random),
               last -> {
                 hadWitness =
                     last instanceof JoinStep.Admitted
@@ -265,17 +265,20 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   /** The processes at known addresses that would prove a sole voter's directory to be a copy. */
-  private List<SimProcess> witnesses(Identity identity, Holdings holdings) {
+  private List<SimProcess> witnesses(Identity identity, StartupLogState logState) {
     return world.running().stream()
         .filter(
             each ->
-                (each == disk.copiedUnder && holdings.listedUrls().contains(each.url))
-                    || world.sight(host).peers().contains(new Sight.Peer("", List.of(each.url))))
+                (each == disk.copiedUnder && logState.listedUrls().contains(each.url))
+                    || world
+                        .discovered(host)
+                        .peers()
+                        .contains(new DiscoveryResult.Peer("", List.of(each.url))))
         .filter(each -> each.disk.clusterId == identity.clusterId())
         .filter(
             each ->
                 each.host.memberId() == identity.memberId()
-                    || each.engine.state().appliedIndex() > holdings.lastIndex())
+                    || each.engine.state().appliedIndex() > logState.lastIndex())
         .toList();
   }
 
@@ -287,10 +290,11 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void enroll(Newcomer newcomer, Consumer<JoinStep> then) {
-    if (flaw == ManagedFlaw.HEALS_UNDER_OLD_ID && newcomer instanceof Newcomer.Damaged damaged) {
+  public void enroll(JoinReason joinReason, Consumer<JoinStep> then) {
+    if (flaw == ManagedFlaw.HEALS_UNDER_OLD_ID
+        && joinReason instanceof JoinReason.Damaged damaged) {
       Optional<ClusterDescription> cluster =
-          platform.running().get(0).engine.streams.gate.reception().describe();
+          platform.running().get(0).engine.streams.gate.joinHandler().describe();
       step(0, () -> then.accept(new JoinStep.Admitted(damaged.former().orElseThrow(), cluster)));
       return;
     }
@@ -301,7 +305,7 @@ final class ManagedProcess extends SimProcess implements Run {
                 Joining.ofManaged(
                     settings,
                     managed,
-                    newcomer,
+                    joinReason,
                     world.random,
                     world::wallMillis,
                     platform.volume.viewOf(host, managed)),
@@ -309,10 +313,10 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void keepInTouch(Consumer<JoinStep> then) {
+  public void startProbing(Consumer<JoinStep> then) {
     if (flaw != ManagedFlaw.NO_LOOKOUT) {
       Joining lookout =
-          new Lookout(
+          new PeerProber(
               settings,
               managed,
               engine.identity,
@@ -336,7 +340,7 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void endQuestions() {
+  public void stopProbing() {
     asks = false;
   }
 

@@ -4,15 +4,15 @@ import io.balsa.config.InitialCluster;
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.RaftInput;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.ReplicaOptions;
-import io.balsa.engine.RestoreOrder;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.RestoreRequest;
+import io.balsa.engine.membership.BackupListing;
+import io.balsa.engine.membership.DiscoveryResult;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Membership;
-import io.balsa.engine.membership.Sight;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -66,8 +66,8 @@ final class ManagedWorld extends HostWorld {
   long foundsUntilMillis = wallMillis() + DAY_MILLIS;
   long voterTimeoutMillis = 6_000;
   long upgradeDelayMillis = DAY_MILLIS;
-  Optional<RestoreOrder> restore = Optional.empty();
-  Optional<RecoveryOrder> recovery = Optional.empty();
+  Optional<RestoreRequest> restore = Optional.empty();
+  Optional<RecoveryRequest> recovery = Optional.empty();
 
   /** For up to so long, DNS gives answers that are out of date. */
   long dnsLagNanos;
@@ -80,7 +80,8 @@ final class ManagedWorld extends HostWorld {
 
   final List<Reply> failedWrites = new ArrayList<>();
 
-  private final NavigableMap<Long, Sight> dns = new TreeMap<>(); // By the time of the change.
+  private final NavigableMap<Long, DiscoveryResult> dns =
+      new TreeMap<>(); // By the time of the change.
   private final List<SimHost> retired = new ArrayList<>();
   private final Map<String, List<String>> listed = new TreeMap<>(); // The manual founders.
   private final Map<SimHost, EmbeddedApplication> applications = new HashMap<>();
@@ -93,7 +94,7 @@ final class ManagedWorld extends HostWorld {
   ManagedWorld(long seed, ManagedFlaw planted) {
     super(seed, MembershipFlaw.NONE);
     this.planted = planted;
-    dns.put(Long.MIN_VALUE, Sight.NONE);
+    dns.put(Long.MIN_VALUE, DiscoveryResult.NONE);
     publish();
     write();
     observe(0);
@@ -230,11 +231,11 @@ final class ManagedWorld extends HostWorld {
 
   private void publish() {
     hosts.removeIf(host -> host.process == null && retired.remove(host));
-    Sight now =
-        new Sight(
+    DiscoveryResult now =
+        new DiscoveryResult(
             hosts.stream()
                 .filter(host -> host.isSeed)
-                .map(host -> new Sight.Peer("", List.of(host.url)))
+                .map(host -> new DiscoveryResult.Peer("", List.of(host.url)))
                 .toList(),
             "",
             false);
@@ -245,7 +246,7 @@ final class ManagedWorld extends HostWorld {
   }
 
   @Override
-  Sight sight(SimHost host) {
+  DiscoveryResult discovered(SimHost host) {
     // Each host has a cache of its own.
     long lagNanos = dnsLagNanos * (1 + Math.floorMod(host.name.hashCode(), 3)) / 3;
     return dns.floorEntry(timeline.now() - lagNanos).getValue();
@@ -273,8 +274,10 @@ final class ManagedWorld extends HostWorld {
         .managed
         .filter(any -> process instanceof ManagedProcess)
         .ifPresent(options::withManaged);
-    options.archive =
-        planted == ManagedFlaw.BEGINS_BY_THE_CLOCK_ALONE ? Archive.NONE : volume.archive();
+    options.backupListing =
+        planted == ManagedFlaw.BEGINS_BY_THE_CLOCK_ALONE
+            ? BackupListing.NONE
+            : volume.backupListing();
   }
 
   // ---- Disks
@@ -382,7 +385,7 @@ final class ManagedWorld extends HostWorld {
     Violation.unless(
         hosts.stream()
             .flatMap(host -> host.managed.stream())
-            .anyMatch(each -> wallMillis() < each.foundsUntilMillis()),
+            .anyMatch(each -> wallMillis() < each.bootstrapUntilMillis()),
         "%s founds without a permission",
         founder.host.name);
     Violation.unless(

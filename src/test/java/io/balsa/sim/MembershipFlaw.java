@@ -6,10 +6,10 @@ import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.disk.DiskWriter;
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.MembershipFiles;
+import io.balsa.engine.membership.DirectoryHistory;
 import io.balsa.engine.membership.JoinAnswer;
 import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.Provenance;
 import io.balsa.engine.request.Request;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
@@ -46,8 +46,8 @@ enum MembershipFlaw {
   /** The newest stream of a member replaces the older, whatever process it is of. */
   NEWEST_STREAM_WINS("hears two processes", MembershipFault.CLONE) {
     @Override
-    Provenance told(Provenance own) {
-      return new Provenance(0, 0, List.of(), own.founders(), own.hasHistory());
+    DirectoryHistory told(DirectoryHistory own) {
+      return new DirectoryHistory(0, 0, List.of(), own.founders(), own.hasHistory());
     }
   },
 
@@ -59,8 +59,8 @@ enum MembershipFlaw {
     }
 
     @Override
-    Provenance told(Provenance own) {
-      return new Provenance(
+    DirectoryHistory told(DirectoryHistory own) {
+      return new DirectoryHistory(
           own.directory(), own.starts(), own.runs(), new TreeMap<>(), own.hasHistory());
     }
   },
@@ -70,7 +70,7 @@ enum MembershipFlaw {
     @Override
     void disk(DiskInput input, DiskWriter disk) throws StorageException {
       if (input instanceof DiskInput.Disqualify damage) {
-        throw new DamagedException(damage.reason(), MembershipNotes.DISQUALIFIED, 0);
+        throw new DamagedException(damage.reason(), MembershipFiles.DISQUALIFIED, 0);
       }
       disk.handle(input);
     }
@@ -124,7 +124,7 @@ enum MembershipFlaw {
   }
 
   /** What a member tells its peers. */
-  Provenance told(Provenance own) {
+  DirectoryHistory told(DirectoryHistory own) {
     return own;
   }
 

@@ -5,9 +5,9 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.membership.DiscoveryResult;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Sight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.sim.Histories.Excluded;
@@ -44,7 +44,7 @@ final class MembershipWorld extends HostWorld {
   final Administrator administrator = new Administrator(this);
 
   private final Map<String, String> founders = new TreeMap<>(); // URLs by name.
-  private Sight sight = Sight.NONE;
+  private DiscoveryResult discovered = DiscoveryResult.NONE;
   private int names;
   private int writes;
   private boolean isCalm;
@@ -118,11 +118,11 @@ final class MembershipWorld extends HostWorld {
   /** Discovery shows the processes that run, a little late. */
   private void discover() {
     if (isDiscovered) {
-      sight =
-          new Sight(
+      discovered =
+          new DiscoveryResult(
               hosts.stream()
                   .filter(host -> host.process != null)
-                  .map(host -> new Sight.Peer(host.name, List.of(host.process.url)))
+                  .map(host -> new DiscoveryResult.Peer(host.name, List.of(host.process.url)))
                   .toList(),
               "",
               false);
@@ -399,8 +399,8 @@ final class MembershipWorld extends HostWorld {
   }
 
   @Override
-  Sight sight(SimHost host) {
-    return sight;
+  DiscoveryResult discovered(SimHost host) {
+    return discovered;
   }
 
   @Override
@@ -410,7 +410,7 @@ final class MembershipWorld extends HostWorld {
 
   @Override
   void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken) {
-    count(process.settings.founds(step.identity().memberId()) ? "founded" : "joined");
+    count(process.settings.bootstraps(step.identity().memberId()) ? "founded" : "joined");
     // Only grants keep namesakes apart before they meet anybody, and only while disks are kept.
     boolean needsGrants = isDiscovered && founderCount() > 1;
     Violation.unless(

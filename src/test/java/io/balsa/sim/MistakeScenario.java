@@ -2,8 +2,8 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.request.Reply.Warning;
 import io.balsa.raft.message.EntryId;
@@ -79,7 +79,7 @@ enum MistakeScenario implements ManagedScenario {
     public void play(ManagedWorld world) {
       deployAndBackUp(world);
       world.restore = ObedientOperator.orderFor(world, SimBackups.DIRECTORY, -1);
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
 
       SimHost host = loseAll(world).get(0);
       world.run(20);
@@ -95,7 +95,7 @@ enum MistakeScenario implements ManagedScenario {
   TOKENS_RISE_THROUGH_RESTORES_AND_FOUNDINGS {
     @Override
     public void play(ManagedWorld world) {
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
       String file = deployAndBackUp(world);
       for (boolean restores : List.of(true, true, false)) {
         world.restore = ObedientOperator.orderFor(world, file, 0).filter(any -> restores);
@@ -186,8 +186,9 @@ enum MistakeScenario implements ManagedScenario {
       world.run(20);
       String advice = ObedientOperator.says(first);
       EntryId last =
-          first.engine().streams.gate.reception().describe().orElseThrow().pulse().last();
-      world.recovery = Optional.of(new RecoveryOrder(first.disk.clusterId, first.memberId(), last));
+          first.engine().streams.gate.joinHandler().describe().orElseThrow().pulse().last();
+      world.recovery =
+          Optional.of(new RecoveryRequest(first.disk.clusterId, first.memberId(), last));
       world.reconfigure(List.of(first));
       first.restart();
       world.run(30);
@@ -300,7 +301,7 @@ enum MistakeScenario implements ManagedScenario {
 
   /** The old instances have had the present order all along, and return. */
   private static List<SimHost> restoreBesideOldOrder(ManagedWorld world, int writeGapMillis) {
-    Optional<RestoreOrder> order = world.restore;
+    Optional<RestoreRequest> order = world.restore;
     world.restore = Optional.empty();
     world.deploy(3);
     world.restore = order;

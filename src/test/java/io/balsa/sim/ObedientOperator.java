@@ -1,7 +1,7 @@
 package io.balsa.sim;
 
-import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.request.Reply.Warning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,19 +58,19 @@ final class ObedientOperator {
   }
 
   /** An order whose date is so many days after today. */
-  static Optional<RestoreOrder> orderFor(ManagedWorld world, String path, int days) {
-    String date = RestoreOrder.dayOf(world.wallMillis()).plusDays(days).toString();
-    return Optional.of(new RestoreOrder(path, endOf(date), true));
+  static Optional<RestoreRequest> orderFor(ManagedWorld world, String path, int days) {
+    String date = RestoreRequest.dayOf(world.wallMillis()).plusDays(days).toString();
+    return Optional.of(new RestoreRequest(path, endOf(date), true));
   }
 
   private static long endOf(String date) {
     return date.equals("always")
-        ? RestoreOrder.ALWAYS
+        ? RestoreRequest.ALWAYS
         : (LocalDate.parse(date).toEpochDay() + 1) * ManagedWorld.DAY_MILLIS;
   }
 
-  private static RestoreOrder parse(Matcher found) {
-    return new RestoreOrder(found.group(1), endOf(found.group(2)), true);
+  private static RestoreRequest parse(Matcher found) {
+    return new RestoreRequest(found.group(1), endOf(found.group(2)), true);
   }
 
   /** Its warnings, or else why it waits. */
@@ -108,13 +108,13 @@ final class ObedientOperator {
         .forEach(host -> host.restartInOrder(world.millis(3_000)));
   }
 
-  void restore(RestoreOrder order) {
+  void restore(RestoreRequest order) {
     world.restore = Optional.of(order);
     rollOut();
   }
 
   private void recover(String order) {
-    world.recovery = RecoveryOrder.parse(order);
+    world.recovery = RecoveryRequest.parse(order);
     world.rescues.judgeAdvice(world.recovery.orElseThrow());
     rollOut();
   }
@@ -152,7 +152,7 @@ final class ObedientOperator {
     restoreOverAll(orderFor(world, SimBackups.DIRECTORY, 1).orElseThrow());
   }
 
-  private void restoreOverAll(RestoreOrder order) {
+  private void restoreOverAll(RestoreRequest order) {
     world.wanted().forEach(this::setAside);
     restore(order);
   }

@@ -26,7 +26,7 @@ final class RandomLife implements ManagedScenario {
     world.dnsLagNanos = world.random.nextBoolean() ? 0 : world.millis(8_000);
     world.snapshotNanos = world.random.nextInt(4) > 0 ? 0 : world.millis(8_000);
     if (world.random.nextBoolean()) {
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
     }
     world.note(world.managedSettings("", "") + ", slowness " + world.slowness);
     for (int count = world.instancesMin + world.random.nextInt(4); count > 0; count--) {

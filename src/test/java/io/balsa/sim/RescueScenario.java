@@ -2,7 +2,7 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.request.Reply;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ enum RescueScenario implements ManagedScenario {
     public void play(ManagedWorld world) {
       loseThreeOfFive(world).forEach(world::destroy);
       SimHost waiting = world.add();
-      RecoveryOrder order = order(world);
+      RecoveryRequest order = order(world);
       world.await(
           "the same advice", 5, () -> waiting.process.waitingFor.contains("recover=" + order));
       assertThat(world.wanted())
@@ -118,7 +118,7 @@ enum RescueScenario implements ManagedScenario {
       hosts.forEach(SimHost::stop);
       hosts.subList(2, 5).forEach(world::destroy);
       hosts.get(0).restart();
-      RecoveryOrder shorter = order(world);
+      RecoveryRequest shorter = order(world);
       hosts.get(1).restart();
       world.run(5);
       world.add();
@@ -186,7 +186,7 @@ enum RescueScenario implements ManagedScenario {
       world.volume.local.put(restoring, saved);
       world.volume.unreadable.add(restoring);
       world.restore = Optional.empty();
-      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      world.foundsUntilMillis = ManagedSettings.BOOTSTRAP_ALWAYS;
       SimHost other = world.add(3).get(0);
       world.run(20);
       assertThat(other.process.waitingFor)
@@ -252,13 +252,13 @@ enum RescueScenario implements ManagedScenario {
   }
 
   /** Copies the order from a warning into the settings of the instances that are added. */
-  static RecoveryOrder order(ManagedWorld world) {
+  static RecoveryRequest order(ManagedWorld world) {
     world.run(15);
-    RecoveryOrder order =
+    RecoveryRequest order =
         world.wanted().stream()
             .flatMap(host -> warning(host).stream())
             .flatMap(text -> ORDER.matcher(text).results())
-            .flatMap(found -> RecoveryOrder.parse(found.group(1)).stream())
+            .flatMap(found -> RecoveryRequest.parse(found.group(1)).stream())
             .reduce(
                 (one, other) -> {
                   assertThat(other).as("all survivors give the same order").isEqualTo(one);

@@ -3,8 +3,8 @@ package io.balsa.sim;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.membership.BackupOffer;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 final class Rescues {
   /** How a cluster began; {@code order} is empty for a recovery. */
   private record Begun(
-      long nanos, History from, long clusterId, Optional<RestoreOrder> order, String file) {}
+      long nanos, History from, long clusterId, Optional<RestoreRequest> order, String file) {}
 
   private static final long LISTING_MILLIS = 15_000; // A round of probes may take that long.
   private static final long ASKED_NANOS = 2 * Timeline.SECONDS;
@@ -48,11 +48,11 @@ final class Rescues {
   private final ManagedWorld world;
   private final List<Begun> begun = new ArrayList<>();
   // The order in the settings when a member last knew a leader.
-  private final Map<SimDisk, Optional<RestoreOrder>> ledUnder = new HashMap<>();
+  private final Map<SimDisk, Optional<RestoreRequest>> ledUnder = new HashMap<>();
 
-  private final Map<SimDisk, Optional<RecoveryOrder>> ledWithRecovery = new HashMap<>();
+  private final Map<SimDisk, Optional<RecoveryRequest>> ledWithRecovery = new HashMap<>();
   private final Map<Long, Long> ledNanos = new HashMap<>(); // When each cluster last had a leader.
-  private final Map<RecoveryOrder, Long> recoveredNanos = new HashMap<>();
+  private final Map<RecoveryRequest, Long> recoveredNanos = new HashMap<>();
 
   Rescues(ManagedWorld world) {
     this.world = world;
@@ -61,7 +61,7 @@ final class Rescues {
   /** Returns the new data. */
   SimDisk restore(ManagedProcess founder, JoinStep.Restore step) throws StorageException {
     SimBackups.Taken taken = world.volume.at(step.backup().detail());
-    judgeRestore(founder, step.backup().terms().orElseThrow(), taken);
+    judgeRestore(founder, step.backup().ranking().orElseThrow(), taken);
     SimDisk disk = world.emptyDisk();
     try (MemberStore store = open(disk, step.identity())) {
       Restorer restorer = new Restorer(store);
@@ -83,20 +83,20 @@ final class Rescues {
 
   /** Only a person passes over a newer backup, once for each order, and is told. */
   private void judgeRestore(
-      ManagedProcess founder, BackupOffer.Terms terms, SimBackups.Taken taken) {
+      ManagedProcess founder, BackupOffer.RankingInfo rankingInfo, SimBackups.Taken taken) {
     String path = taken.facts().path();
     boolean isNewest =
         world.hosts.stream()
             .flatMap(host -> world.volume.on(host).stream())
             .allMatch(other -> other.facts().takenMillis() <= taken.facts().takenMillis());
     Violation.unless(
-        isNewest || (terms.order().path().equals(path) && !terms.caution().isEmpty()),
+        isNewest || (rankingInfo.request().path().equals(path) && !rankingInfo.caution().isEmpty()),
         "%s restores %s over a newer backup without a word",
         founder.host.name,
         path);
     Violation.unless(
         isNewest
-            || terms.order().isAlways()
+            || rankingInfo.request().isAlways()
             || begun.stream()
                 .filter(
                     each ->
@@ -106,7 +106,7 @@ final class Rescues {
                         world.volume.shared.stream()
                             .anyMatch(it -> it.facts().clusterId() == each.clusterId())),
         "the order %s acts twice",
-        terms.order());
+        rankingInfo.request());
   }
 
   /** Call it while a member knows a leader. */
@@ -117,7 +117,7 @@ final class Rescues {
   }
 
   /** Checks that advice to recover does not pass over a backup with more of the log. */
-  void judgeAdvice(RecoveryOrder advised) {
+  void judgeAdvice(RecoveryRequest advised) {
     for (SimBackups.Taken taken : world.volume.shared) {
       boolean wasListed = taken.facts().takenMillis() < world.wallMillis() - LISTING_MILLIS;
       Violation.unless(
@@ -135,7 +135,7 @@ final class Rescues {
    * replaced its leaderless cluster.
    */
   void judgeReturn(ManagedProcess process, long askedNanos) {
-    Optional<RecoveryOrder> order = process.managed.recovery();
+    Optional<RecoveryRequest> order = process.managed.recovery();
     if (order.isEmpty()
         || order.get().clusterId() != process.disk.clusterId
         || ledWithRecovery.getOrDefault(process.disk, order).equals(order)
@@ -190,7 +190,7 @@ final class Rescues {
   /** Returns the new data. The cluster must have all that any instance in reach has applied. */
   SimDisk recover(SimProcess survivor, JoinStep.Recover step) throws StorageException {
     judgeRecovery(survivor);
-    recoveredNanos.put(step.order(), world.timeline.now());
+    recoveredNanos.put(step.request(), world.timeline.now());
     History history = survivor.disk.history;
     // The survivor has decided on the answers to its last rounds.
     long askedNanos = world.timeline.now() - ASKED_NANOS;

@@ -5,8 +5,8 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.backup.AppliedIndex;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
-import io.balsa.engine.membership.Archive;
 import io.balsa.engine.membership.BackupFiles;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.membership.BackupOffer;
 import io.balsa.engine.membership.BackupSelection;
 import io.balsa.engine.membership.BackupView;
@@ -33,7 +33,7 @@ final class SimBackups {
   static final String DIRECTORY = "/backups";
 
   /** A backup, and the writes that were acknowledged before it. */
-  record Taken(Archive.Saved facts, Bytes file, History history, List<Bytes> writes) {}
+  record Taken(BackupListing.ListedBackup facts, Bytes file, History history, List<Bytes> writes) {}
 
   /** Those in the {@code backup-dir} that all instances share, the oldest first. */
   final List<Taken> shared = new ArrayList<>();
@@ -76,11 +76,11 @@ final class SimBackups {
     }
   }
 
-  private Archive.Saved factsOf(Bytes file, long takenMillis) {
+  private BackupListing.ListedBackup factsOf(Bytes file, long takenMillis) {
     try {
       EtcdBackupCheck.Found found =
           EtcdBackupCheck.check(new MemoryFile(file), file.length(), Progress.NONE);
-      return new Archive.Saved(
+      return new BackupListing.ListedBackup(
           "%s/%d.db".formatted(DIRECTORY, all.size()),
           found.clusterId(),
           takenMillis,
@@ -106,12 +106,12 @@ final class SimBackups {
   }
 
   /** Of the shared directory. */
-  Archive archive() {
+  BackupListing backupListing() {
     return archiveOf(shared);
   }
 
-  private static Archive archiveOf(List<Taken> files) {
-    return new Archive(DIRECTORY, files.stream().map(Taken::facts).toList(), "");
+  private static BackupListing archiveOf(List<Taken> files) {
+    return new BackupListing(DIRECTORY, files.stream().map(Taken::facts).toList(), "");
   }
 
   /** The backups that a host can name. */
@@ -130,15 +130,15 @@ final class SimBackups {
                     new BackupSelection(
                             order,
                             settings.token(),
-                            SimBackups.this.archive(),
+                            SimBackups.this.backupListing(),
                             new OfHost(host),
                             world.wallMillis())
                         .offer());
       }
 
       @Override
-      public Optional<Archive> archive() {
-        return Optional.of(SimBackups.this.archive());
+      public Optional<BackupListing> backupListing() {
+        return Optional.of(SimBackups.this.backupListing());
       }
     };
   }
@@ -151,7 +151,7 @@ final class SimBackups {
     }
 
     @Override
-    public Optional<Archive> list(String path) {
+    public Optional<BackupListing> list(String path) {
       return path.equals(DIRECTORY) ? Optional.of(archiveOf(on(host))) : Optional.empty();
     }
 

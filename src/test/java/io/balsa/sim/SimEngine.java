@@ -164,7 +164,7 @@ final class SimEngine implements Outbox {
   }
 
   void introduce(ClusterDescription cluster) {
-    streams.members(cluster.introduction());
+    streams.members(cluster.toMemberList());
     begin();
   }
 

@@ -1,11 +1,12 @@
 package io.balsa.sim;
 
-import io.balsa.engine.disk.KeptGrants;
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.JoinGrantStore;
+import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.JoinHandler;
 import io.balsa.engine.membership.JoinRequest;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
@@ -13,7 +14,6 @@ import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.engine.membership.PeerQuestion;
-import io.balsa.engine.membership.Reception;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -63,7 +63,7 @@ class SimProcess {
   /** Null until it is a member. */
   SimEngine engine;
 
-  private KeptGrants grants;
+  private JoinGrantStore grants;
   private JoinGrants.Callee granting; // Null unless it waits to be admitted.
   private boolean isAlive = true;
   private long pausedUntil;
@@ -156,7 +156,7 @@ class SimProcess {
     try {
       action.run();
     } catch (DamagedException e) {
-      if (e.file().equals(MembershipNotes.DISQUALIFIED)) {
+      if (e.file().equals(MembershipFiles.DISQUALIFIED)) {
         world.histories.disqualified(this, e.getMessage());
       } else {
         Violation.unless(disk.isCorrupt, "%s finds damage: %s", host.name, e);
@@ -222,7 +222,7 @@ class SimProcess {
         openNanos,
         () -> {
           directory = DataDir.open(disk.files, SimDisk.DIRECTORY);
-          grants = KeptGrants.open(directory);
+          grants = JoinGrantStore.open(directory);
           arrive();
         });
   }
@@ -235,7 +235,7 @@ class SimProcess {
       return;
     }
     granting = JoinGrants.Callee.NOBODY;
-    Set<Long> declined = new MembershipNotes(directory).declined();
+    Set<Long> declined = new MembershipFiles(directory).declined();
     drive(
         Joining.ofEmpty(settings, grants.nonce(world.random), declined),
         last -> {
@@ -254,17 +254,19 @@ class SimProcess {
 
   private void step(Joining joining, Map<String, PeerAnswer> answers, Ending ending)
       throws StorageException {
-    JoinStep step = joining.next(perceived(answers), world.sight(host), world.timeline.now());
-    if (step instanceof JoinStep.Ask ask) {
-      granting = granting == null ? null : ask.granting();
-      waitingFor = ask.waitingFor().isEmpty() ? waitingFor : ask.waitingFor();
-      world.logged.add(ask.waitingFor());
-      if (ask.candidate().isPresent()) {
-        new MembershipNotes(directory).keep(ask.candidate().get());
-        new MembershipNotes(directory).keepConflict(ask.conflict());
-        candidate = ask.candidate();
+    JoinStep step = joining.next(perceived(answers), world.discovered(host), world.timeline.now());
+    if (step instanceof JoinStep.ProbeRound probeRound) {
+      granting = granting == null ? null : probeRound.granting();
+      waitingFor = probeRound.waitingFor().isEmpty() ? waitingFor : probeRound.waitingFor();
+      world.logged.add(probeRound.waitingFor());
+      if (probeRound.candidate().isPresent()) {
+        new MembershipFiles(directory).store(probeRound.candidate().get());
+        new MembershipFiles(directory).storeConflict(probeRound.conflict());
+        candidate = probeRound.candidate();
       }
-      later((1 + ask.pauseMillis()) * Timeline.MILLIS, () -> askAll(joining, ask, ending));
+      later(
+          (1 + probeRound.pauseMillis()) * Timeline.MILLIS,
+          () -> askAll(joining, probeRound, ending));
     } else {
       follow(step, ending);
     }
@@ -274,7 +276,7 @@ class SimProcess {
   void follow(JoinStep last, Ending ending) throws StorageException {
     if (last instanceof JoinStep.Refused refused) {
       world.count("refused to join");
-      host.ended(new MembershipNotes(directory).refuse(refused).getMessage());
+      host.ended(new MembershipFiles(directory).refuse(refused).getMessage());
     } else {
       ending.take(last);
     }
@@ -285,17 +287,18 @@ class SimProcess {
     return answers;
   }
 
-  private void askAll(Joining joining, JoinStep.Ask ask, Ending ending) throws StorageException {
-    boolean describes = ask.question() instanceof PeerQuestion.Describe;
+  private void askAll(Joining joining, JoinStep.ProbeRound probeRound, Ending ending)
+      throws StorageException {
+    boolean describes = probeRound.question() instanceof PeerQuestion.Describe;
     sawWitness &= !describes;
-    world.questions += ask.urls().size();
-    described = describes ? ask.urls() : described;
+    world.questions += probeRound.urls().size();
+    described = describes ? probeRound.urls() : described;
     Map<String, PeerAnswer> answers = new LinkedHashMap<>();
-    ask.urls().forEach(each -> answers.put(each, null));
+    probeRound.urls().forEach(each -> answers.put(each, null));
     if (answers.isEmpty()) {
       step(joining, answers, ending);
     }
-    for (String asked : ask.urls()) {
+    for (String asked : probeRound.urls()) {
       Consumer<PeerAnswer> take =
           answer ->
               later(
@@ -321,9 +324,9 @@ class SimProcess {
         take.accept(absent);
       } else {
         sawWitness |= describes && callee.disk.history != null;
-        callee.later(world.latency(), () -> callee.answer(ask.question(), take));
+        callee.later(world.latency(), () -> callee.answer(probeRound.question(), take));
         later(
-            ask.timeoutMillis() * Timeline.MILLIS,
+            probeRound.timeoutMillis() * Timeline.MILLIS,
             () -> take.accept(new PeerAnswer.None(Cause.SLOW, asked)));
       }
     }
@@ -340,22 +343,22 @@ class SimProcess {
     if (engine == null && granting == null) {
       return; // It has the port, and reads its directory.
     }
-    Reception reception = engine == null ? null : engine.streams.gate.reception();
-    ClusterDescription cluster = reception == null ? null : reception.describe().orElse(null);
+    JoinHandler joinHandler = engine == null ? null : engine.streams.gate.joinHandler();
+    ClusterDescription cluster = joinHandler == null ? null : joinHandler.describe().orElse(null);
     if (question instanceof JoinRequest request) {
-      JoinGrants.Callee self = reception == null ? granting : reception.callee();
+      JoinGrants.Callee self = joinHandler == null ? granting : joinHandler.callee();
       answer.accept(grants.answer(request, self, cluster));
     } else if (cluster == null) {
       answer.accept(new PeerAnswer.None(engine == null ? Cause.EMPTY : Cause.SLOW, url));
     } else if (question instanceof PeerQuestion.Enroll enroll) {
-      reception
+      joinHandler
           .enroll(
               enroll,
               add ->
                   engine.call(
                       add,
-                      Reception.ENROLL_MILLIS,
-                      reply -> answer.accept(reception.enrolled(reply))))
+                      JoinHandler.ENROLL_MILLIS,
+                      reply -> answer.accept(joinHandler.enrolled(reply))))
           .ifPresent(refusal -> answer.accept(new PeerAnswer.Enrolled(refusal)));
     } else {
       answer.accept(cluster);

@@ -8,13 +8,13 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.disk.SnapshotCopy;
-import io.balsa.engine.membership.Acquaintances;
-import io.balsa.engine.membership.Greeting;
+import io.balsa.engine.membership.DirectoryHistory;
+import io.balsa.engine.membership.KnownDirectories;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.PeerGate.Rival;
 import io.balsa.engine.membership.PeerGate.Ruling;
 import io.balsa.engine.membership.PeerGate.Verdict;
-import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.membership.PeerIdentity;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Message;
@@ -87,7 +87,7 @@ final class SimStreams {
     this.gate =
         hasProvenance
             ? start.gate(engine::toDisk)
-            : new PeerGate(start.standing(), new Acquaintances(), engine::toDisk);
+            : new PeerGate(start.startupIdentity(), new KnownDirectories(), engine::toDisk);
   }
 
   void handle(PeerInput input) {
@@ -96,7 +96,7 @@ final class SimStreams {
     } else if (input instanceof PeerInput.Members now) {
       members(now);
     } else if (input instanceof PeerInput.Pulse pulse) {
-      gate.reception().pulse(pulse);
+      gate.joinHandler().pulse(pulse);
     } else if (input instanceof PeerInput.Sighted found) {
       sighted = found.peerUrls().keySet();
       found.peerUrls().forEach((member, urls) -> link(member).sighted = urls);
@@ -180,7 +180,8 @@ final class SimStreams {
   // ---- Calling
 
   private Frame.Hello helloTo(long member) {
-    Provenance own = hasProvenance ? world.flaw.told(gate.provenance()) : Provenance.UNKNOWN;
+    DirectoryHistory own =
+        hasProvenance ? world.flaw.told(gate.directoryHistory()) : DirectoryHistory.UNKNOWN;
     Identity identity = engine.identity;
     return new Frame.Hello(
         Wire.VERSION,
@@ -217,7 +218,7 @@ final class SimStreams {
     urls.addAll(link.sighted);
     for (MemberInfo known : members) {
       if (known.id() == member) {
-        world.sight(process.host).peers().stream()
+        world.discovered(process.host).peers().stream()
             .filter(peer -> peer.name().equals(known.name()))
             .forEach(peer -> urls.addAll(peer.peerUrls()));
         urls.addAll(known.peerUrls());
@@ -247,7 +248,7 @@ final class SimStreams {
     link.isCalling = false;
     boolean matches =
         callee == null
-            || (gate.answered(callee.greeting(), world.timeline.now())
+            || (gate.checkCallee(callee.peerIdentity(), world.timeline.now())
                 && stream.hello.mismatch(callee).isEmpty());
     if (matches && ruling.verdict() == Verdict.HEARD) {
       link.stream = stream;
@@ -345,10 +346,10 @@ final class SimStreams {
 
   // ---- Being called
 
-  private Greeting greeting(Frame.Hello hello) {
+  private PeerIdentity peerIdentity(Frame.Hello hello) {
     return hasProvenance
-        ? hello.greeting()
-        : new Greeting(hello.clusterId(), hello.from(), hello.name(), Provenance.UNKNOWN);
+        ? hello.peerIdentity()
+        : new PeerIdentity(hello.clusterId(), hello.from(), hello.name(), DirectoryHistory.UNKNOWN);
   }
 
   private void called(Stream stream, Rival ifAny) {
@@ -358,7 +359,7 @@ final class SimStreams {
       return;
     }
     Frame.Hello own = helloTo(hello.from());
-    if (own.mismatch(hello).isPresent() && !gate.isOutsider(greeting(hello))) {
+    if (own.mismatch(hello).isPresent() && !gate.isOutsider(peerIdentity(hello))) {
       reply(stream, own, new Ruling(Verdict.REFUSED, "receiver mismatch"));
       return;
     }
@@ -366,9 +367,12 @@ final class SimStreams {
     boolean hasRival =
         older != null
             && older.from.process.isAlive()
-            && older.hello.provenance().isOtherRunThan(greeting(hello).provenance());
+            && older
+                .hello
+                .directoryHistory()
+                .isOtherRunThan(peerIdentity(hello).directoryHistory());
     Ruling ruling =
-        gate.called(greeting(hello), hasRival ? ifAny : Rival.NONE, world.timeline.now());
+        gate.checkCaller(peerIdentity(hello), hasRival ? ifAny : Rival.NONE, world.timeline.now());
     boolean olderAnswers =
         older != null
             && older.from.process != caller
@@ -408,7 +412,7 @@ final class SimStreams {
   }
 
   private void calledAgain(Stream stream, Frame.Hello hello) {
-    Ruling ruling = gate.called(hello.greeting(), Rival.NONE, world.timeline.now());
+    Ruling ruling = gate.checkCaller(hello.peerIdentity(), Rival.NONE, world.timeline.now());
     if (ruling.verdict() != Verdict.HEARD) {
       refuse(stream, ruling);
     }

@@ -301,7 +301,8 @@ class BalsaPropertiesTest {
         MadeUpHost.config(BalsaOptionsAccess.settings(options(host, example("managed"))));
 
     assertThat(config.advertisePeerUrls()).containsExactly(MadeUpHost.url(2380));
-    assertThat(Instant.ofEpochMilli(config.managed().orElseThrow().settings().foundsUntilMillis()))
+    assertThat(
+            Instant.ofEpochMilli(config.managed().orElseThrow().settings().bootstrapUntilMillis()))
         .isEqualTo("2020-01-06T00:00:00Z");
     assertThat(member(example("managed"))).doesNotContainKey("found");
   }

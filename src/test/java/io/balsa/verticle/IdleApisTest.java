@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Endpoint;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempVertx;
@@ -43,7 +43,7 @@ class IdleApisTest {
   void unusedApisSetNoTimer() {
     deployClientPort();
     EventBusOptions options = EventBusOptions.of(false, 1 << 20, 1_000);
-    await(vertx.deployVerticle(new EventBusApiVerticle(options, MEMBER, new Bookings())));
+    await(vertx.deployVerticle(new EventBusApiVerticle(options, MEMBER, new ApiMemoryUsage())));
 
     assertThat(nextTimerId()).isZero();
   }

@@ -2,7 +2,7 @@ package io.balsa.wire;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.PeerSignal;
-import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.membership.DirectoryHistory;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -58,11 +58,11 @@ final class Samples {
     return message(random.nextInt(KINDS));
   }
 
-  private Provenance provenance() {
+  private DirectoryHistory directoryHistory() {
     SortedMap<Long, Long> founders = new TreeMap<>();
     ids().forEach(founder -> founders.put(founder, random.nextLong()));
     List<Long> runs = ids();
-    return new Provenance(
+    return new DirectoryHistory(
         random.nextLong(), runs.size() + random.nextInt(99), runs, founders, flag());
   }
 
@@ -88,7 +88,7 @@ final class Samples {
               id(),
               List.of("http://h:1"),
               flag(),
-              flag() ? provenance() : Provenance.UNKNOWN,
+              flag() ? directoryHistory() : DirectoryHistory.UNKNOWN,
               flag() ? "10.0.0.7" : "");
       default -> {
         List<Message> messages = new ArrayList<>();

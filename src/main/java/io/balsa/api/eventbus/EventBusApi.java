@@ -3,7 +3,7 @@ package io.balsa.api.eventbus;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -25,7 +25,7 @@ public final class EventBusApi {
   private final Vertx vertx;
   private final EventBusOptions options;
   private final Addresses addresses;
-  private final Bookings bookings;
+  private final ApiMemoryUsage apiMemoryUsage;
   private final List<MessageConsumer<?>> consumers = new ArrayList<>();
   private ReplicaClient replica;
   private Collector collector;
@@ -33,11 +33,12 @@ public final class EventBusApi {
   private WatchRequests watches;
 
   /** The API of the member at {@code addresses}, which must be running. */
-  public EventBusApi(Vertx vertx, EventBusOptions options, Addresses addresses, Bookings bookings) {
+  public EventBusApi(
+      Vertx vertx, EventBusOptions options, Addresses addresses, ApiMemoryUsage apiMemoryUsage) {
     this.vertx = vertx;
     this.options = options;
     this.addresses = addresses;
-    this.bookings = bookings;
+    this.apiMemoryUsage = apiMemoryUsage;
   }
 
   /** Completes when requests are taken, by the whole cluster's event bus if so wanted. */
@@ -50,10 +51,10 @@ public final class EventBusApi {
             options.clustered()
                 ? Collector.Limit.encoded(JsonText::length)
                 : Collector.Limit.inProcess(),
-            bookings);
+            apiMemoryUsage);
     CallAdmission admission =
         new CallAdmission(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
-    bookings.add(admission::use);
+    apiMemoryUsage.add(admission::reservedBytes);
     kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();
     watches = new WatchRequests(vertx, options, replica, collector, admission, control);

@@ -9,7 +9,7 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.port.CarriedCalls;
 import io.balsa.port.LongAnswer;
-import io.balsa.port.Unbuffered;
+import io.balsa.port.UnbufferedResponse;
 import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
@@ -204,7 +204,7 @@ final class Batch {
         exchange.reply(OK, BatchJson.CONTENT_TYPE, part);
         return;
       }
-      Unbuffered.mark(exchange.response());
+      UnbufferedResponse.mark(exchange.response());
     }
     exchange
         .sendPart(BatchJson.CONTENT_TYPE, part)

@@ -93,7 +93,7 @@ final class JobActionResource {
 
   private static KeyValue item(Reply.Done read, int index) {
     OpResult.Ranged found = (OpResult.Ranged) ((OpResult.Txn) read.result()).results().get(index);
-    return found.items().isEmpty() ? null : JobsResource.asClientSees(found.items().get(0));
+    return found.items().isEmpty() ? null : JobsResource.toClientKeyValue(found.items().get(0));
   }
 
   private void write(JobState state) {

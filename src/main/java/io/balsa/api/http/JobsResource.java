@@ -54,16 +54,16 @@ final class JobsResource {
         new Request.Read(page.read(READ_KEYS_MAX, false), false, null, READ_BYTES_MAX),
         Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())),
         Reply.Done.class,
-        reply -> take(reply, page.revision(reply)));
+        reply -> onPageRead(reply, page.revision(reply)));
   }
 
-  private void take(Reply.Done reply, long revision) {
+  private void onPageRead(Reply.Done reply, long revision) {
     if (!exchange.isOpen()) {
       exchange.breakOff();
       return;
     }
     OpResult.Ranged read = (OpResult.Ranged) reply.result();
-    hold(read.items());
+    reserveMemory(read.items());
     keys.addAll(read.items());
     if (!read.more()) {
       send(reply, revision, keys, null);
@@ -77,7 +77,7 @@ final class JobsResource {
     }
   }
 
-  private void hold(List<KeyValue> items) {
+  private void reserveMemory(List<KeyValue> items) {
     long bytes = 0;
     for (KeyValue item : items) {
       bytes += KEY_HEAP_BYTES + item.key().length() + item.value().length();
@@ -110,16 +110,16 @@ final class JobsResource {
     return new PageToken(revision, 0, JOBS, keys.get(count - 1).key());
   }
 
-  private void send(Reply reply, long revision, List<KeyValue> ofWholeJobs, PageToken next) {
+  private void send(Reply reply, long revision, List<KeyValue> completeJobKeys, PageToken next) {
     if (isLong) {
-      JsonReply.sendPaced(exchange, () -> parts(revision, ofWholeJobs, next));
+      JsonReply.sendPaced(exchange, () -> parts(revision, completeJobKeys, next));
     } else {
-      JsonReply.send(exchange, reply, parts(revision, ofWholeJobs, next));
+      JsonReply.send(exchange, reply, parts(revision, completeJobKeys, next));
     }
   }
 
   private static List<Consumer<JsonWriter>> parts(
-      long revision, List<KeyValue> ofWholeJobs, PageToken next) {
+      long revision, List<KeyValue> completeJobKeys, PageToken next) {
     long now = System.currentTimeMillis();
     List<Consumer<JsonWriter>> parts = new ArrayList<>();
     parts.add(
@@ -129,7 +129,7 @@ final class JobsResource {
           json.number("nowMillis", now);
           json.array("jobs");
         });
-    JobReport.of(ofWholeJobs.stream().map(JobsResource::asClientSees).toList(), now)
+    JobReport.of(completeJobKeys.stream().map(JobsResource::toClientKeyValue).toList(), now)
         .forEach(job -> parts.add(json -> write(json, job)));
     parts.add(
         json -> {
@@ -142,7 +142,7 @@ final class JobsResource {
     return parts;
   }
 
-  static io.balsa.client.KeyValue asClientSees(KeyValue item) {
+  static io.balsa.client.KeyValue toClientKeyValue(KeyValue item) {
     return new io.balsa.client.KeyValue(
         Buffer.buffer(item.key().toArray()),
         Buffer.buffer(value(item).toArray()),

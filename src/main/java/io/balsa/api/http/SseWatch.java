@@ -12,7 +12,7 @@ import io.balsa.port.EncodedEvents;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.ResponseStream;
-import io.balsa.port.Unbuffered;
+import io.balsa.port.UnbufferedResponse;
 import io.balsa.port.WatchPump;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.ItemJson;
@@ -101,7 +101,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   }
 
   private void begin() {
-    Unbuffered.mark(exchange.response())
+    UnbufferedResponse.mark(exchange.response())
         .setChunked(true)
         .putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream")
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");

@@ -59,7 +59,7 @@ public final class ClientContext {
 
   /** Begins a call of the application on its own thread, if the client is open. */
   public <T> Future<T> admit(Supplier<Future<T>> call) {
-    return entered(() -> closed ? onCaller(Future.failedFuture(closedError())) : call.get());
+    return guardCall(() -> closed ? onCaller(Future.failedFuture(closedError())) : call.get());
   }
 
   /** Does work on the scheduler, if the client is open. Completes on the caller's context. */
@@ -69,7 +69,7 @@ public final class ClientContext {
 
   /** As {@link #call}, for work that releases something and so also runs in a closed client. */
   public <T> Future<T> release(Supplier<Future<T>> work) {
-    return entered(
+    return guardCall(
         () -> {
           Promise<T> promise = promise();
           try {
@@ -86,7 +86,7 @@ public final class ClientContext {
   }
 
   /** Every call of the application passes here. */
-  private <T> Future<T> entered(Supplier<Future<T>> call) {
+  private <T> Future<T> guardCall(Supplier<Future<T>> call) {
     return MachineThreads.isCurrent()
         ? Future.failedFuture(MachineThreads.callRefused())
         : CallSite.mark(scheduler.forApplication(call.get()));

@@ -83,7 +83,7 @@ public final class ClientErrors {
     return refused(CONFLICT, ErrorKinds.LOCK_LOST, "the holder's key " + key + " was deleted");
   }
 
-  public static RefusedException otherHistory(String before, String now) {
+  public static RefusedException lockLostByRestore(String before, String now) {
     return refused(
         CONFLICT,
         ErrorKinds.LOCK_LOST,
@@ -282,7 +282,7 @@ public final class ClientErrors {
   }
 
   /** Whether nothing more will be applied under the idempotency key of the write that failed. */
-  public static boolean isUsedUp(Throwable failure) {
+  public static boolean isIdempotencyKeySpent(Throwable failure) {
     return failure instanceof BalsaException known
         && (isResultGone(known.kind()) || known.kind().equals(ErrorKinds.IDEMPOTENCY_KEY_REUSED));
   }

@@ -78,7 +78,7 @@ public sealed interface JobAction {
       if (control.isPaused()) {
         throw ClientErrors.conflict("the job is paused: resume it first");
       }
-      if (done != null && done > now + Agenda.SKEW_MILLIS_MAX) {
+      if (done != null && done > now + JobPlanner.SKEW_MILLIS_MAX) {
         throw ClientErrors.conflict(
             "the job counts as done until "
                 + Instant.ofEpochMilli(done)

@@ -30,7 +30,7 @@ public record JobControl(boolean isPaused, long resumedAt, RunRequest request) {
     }
 
     /** Returns whether no attempt has begun since the request. */
-    boolean isUnanswered(JobRecord record) {
+    boolean awaitsFirstAttempt(JobRecord record) {
       return record.open() == null || record.open().startedMillis() == seenAttempt;
     }
   }

@@ -51,7 +51,7 @@ public final class JobKeys {
   public Future<JobReport> report() {
     return readAll(channel, prefix)
         .map(keys -> JobReport.of(name, keys, channel.scheduler().wallMillis()))
-        .recover(this::explained);
+        .recover(this::explainDenial);
   }
 
   private static Future<List<KeyValue>> readAll(Channel channel, String prefix) {
@@ -59,16 +59,18 @@ public final class JobKeys {
         new RangeOptions().setPrefix(Buffer.buffer(prefix)).setLimit(RangeOptions.LIMIT_MAX);
     PageReader pages =
         new PageReader((page, bytes) -> channel.send(LinkCalls.range(page, bytes)), all);
-    return readOn(pages, new ArrayList<>());
+    return readRemainingPages(pages, new ArrayList<>());
   }
 
-  private static Future<List<KeyValue>> readOn(PageReader pages, List<KeyValue> keys) {
+  private static Future<List<KeyValue>> readRemainingPages(PageReader pages, List<KeyValue> keys) {
     return pages
         .next()
         .compose(
             page -> {
               keys.addAll(page.items());
-              return page.next() == null ? Future.succeededFuture(keys) : readOn(pages, keys);
+              return page.next() == null
+                  ? Future.succeededFuture(keys)
+                  : readRemainingPages(pages, keys);
             });
   }
 
@@ -141,7 +143,8 @@ public final class JobKeys {
 
   /** Applies an operator's command. */
   public Future<Void> apply(JobAction action) {
-    return apply(action, channel.writeDeadline(), JobAction.RETRIES_MAX).recover(this::explained);
+    return apply(action, channel.writeDeadline(), JobAction.RETRIES_MAX)
+        .recover(this::explainDenial);
   }
 
   private Future<Void> apply(JobAction action, Deadline deadline, int retries) {
@@ -167,7 +170,7 @@ public final class JobKeys {
   }
 
   /** Adds the prefix that the user needs to a denial. */
-  public <T> Future<T> explained(Throwable failure) {
+  public <T> Future<T> explainDenial(Throwable failure) {
     return Future.failedFuture(
         ClientErrors.isDenied(failure) ? ClientErrors.deniedOn(failure, prefix) : failure);
   }

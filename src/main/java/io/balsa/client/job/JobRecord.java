@@ -9,7 +9,7 @@ import java.util.Objects;
  * The value of a job's key {@code record}. Its size is bounded. Fields without a value are null.
  *
  * @param since when a client first scheduled the job by a calendar
- * @param outlook what its writer expected
+ * @param forecast what its writer expected
  * @param open the latest attempt, unless it has succeeded; its number is that of the attempts that
  *     count. All earlier periods are done or missed
  * @param token the fencing token of that attempt until it reports its end, and then 0
@@ -17,7 +17,7 @@ import java.util.Objects;
  */
 public record JobRecord(
     Long since,
-    Outlook outlook,
+    Forecast forecast,
     JobAttempt open,
     long token,
     Success success,
@@ -39,7 +39,7 @@ public record JobRecord(
    * @param isScheduled whether a routine runs the job, so that a run should begin at {@code next}
    * @param calendarError why the calendar gives no next time; null if it works
    */
-  record Outlook(
+  record Forecast(
       Long done,
       long next,
       long dueBy,
@@ -47,8 +47,8 @@ public record JobRecord(
       long timeoutMillis,
       boolean isScheduled,
       String calendarError) {
-    Outlook withError(String error) {
-      return new Outlook(
+    Forecast withError(String error) {
+      return new Forecast(
           done, next, dueBy, maxAttempts, timeoutMillis, isScheduled, shortened(error));
     }
   }
@@ -63,15 +63,15 @@ public record JobRecord(
   record Missed(long count, long last, long foundAt) {}
 
   /** Whether the key {@code done} is as the record's last writer left it. */
-  boolean knows(Long done) {
-    return outlook != null && Objects.equals(outlook.done(), done);
+  boolean matchesDoneKey(Long done) {
+    return forecast != null && Objects.equals(forecast.done(), done);
   }
 
   /** What the record means once the lock of its last writer is gone. */
   JobRecord settled(Long done) {
     if (open != null && done != null && done >= open.periodStartMillis()) {
       // By a client of 0.5.0, or by an operator.
-      return new JobRecord(since, outlook, null, 0, success, failure, 0, missed);
+      return new JobRecord(since, forecast, null, 0, success, failure, 0, missed);
     }
     return token == 0 ? this : failed(0, UNREPORTED);
   }
@@ -84,15 +84,15 @@ public record JobRecord(
     return open != null || success != null;
   }
 
-  JobRecord expecting(Outlook expected) {
+  JobRecord withForecast(Forecast expected) {
     return registered(since, expected);
   }
 
-  JobRecord registered(Long now, Outlook expected) {
+  JobRecord registered(Long now, Forecast expected) {
     return new JobRecord(now, expected, open, token, success, failure, failures, missed);
   }
 
-  JobRecord begun(JobAttempt attempt, long fencingToken, PeriodRange found, Outlook expected) {
+  JobRecord begun(JobAttempt attempt, long fencingToken, PeriodRange found, Forecast expected) {
     Missed all =
         found.count() == 0
             ? missed
@@ -103,26 +103,29 @@ public record JobRecord(
     return new JobRecord(since, expected, attempt, fencingToken, success, failure, failures, all);
   }
 
-  JobRecord succeeded(long durationMillis, boolean byCalendar, Long lastDone, Outlook expected) {
+  JobRecord succeeded(long durationMillis, boolean byCalendar, Long lastDone, Forecast expected) {
     Success last =
-        new Success(with(open.number(), durationMillis, ""), byCalendar, new EarlierDone(lastDone));
+        new Success(
+            openAttemptWith(open.number(), durationMillis, ""),
+            byCalendar,
+            new EarlierDone(lastDone));
     return new JobRecord(since, expected, null, 0, last, failure, 0, missed);
   }
 
   /** Ends the open attempt. */
   public JobRecord failed(long durationMillis, String message) {
-    JobAttempt last = with(open.number(), durationMillis, shortened(message));
+    JobAttempt last = openAttemptWith(open.number(), durationMillis, shortened(message));
     int count = failures == Integer.MAX_VALUE ? failures : failures + 1;
-    return new JobRecord(since, outlook, open, 0, success, last, count, missed);
+    return new JobRecord(since, forecast, open, 0, success, last, count, missed);
   }
 
   /** Ends the open attempt as if it had not been made. */
   public JobRecord withdrawn(long durationMillis) {
-    JobAttempt before = with(open.number() - 1, durationMillis, "");
-    return new JobRecord(since, outlook, before, 0, success, failure, failures, missed);
+    JobAttempt before = openAttemptWith(open.number() - 1, durationMillis, "");
+    return new JobRecord(since, forecast, before, 0, success, failure, failures, missed);
   }
 
-  private JobAttempt with(int number, long durationMillis, String message) {
+  private JobAttempt openAttemptWith(int number, long durationMillis, String message) {
     return new JobAttempt(
         open.periodStartMillis(),
         open.periodEndMillis(),
@@ -161,15 +164,15 @@ public record JobRecord(
 
   JsonObject toJson() {
     JsonObject json = new JsonObject().put("since", since).put("failures", failures);
-    if (outlook != null) {
-      json.put("done", outlook.done())
-          .put("next", outlook.next())
-          .put("dueBy", outlook.dueBy())
-          .put("maxAttempts", outlook.maxAttempts())
-          .put("timeoutMillis", outlook.timeoutMillis())
-          .put("scheduled", outlook.isScheduled());
-      if (outlook.calendarError() != null) {
-        json.put("calendarError", outlook.calendarError());
+    if (forecast != null) {
+      json.put("done", forecast.done())
+          .put("next", forecast.next())
+          .put("dueBy", forecast.dueBy())
+          .put("maxAttempts", forecast.maxAttempts())
+          .put("timeoutMillis", forecast.timeoutMillis())
+          .put("scheduled", forecast.isScheduled());
+      if (forecast.calendarError() != null) {
+        json.put("calendarError", forecast.calendarError());
       }
     }
     if (open != null) {
@@ -198,7 +201,7 @@ public record JobRecord(
     JobAttempt success = attempt(json, "success");
     return new JobRecord(
         json.getLong("since"),
-        new Outlook(
+        new Forecast(
             json.getLong("done"),
             json.getLong("next"),
             json.getLong("dueBy"),

@@ -4,8 +4,8 @@ import io.balsa.client.JobAttempt;
 import io.balsa.client.JobInfo;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RefusedException;
+import io.balsa.client.job.JobRecord.Forecast;
 import io.balsa.client.job.JobRecord.Missed;
-import io.balsa.client.job.JobRecord.Outlook;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Text;
 import io.vertx.core.json.JsonObject;
@@ -113,12 +113,12 @@ public final class JobReport {
     warnIfFailing();
     warnIfMissed();
     warnIfOverdue();
-    Outlook outlook = record.outlook();
+    Forecast forecast = record.forecast();
     Missed missed = record.missed();
     return new JobInfo(
         name,
         done,
-        record.knows(done) && outlook.next() != Timetable.NEVER ? outlook.next() : null,
+        record.matchesDoneKey(done) && forecast.next() != Timetable.NEVER ? forecast.next() : null,
         holder == null ? null : holder.text(),
         running(),
         record.success() == null ? null : record.success().attempt(),
@@ -144,13 +144,13 @@ public final class JobReport {
   }
 
   private void warnIfCalendarFails() {
-    if (record.outlook() != null && record.outlook().calendarError() != null) {
-      warnings.putIfAbsent(JobInfo.BLOCKED, record.outlook().calendarError());
+    if (record.forecast() != null && record.forecast().calendarError() != null) {
+      warnings.putIfAbsent(JobInfo.BLOCKED, record.forecast().calendarError());
     }
   }
 
   private void warnIfAhead() {
-    if (done != null && done > now + Agenda.SKEW_MILLIS_MAX) {
+    if (done != null && done > now + JobPlanner.SKEW_MILLIS_MAX) {
       warn(
           JobInfo.BLOCKED,
           "it counts as done until %s: check the clocks, and correct the key %s%s/%s if one was ahead",
@@ -166,8 +166,8 @@ public final class JobReport {
     if (open == null || record.failure() == null) {
       return;
     }
-    int limit = record.outlook().maxAttempts();
-    if (record.token() == 0 && limit > 0 && open.number() >= limit && record.knows(done)) {
+    int limit = record.forecast().maxAttempts();
+    if (record.token() == 0 && limit > 0 && open.number() >= limit && record.matchesDoneKey(done)) {
       warn(
           JobInfo.FAILING,
           "the period of %s has no attempt left of %d; the last failure: %s",
@@ -200,12 +200,13 @@ public final class JobReport {
 
   /** A hung run, or a job without clients, leaves nobody to find a missed period. */
   private void warnIfOverdue() {
-    Outlook outlook = record.outlook();
+    Forecast forecast = record.forecast();
     JobAttempt running = running();
     if (running != null) {
-      long limit = outlook.timeoutMillis();
-      boolean isOverLimit = limit > 0 && running.durationMillis() > limit + Agenda.SKEW_MILLIS_MAX;
-      if (isOverLimit || now > outlook.dueBy() + Agenda.SKEW_MILLIS_MAX) {
+      long limit = forecast.timeoutMillis();
+      boolean isOverLimit =
+          limit > 0 && running.durationMillis() > limit + JobPlanner.SKEW_MILLIS_MAX;
+      if (isOverLimit || now > forecast.dueBy() + JobPlanner.SKEW_MILLIS_MAX) {
         warn(
             JobInfo.OVERDUE,
             "the run that %s began at %s has outlasted its %s",
@@ -213,8 +214,8 @@ public final class JobReport {
             time(running.startedMillis()),
             isOverLimit ? "timeout" : "period");
       }
-    } else if (record.knows(done) && outlook.isScheduled()) {
-      if (now > dueSince() + Agenda.SKEW_MILLIS_MAX) {
+    } else if (record.matchesDoneKey(done) && forecast.isScheduled()) {
+      if (now > dueSince() + JobPlanner.SKEW_MILLIS_MAX) {
         warn(
             JobInfo.OVERDUE,
             "a run has been due since %s, and no instance has begun it; if the job is retired, delete the prefix %s%s/",
@@ -222,7 +223,7 @@ public final class JobReport {
             RecipeKeys.JOBS,
             name);
       }
-    } else if (record.knows(done) && now > dueBy() + Agenda.SKEW_MILLIS_MAX) {
+    } else if (record.matchesDoneKey(done) && now > dueBy() + JobPlanner.SKEW_MILLIS_MAX) {
       warn(
           JobInfo.OVERDUE,
           "a period ended without a success at %s, and no run has begun since; if the job is retired, delete the prefix %s%s/",
@@ -234,14 +235,14 @@ public final class JobReport {
 
   /** Returns the time from which a routine should begin an attempt. */
   private long dueSince() {
-    long since = record.outlook().next();
+    long since = record.forecast().next();
     JobAttempt open = record.open();
     if (open != null && open.number() == 0) { // A shutdown has withdrawn the only attempt.
       since = Math.min(since, open.startedMillis() + open.durationMillis());
     }
     JobControl.RunRequest request = state.pendingRequest();
     if (request != null
-        && request.isUnanswered(record)
+        && request.awaitsFirstAttempt(record)
         && (request.isRepeat() || !state.isCurrentPeriodDone(now))) {
       since = Math.min(since, request.at());
     }
@@ -253,9 +254,9 @@ public final class JobReport {
    * one period.
    */
   private long dueBy() {
-    long end = record.outlook().dueBy();
+    long end = record.forecast().dueBy();
     long start =
-        record.open() == null ? record.outlook().next() : record.open().periodStartMillis();
+        record.open() == null ? record.forecast().next() : record.open().periodStartMillis();
     long resumedAt = state.control().resumedAt();
     return end > resumedAt ? end : resumedAt + end - start;
   }

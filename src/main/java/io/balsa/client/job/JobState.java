@@ -88,7 +88,7 @@ public record JobState(
     JobRecord record = record().settled(done);
     return done != null
         && record.open() == null
-        && (!record.knows(done) || now < record.outlook().next());
+        && (!record.matchesDoneKey(done) || now < record.forecast().next());
   }
 
   /**
@@ -103,7 +103,7 @@ public record JobState(
   }
 
   /** As the holder of the lock sees it. */
-  public JobState unlocked() {
+  public JobState withoutLock() {
     return new JobState(revision, doneKey, recordKey, null, controlKey);
   }
 }

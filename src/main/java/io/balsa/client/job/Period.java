@@ -58,7 +58,7 @@ record Period(long start, long end) {
     if (first >= end) {
       return first;
     }
-    long lastInside = timetable.from(first, end - 1).last();
+    long lastInside = timetable.periodsBetween(first, end - 1).last();
     long firstOutside = timetable.next(lastInside);
     return firstOutside - end > end - lastInside ? lastInside : firstOutside;
   }

@@ -29,7 +29,7 @@ sealed interface Timetable permits Periods, Calendar, Timetable.Lenient {
    * The periods that start from {@code first}, which is a start, up to and including {@code until}.
    * Beyond {@link #STEPS_MAX}, their number is extrapolated.
    */
-  default PeriodRange from(long first, long until) {
+  default PeriodRange periodsBetween(long first, long until) {
     if (first > until) {
       return PeriodRange.NONE;
     }

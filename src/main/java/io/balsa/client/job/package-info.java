@@ -4,7 +4,7 @@
  * control}, which an operator changes with a {@code JobAction}. Clients of 0.5.0 know only the
  * first two, so {@code done} alone says whether a period is done.
  *
- * <p>Start with {@link io.balsa.client.job.Agenda}, which decides from a {@code JobState} and a
+ * <p>Start with {@link io.balsa.client.job.JobPlanner}, which decides from a {@code JobState} and a
  * {@code Timetable} whether a run is due. {@code JobReport} tells people what a state means. Only
  * {@code JobKeys} sends requests; {@code client.scope} takes the lock and runs the work. All times
  * are milliseconds since the epoch.

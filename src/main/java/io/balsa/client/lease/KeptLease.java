@@ -47,9 +47,9 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final int RENEWALS_PER_LIFE = 3;
-  private static final int HEDGES_PER_LIFE = 10;
-  private static final int MARGINS_PER_LIFE = 10;
+  private static final int RENEWALS_PER_TTL = 3;
+  private static final int HEDGES_PER_TTL = 10;
+  private static final int MARGINS_PER_TTL = 10;
   private static final long HEDGE_MILLIS_MIN = 250;
 
   private final ClientContext clientContext;
@@ -65,7 +65,7 @@ public final class KeptLease implements Lease, Expiring {
   private Consumer<LeaseInfo> onRenewal = renewed -> {};
   private String clusterId; // Null until a member has told it.
   private Future<Void> revoked; // Null until it is requested.
-  private volatile long askedNanos; // When the last answered renewal was sent.
+  private volatile long requestedNanos; // When the last answered renewal was sent.
   private Scheduler.Pending renewal = Scheduler.Pending.NONE;
   private Scheduler.Pending expiry;
   private long renewals; // That were planned.
@@ -74,7 +74,7 @@ public final class KeptLease implements Lease, Expiring {
   /**
    * Starts to renew a lease.
    *
-   * @param askedNanos when the lease was requested
+   * @param requestedNanos when the lease was requested
    * @param deadline by which it must be {@link #usable}
    */
   public KeptLease(
@@ -82,7 +82,7 @@ public final class KeptLease implements Lease, Expiring {
       Link link,
       LeaseStatus granted,
       Use use,
-      long askedNanos,
+      long requestedNanos,
       Deadline deadline) {
     this.clientContext = clientContext;
     this.scheduler = clientContext.scheduler();
@@ -91,15 +91,15 @@ public final class KeptLease implements Lease, Expiring {
     this.clusterId = granted.clusterId();
     this.use = use;
     this.ttlNanos = TimeUnit.SECONDS.toNanos(info.ttlSeconds());
-    if (scheduler.nanos() - askedNanos > ttlNanos / 2) {
+    if (scheduler.nanos() - requestedNanos > ttlNanos / 2) {
       // The grant waited for a silent member first. The lease began at some time before now.
-      this.askedNanos = scheduler.nanos();
+      this.requestedNanos = scheduler.nanos();
       expiry =
           scheduler.after(Math.min(remainingMillis(), deadline.remainingMillis()), this::expire);
       renewAfter(0, () -> {});
     } else {
-      this.askedNanos = askedNanos;
-      plan();
+      this.requestedNanos = requestedNanos;
+      scheduleTimers();
     }
   }
 
@@ -119,16 +119,16 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   private long marginMillis() {
-    return use == Use.LOCKS ? ttlNanos / NANOS_PER_MILLI / MARGINS_PER_LIFE : 0;
+    return use == Use.LOCKS ? ttlNanos / NANOS_PER_MILLI / MARGINS_PER_TTL : 0;
   }
 
   private long hedgeMillis() {
-    return Math.max(HEDGE_MILLIS_MIN, ttlNanos / NANOS_PER_MILLI / HEDGES_PER_LIFE);
+    return Math.max(HEDGE_MILLIS_MIN, ttlNanos / NANOS_PER_MILLI / HEDGES_PER_TTL);
   }
 
   /** Until so much of the time to live has passed. */
   private long millisUntil(long nanos) {
-    return (nanos - (scheduler.nanos() - askedNanos)) / NANOS_PER_MILLI;
+    return (nanos - (scheduler.nanos() - requestedNanos)) / NANOS_PER_MILLI;
   }
 
   @Override
@@ -148,7 +148,7 @@ public final class KeptLease implements Lease, Expiring {
 
   /** Whether more than this share of its time to live is left. Any thread. */
   public boolean hasLeft(double share) {
-    return !isOver() && scheduler.nanos() - askedNanos < ttlNanos * (1 - share);
+    return !isOver() && scheduler.nanos() - requestedNanos < ttlNanos * (1 - share);
   }
 
   /** Whether no renewal has succeeded in time. */
@@ -158,9 +158,9 @@ public final class KeptLease implements Lease, Expiring {
 
   // ---- Renewal
 
-  private void plan() {
+  private void scheduleTimers() {
     expiry = scheduler.after(remainingMillis(), this::expire);
-    renewAfter(millisUntil(ttlNanos / RENEWALS_PER_LIFE), () -> {});
+    renewAfter(millisUntil(ttlNanos / RENEWALS_PER_TTL), () -> {});
     usable.tryComplete(this);
   }
 
@@ -178,11 +178,11 @@ public final class KeptLease implements Lease, Expiring {
 
   private void renew() {
     renewAfter(hedgeMillis(), link.failover());
-    long mine = renewals;
+    long renewalNumber = renewals;
     confirm()
         .onFailure(
             failure -> {
-              if (!isOver() && mine == renewals) {
+              if (!isOver() && renewalNumber == renewals) {
                 long millis = backoff.nextMillis(scheduler.random());
                 renewAfter(Math.min(millis, hedgeMillis()), () -> {});
               }
@@ -195,23 +195,23 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   Future<Void> confirm(Deadline deadline) {
-    long asked = scheduler.nanos();
-    return ask(LinkCalls.keepAlive(info.id()).until(deadline))
-        .onSuccess(status -> renewed(asked, status.info()))
+    long sentNanos = scheduler.nanos();
+    return sendAndCheck(LinkCalls.keepAlive(info.id()).until(deadline))
+        .onSuccess(status -> renewed(sentNanos, status.info()))
         .mapEmpty();
   }
 
   /** The keys that the cluster has on this lease. Ahead of the client's other calls. */
   public Future<Set<String>> readKeys() {
-    return ask(LinkCalls.readLease(info.id()).as(Effect.RENEWAL)).map(LeaseStatus::keys);
+    return sendAndCheck(LinkCalls.readLease(info.id()).as(Effect.RENEWAL)).map(LeaseStatus::keys);
   }
 
-  private Future<LeaseStatus> ask(LinkCall<LeaseStatus> call) {
+  private Future<LeaseStatus> sendAndCheck(LinkCall<LeaseStatus> call) {
     return link.send(call)
         .andThen(
             answer -> {
               if (answer.succeeded()) {
-                checkHistory(answer.result().clusterId());
+                checkClusterId(answer.result().clusterId());
               } else if (ClientErrors.isLeaseNotFound(answer.cause())
                   || (use == Use.BORROWED && !ClientErrors.isTemporary(answer.cause()))) {
                 lose(answer.cause());
@@ -220,26 +220,26 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   /** A backup brings back keys that were released since, and lacks those that were created. */
-  private void checkHistory(String found) {
+  private void checkClusterId(String found) {
     if (clusterId == null) {
       clusterId = found;
     } else if (found != null
         && !found.equals(clusterId)
         && (use == Use.LOCKS || use == Use.STANDING)) {
-      abandon(ClientErrors.otherHistory(clusterId, found));
+      abandon(ClientErrors.lockLostByRestore(clusterId, found));
     }
   }
 
-  private void renewed(long asked, LeaseInfo renewed) {
+  private void renewed(long sentNanos, LeaseInfo renewed) {
     expireIfOverdue(); // An answer that was read after a pause must not hide it.
     if (isOver()) {
       return;
     }
     backoff.reset();
-    if (asked - askedNanos > 0) {
-      askedNanos = asked;
+    if (sentNanos - requestedNanos > 0) {
+      requestedNanos = sentNanos;
       expiry.cancel();
-      plan();
+      scheduleTimers();
       onRenewal.accept(renewed);
     }
   }
@@ -254,7 +254,8 @@ public final class KeptLease implements Lease, Expiring {
 
   @Override
   public BalsaException expiry() {
-    return ClientErrors.leaseLost(info.id(), (scheduler.nanos() - askedNanos) / NANOS_PER_MILLI);
+    return ClientErrors.leaseLost(
+        info.id(), (scheduler.nanos() - requestedNanos) / NANOS_PER_MILLI);
   }
 
   /** After a pause, the timer of the expiry may not have fired yet. */

@@ -32,11 +32,11 @@ public final class Leases {
   }
 
   private Future<KeptLease> request(long ttlSeconds, KeptLease.Use use, ClientContext owner) {
-    long asked = clientContext.scheduler().nanos();
+    long requestedNanos = clientContext.scheduler().nanos();
     Deadline deadline = Deadline.in(link.timeoutMillis(), clientContext.scheduler());
     Future<KeptLease> granted =
         link.send(LinkCalls.grantLease(ttlSeconds))
-            .map(status -> keep(new KeptLease(owner, link, status, use, asked, deadline)));
+            .map(status -> keep(new KeptLease(owner, link, status, use, requestedNanos, deadline)));
     granting.add(granted);
     return granted
         .andThen(answer -> granting.remove(granted))

@@ -67,7 +67,7 @@ public final class Session implements Sender {
   private final KeptLease lease;
   private final long ttlMillis;
   private final Set<Write<?>> waiting = new LinkedHashSet<>();
-  private final TreeSet<Long> underWay = new TreeSet<>();
+  private final TreeSet<Long> inFlight = new TreeSet<>();
   private final ServiceTime writes = new ServiceTime();
   private long sequence; // Of the last write that was sent.
 
@@ -91,14 +91,14 @@ public final class Session implements Sender {
   }
 
   /** The refusal of a session that is over. */
-  public BalsaException over() {
+  public BalsaException endedError() {
     return clientContext.isClosed()
         ? clientContext.closedError()
         : ClientErrors.sessionEnded(lease.id());
   }
 
   private void refuseWaiting() {
-    List.copyOf(waiting).forEach(write -> write.refuse(over()));
+    List.copyOf(waiting).forEach(write -> write.refuse(endedError()));
   }
 
   @Override
@@ -121,14 +121,14 @@ public final class Session implements Sender {
     return clientContext.call(
         () -> {
           if (lease.isOver()) {
-            return Future.failedFuture(over());
+            return Future.failedFuture(endedError());
           }
           if (waiting.size() >= (isCommand ? COMMANDS_WAITING_MAX : WAITING_MAX)) {
             return Future.failedFuture(
                 ClientErrors.tooMany(
                     Text.format(
                         "session: %d writes are queued, %d are in flight",
-                        waiting.size(), underWay.size())));
+                        waiting.size(), inFlight.size())));
           }
           Write<T> write = new Write<>(call, isCommand);
           if (waiting.isEmpty() && hasRoom()) {
@@ -142,7 +142,7 @@ public final class Session implements Sender {
 
   /** The cluster forgets writes outside of the window, so they must be answered first. */
   private boolean hasRoom() {
-    return underWay.isEmpty() || sequence + 1 - underWay.first() < WINDOW;
+    return inFlight.isEmpty() || sequence + 1 - inFlight.first() < WINDOW;
   }
 
   private void sendWaiting() {
@@ -165,7 +165,7 @@ public final class Session implements Sender {
     private Scheduler.Pending timer = Scheduler.Pending.NONE; // While it waits.
     private OnceKey key;
     private long attemptNanos; // When the last attempt began.
-    private BalsaException doubt; // The last unknown outcome; null if there was none.
+    private BalsaException unknownOutcome; // The last unknown outcome; null if there was none.
 
     Write(LinkCall<T> call, boolean isCommand) {
       this.call = call;
@@ -201,7 +201,7 @@ public final class Session implements Sender {
     void start() {
       timer.cancel();
       key = new OnceKey(lease.id(), ++sequence);
-      underWay.add(sequence);
+      inFlight.add(sequence);
       Deadline last =
           isCommand ? call.deadline() : call.deadline().min(Deadline.in(ttlMillis, scheduler));
       Retry.until(scheduler, last, this::isWorthRepeating, this::attempt)
@@ -210,9 +210,10 @@ public final class Session implements Sender {
                 if (answer.succeeded()) {
                   writes.add(scheduler.nanos() - attemptNanos);
                 }
-                underWay.remove(key.sequence());
+                inFlight.remove(key.sequence());
                 sendWaiting();
-                promise.complete(answer.result(), answer.failed() ? told(answer.cause()) : null);
+                promise.complete(
+                    answer.result(), answer.failed() ? failureForCaller(answer.cause()) : null);
               });
     }
 
@@ -221,22 +222,22 @@ public final class Session implements Sender {
           isCommand
               && (ClientErrors.isOverload(failure) || ClientErrors.is(failure, ErrorKinds.TIMEOUT))
               && hasTimeForWholeAttempt();
-      return !lease.isOver() && (doubt != null || awaitsRoom);
+      return !lease.isOver() && (unknownOutcome != null || awaitsRoom);
     }
 
     private Future<T> attempt() {
-      if (doubt != null && lease.isOver()) {
-        return Future.failedFuture(doubt);
+      if (unknownOutcome != null && lease.isOver()) {
+        return Future.failedFuture(unknownOutcome);
       }
       attemptNanos = scheduler.nanos();
       return Future.succeededFuture()
           .compose(none -> link.send(call.once(key)))
-          .recover(this::examine);
+          .recover(this::classifyFailure);
     }
 
-    private Future<T> examine(Throwable failure) {
+    private Future<T> classifyFailure(Throwable failure) {
       if (failure instanceof OutcomeUnknownException unknown) {
-        doubt = unknown;
+        unknownOutcome = unknown;
       }
       if (!ClientErrors.isLeaseNotFound(failure)) {
         return Future.failedFuture(failure);
@@ -249,17 +250,17 @@ public final class Session implements Sender {
                 if (session.succeeded()) {
                   return Future.failedFuture(failure);
                 }
-                if (doubt != null) {
-                  return Future.failedFuture(doubt);
+                if (unknownOutcome != null) {
+                  return Future.failedFuture(unknownOutcome);
                 }
                 return Future.failedFuture(
-                    ClientErrors.isLeaseNotFound(session.cause()) ? over() : failure);
+                    ClientErrors.isLeaseNotFound(session.cause()) ? endedError() : failure);
               });
     }
 
     /** What the failure of the last attempt means for the whole write. */
-    private Throwable told(Throwable last) {
-      if (doubt == null) {
+    private Throwable failureForCaller(Throwable last) {
+      if (unknownOutcome == null) {
         return last;
       }
       if (ClientErrors.isTemporary(last)) {
@@ -272,7 +273,8 @@ public final class Session implements Sender {
     }
 
     private BalsaException unknown(String why) {
-      return ClientErrors.copy(doubt, doubt.getMessage() + "; session " + lease.id() + ": " + why);
+      return ClientErrors.copy(
+          unknownOutcome, unknownOutcome.getMessage() + "; session " + lease.id() + ": " + why);
     }
   }
 }

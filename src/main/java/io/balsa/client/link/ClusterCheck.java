@@ -36,12 +36,12 @@ final class ClusterCheck {
   private final List<Endpoint> endpoints;
   private final Set<Endpoint> targets = new LinkedHashSet<>(); // The present round asks these.
   private final Map<Endpoint, String> answers = new HashMap<>(); // Null for no live cluster.
-  private boolean isAsking;
-  private boolean holdsCalls; // The present round does not only look for missing endpoints.
+  private boolean isRoundRunning;
+  private boolean delaysCalls; // The present round does not only look for missing endpoints.
   private Long firstIdNanos; // Of the present round; null before.
   private Long endedNanos; // Null until a round has ended.
   private long pauseNanos = PAUSE_NANOS_MIN; // Until missing endpoints are asked again.
-  private boolean isInDoubt = true;
+  private boolean isCheckRequested = true;
   private String clusterId;
   private String mismatch;
   private boolean comparesAddresses; // The present round does so, or else the next round will.
@@ -55,13 +55,13 @@ final class ClusterCheck {
   }
 
   /** The next call may reach another member than the last one did. */
-  void doubt() {
+  void requestCheck() {
     // A single seed is in doubt only until the client has reached a member.
-    isInDoubt |= endpoints.size() > 1 || seenId == null;
+    isCheckRequested |= endpoints.size() > 1 || seenId == null;
   }
 
   /** Takes the cluster ID that a connection of a client with seeds has shown. */
-  void saw(String id) {
+  void recordClusterId(String id) {
     isSeenIdNew |= !Objects.equals(id, seenId);
     seenId = id;
   }
@@ -82,7 +82,7 @@ final class ClusterCheck {
         addresses.stream().distinct().filter(each -> !targets.contains(each)).toList();
     targets.addAll(added);
     if (targets.size() == 1 && mismatch == null) {
-      holdsCalls = false; // There is nothing to compare, and the round only learns the ID.
+      delaysCalls = false; // There is nothing to compare, and the round only learns the ID.
     }
     compare(nowNanos);
     return added;
@@ -94,21 +94,21 @@ final class ClusterCheck {
    * @return whether a round begins: each endpoint must then be asked, and be {@link #answered} once
    */
   boolean beginRound(long nowNanos) {
-    if (isAsking) {
+    if (isRoundRunning) {
       return false;
     }
     if (isSeenIdNew && !Objects.equals(seenId, idOfAddresses)) {
       comparesAddresses = true;
-      isInDoubt = true;
+      isCheckRequested = true;
     }
     isSeenIdNew = false;
     if ((endpoints.size() == 1 && !comparesAddresses) || !isDue(nowNanos)) {
       return false;
     }
-    holdsCalls = isInDoubt || mismatch != null;
-    pauseNanos = holdsCalls ? PAUSE_NANOS_MIN : Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
-    isAsking = true;
-    isInDoubt = false;
+    delaysCalls = isCheckRequested || mismatch != null;
+    pauseNanos = delaysCalls ? PAUSE_NANOS_MIN : Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+    isRoundRunning = true;
+    isCheckRequested = false;
     firstIdNanos = null;
     answers.clear();
     targets.clear();
@@ -120,7 +120,7 @@ final class ClusterCheck {
     if (endedNanos == null) {
       return true;
     }
-    if (isInDoubt || mismatch != null) {
+    if (isCheckRequested || mismatch != null) {
       return nowNanos - endedNanos >= PAUSE_NANOS_MIN;
     }
     // A member that was missing may return in another cluster.
@@ -144,10 +144,10 @@ final class ClusterCheck {
     Map<String, List<Endpoint>> clusters = clusters();
     if (clusters.size() > 1) {
       mismatch = describe(clusters);
-      holdsCalls = false;
+      delaysCalls = false;
     }
     if (answers.size() == targets.size()) {
-      isAsking = false;
+      isRoundRunning = false;
       endedNanos = nowNanos;
       // Not before the end: the other cluster may only be slow.
       if (clusters.size() == 1) {
@@ -163,8 +163,8 @@ final class ClusterCheck {
    * How long a call to this endpoint waits for further answers: 0 for not at all, and {@link
    * Long#MAX_VALUE} while no endpoint has told its cluster.
    */
-  long holdNanos(Endpoint target, long nowNanos) {
-    if (!isAsking || !holdsCalls || cannotChangeCluster(target)) {
+  long delayNanos(Endpoint target, long nowNanos) {
+    if (!isRoundRunning || !delaysCalls || cannotChangeCluster(target)) {
       return 0;
     }
     return firstIdNanos == null

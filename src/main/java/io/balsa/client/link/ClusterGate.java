@@ -21,28 +21,28 @@ final class ClusterGate {
 
   private final List<Endpoint> endpoints;
   private final Function<Endpoint, Future<List<Endpoint>>> addressesOf;
-  private final Function<Endpoint, Future<String>> askClusterId;
+  private final Function<Endpoint, Future<String>> fetchClusterId;
   private final ClusterCheck check; // Guarded by this, as is the next.
   private Promise<Void> nextAnswer = Promise.promise();
 
   ClusterGate(
       Endpoints given,
       Function<Endpoint, Future<List<Endpoint>>> addressesOf,
-      Function<Endpoint, Future<String>> askClusterId) {
+      Function<Endpoint, Future<String>> fetchClusterId) {
     this.endpoints = given.all();
     this.addressesOf = addressesOf;
-    this.askClusterId = askClusterId;
+    this.fetchClusterId = fetchClusterId;
     this.check = new ClusterCheck(endpoints, given.areSeeds());
   }
 
   /** The next call may reach another member than the last one did. */
-  synchronized void doubt() {
-    check.doubt();
+  synchronized void requestCheck() {
+    check.requestCheck();
   }
 
   /** Takes the cluster ID that a connection has shown. */
-  synchronized void saw(String id) {
-    check.saw(id);
+  synchronized void recordClusterId(String id) {
+    check.recordClusterId(id);
   }
 
   /**
@@ -58,9 +58,9 @@ final class ClusterGate {
     if (beginRound(now)) {
       for (Endpoint endpoint : endpoints) {
         if (comparesAddresses()) {
-          askAddresses(scheduler, endpoint);
+          probeAddresses(scheduler, endpoint);
         } else {
-          ask(scheduler, endpoint);
+          probe(scheduler, endpoint);
         }
       }
     }
@@ -75,20 +75,20 @@ final class ClusterGate {
     return check.comparesAddresses();
   }
 
-  private void askAddresses(Scheduler scheduler, Endpoint seed) {
+  private void probeAddresses(Scheduler scheduler, Endpoint seed) {
     addressesOf
         .apply(seed)
         .onComplete(
             addresses -> {
-              List<Endpoint> unasked = new ArrayList<>();
-              update(() -> unasked.addAll(check.resolved(seed, addresses, scheduler.nanos())));
-              unasked.forEach(address -> ask(scheduler, address));
+              List<Endpoint> unprobed = new ArrayList<>();
+              update(() -> unprobed.addAll(check.resolved(seed, addresses, scheduler.nanos())));
+              unprobed.forEach(address -> probe(scheduler, address));
             },
             unresolved -> update(() -> check.answered(seed, null, scheduler.nanos())));
   }
 
-  private void ask(Scheduler scheduler, Endpoint endpoint) {
-    askClusterId
+  private void probe(Scheduler scheduler, Endpoint endpoint) {
+    fetchClusterId
         .apply(endpoint)
         .onComplete(id -> update(() -> check.answered(endpoint, id.result(), scheduler.nanos())));
   }
@@ -97,22 +97,22 @@ final class ClusterGate {
       Scheduler scheduler, Supplier<Endpoint> target, BooleanSupplier mayWait, long untilNanos) {
     Endpoint endpoint = target.get();
     long now = scheduler.nanos();
-    long holdNanos;
+    long delayNanos;
     String mismatch;
     Future<Void> answer;
     synchronized (this) {
-      holdNanos = Math.min(check.holdNanos(endpoint, now), untilNanos - now);
+      delayNanos = Math.min(check.delayNanos(endpoint, now), untilNanos - now);
       mismatch = check.mismatch();
       answer = nextAnswer.future();
     }
-    if (holdNanos <= 0 || !mayWait.getAsBoolean()) {
+    if (delayNanos <= 0 || !mayWait.getAsBoolean()) {
       return mismatch == null
           ? Future.succeededFuture()
           : Future.failedFuture(new FaultException(Fault.clusterMismatch(mismatch)));
     }
     Promise<Void> woken = Promise.promise();
     Scheduler.Pending timer =
-        scheduler.after(TimeUnit.NANOSECONDS.toMillis(holdNanos) + 1, woken::tryComplete);
+        scheduler.after(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, woken::tryComplete);
     answer.onSuccess(none -> scheduler.later(woken::tryComplete));
     return woken
         .future()

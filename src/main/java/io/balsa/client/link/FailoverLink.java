@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  */
 public abstract class FailoverLink<C> extends RemoteLink {
   private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
-  private static final int HOLD_DIVISOR = 4; // Most of a call's time is left for its attempts.
+  private static final int CHECK_WAIT_DIVISOR =
+      4; // Most of a call's time is left for its attempts.
 
   protected final Endpoints endpoints;
   private final boolean renewsToken;
@@ -30,7 +31,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
   private final AtomicLong replacedNanos;
 
   /** Starts an attempt at an endpoint. */
-  protected interface Asking<T, C> {
+  protected interface AttemptStarter<T, C> {
     ConnectedAttempt<T, C> start(Endpoint endpoint, long limitMillis);
   }
 
@@ -52,7 +53,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
     this.renewsToken = renewsToken;
     long now = callers.get().nanos();
     this.leader = new LeaderPreference(now);
-    this.clusters = new ClusterGate(endpoints, this::addressesOf, this::askClusterId);
+    this.clusters = new ClusterGate(endpoints, this::addressesOf, this::fetchClusterId);
     this.replacedNanos = new AtomicLong(now);
   }
 
@@ -63,13 +64,13 @@ public abstract class FailoverLink<C> extends RemoteLink {
   protected abstract void retire(C connection);
 
   /** Asks the member at an endpoint whether it is the leader, and runs the action if it is. */
-  protected abstract void askIfLeader(Endpoint endpoint, Runnable ifLeader);
+  protected abstract void probeLeader(Endpoint endpoint, Runnable ifLeader);
 
   /**
    * Asks the member at an endpoint for its cluster ID by a linearizable read, so that the answer
    * proves a quorum and is not from before a restore. Completes or fails within a few seconds.
    */
-  protected abstract Future<String> askClusterId(Endpoint endpoint);
+  protected abstract Future<String> fetchClusterId(Endpoint endpoint);
 
   /** Resolves a seed to the endpoints whose cluster IDs are compared. It must have a deadline. */
   protected Future<List<Endpoint>> addressesOf(Endpoint seed) {
@@ -77,23 +78,24 @@ public abstract class FailoverLink<C> extends RemoteLink {
   }
 
   /** Reports the cluster ID that a client with seeds has seen on one of its connections. */
-  protected final void sawClusterId(String id) {
-    clusters.saw(id);
+  protected final void recordClusterId(String id) {
+    clusters.recordClusterId(id);
   }
 
   // ---- Calls
 
   /** Makes attempts at a call. */
-  protected final <T> Future<T> repeat(LinkCall<?> call, Asking<T, C> asking) {
-    Supplier<Endpoint> choice = isAboutKeys(call.kind()) ? this::preferred : endpoints::current;
+  protected final <T> Future<T> repeat(LinkCall<?> call, AttemptStarter<T, C> starter) {
+    Supplier<Endpoint> choice = prefersLeader(call.kind()) ? this::preferred : endpoints::current;
     // A late renewal loses its lease, and one that reaches another cluster renews nothing.
     BooleanSupplier mayWait = () -> call.effect() != Effect.RENEWAL && call.needsQuorum();
-    return repeat(call.effect(), call.machine(), call.deadline(), choice, mayWait, asking);
+    return repeat(call.effect(), call.machine(), call.deadline(), choice, mayWait, starter);
   }
 
   /** Makes attempts at a request that gains nothing from the leader. */
-  protected final <T> Future<T> repeat(Effect effect, boolean needsQuorum, Asking<T, C> asking) {
-    return repeat(effect, null, Deadline.NEVER, endpoints::current, () -> needsQuorum, asking);
+  protected final <T> Future<T> repeat(
+      Effect effect, boolean needsQuorum, AttemptStarter<T, C> starter) {
+    return repeat(effect, null, Deadline.NEVER, endpoints::current, () -> needsQuorum, starter);
   }
 
   private <T> Future<T> repeat(
@@ -102,7 +104,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
       Deadline deadline,
       Supplier<Endpoint> choice,
       BooleanSupplier mayWait,
-      Asking<T, C> asking) {
+      AttemptStarter<T, C> starter) {
     return repeat(
         effect,
         machine,
@@ -110,10 +112,10 @@ public abstract class FailoverLink<C> extends RemoteLink {
         endpoints.count(),
         renewsToken,
         (scheduler, restMillis) ->
-            clusters.pass(scheduler, choice, mayWait, restMillis / HOLD_DIVISOR),
+            clusters.pass(scheduler, choice, mayWait, restMillis / CHECK_WAIT_DIVISOR),
         limitMillis -> {
           Endpoint endpoint = choice.get();
-          ConnectedAttempt<T, C> attempt = asking.start(endpoint, limitMillis);
+          ConnectedAttempt<T, C> attempt = starter.start(endpoint, limitMillis);
           attempt
               .outcome()
               .onFailure( // Before the call decides what follows.
@@ -128,8 +130,8 @@ public abstract class FailoverLink<C> extends RemoteLink {
   }
 
   /** Makes attempts at opening a watch. */
-  protected final Future<OpenWatch> repeatWatch(Asking<OpenWatch, C> asking) {
-    return repeat(Effect.READ, null, Deadline.NEVER, this::preferred, () -> true, asking);
+  protected final Future<OpenWatch> repeatWatch(AttemptStarter<OpenWatch, C> starter) {
+    return repeat(Effect.READ, null, Deadline.NEVER, this::preferred, () -> true, starter);
   }
 
   /**
@@ -138,12 +140,13 @@ public abstract class FailoverLink<C> extends RemoteLink {
    */
   protected final Future<Void> checkCluster(Endpoint endpoint, boolean needsQuorum) {
     return clusters
-        .pass(caller(), () -> endpoint, () -> needsQuorum, requestTimeoutMillis / HOLD_DIVISOR)
+        .pass(
+            caller(), () -> endpoint, () -> needsQuorum, requestTimeoutMillis / CHECK_WAIT_DIVISOR)
         .recover(cause -> Future.failedFuture(((FaultException) cause).fault().asRefused()));
   }
 
   /** Whether calls of this kind go to the leader while that is preferred. */
-  protected static boolean isAboutKeys(RequestKind kind) {
+  protected static boolean prefersLeader(RequestKind kind) {
     return kind.writesKeys()
         || kind == RequestKind.GET
         || kind == RequestKind.RANGE
@@ -166,14 +169,14 @@ public abstract class FailoverLink<C> extends RemoteLink {
     if (leader.answered(endpoint, isLeader, nanos())) {
       for (Endpoint other : endpoints.all()) {
         if (!other.equals(endpoint)) {
-          askIfLeader(other, () -> foundLeader(other));
+          probeLeader(other, () -> foundLeader(other));
         }
       }
     }
   }
 
   private void foundLeader(Endpoint endpoint) {
-    clusters.doubt(); // It may lead another cluster.
+    clusters.requestCheck(); // It may lead another cluster.
     leader.found(endpoint, nanos());
   }
 
@@ -196,7 +199,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
   protected final void disconnected(Endpoint endpoint) {
     // Not for the others: checks open connections to them, whose end would cause the next check.
     if (endpoint.equals(endpoints.current())) {
-      clusters.doubt();
+      clusters.requestCheck();
     }
   }
 
@@ -223,7 +226,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
    * the calls on it that may be repeated. Other writes wait until their deadline: the member may
    * only have paused, and giving up would make their outcome unknown.
    */
-  protected final void silent(Endpoint endpoint, C connection) {
+  protected final void handleSilence(Endpoint endpoint, C connection) {
     leave(endpoint);
     retire(connection);
     abandon(connection, Fault.silent(endpoint));

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The calls in flight, as many as the {@link Window} allows, and those that wait their turn. A call
- * whose turn comes too late for an answer is refused: sending it would waste the place, and leave
- * its outcome unknown. Has no clock: times are those of a scheduler. Any thread.
+ * The calls in flight, as many as the {@link InFlightWindow} allows, and those that wait their
+ * turn. A call whose turn comes too late for an answer is refused: sending it would waste the
+ * place, and leave its outcome unknown. Has no clock: times are those of a scheduler. Any thread.
  */
 final class Flight {
   private static final long QUEUE_MILLIS_MAX = 1_000; // A renewal may wait behind so much.
@@ -20,7 +20,7 @@ final class Flight {
   private final int waitingMax;
   private final long neededNanosMin;
   private final long neededNanosMax;
-  private final Window window;
+  private final InFlightWindow inFlightWindow;
   private final Set<Place> waiting = new LinkedHashSet<>();
   private int flying;
   private volatile long latencyNanos; // Of the last answer; 0 if it has been idle since.
@@ -59,7 +59,7 @@ final class Flight {
     // One stall of the cluster must not refuse all calls that have waited through it.
     this.neededNanosMax = TimeUnit.MILLISECONDS.toNanos(timeoutMillis / 3);
     long queueMillis = Math.min(timeoutMillis / QUEUES_PER_TIMEOUT, QUEUE_MILLIS_MAX);
-    this.window = new Window(flyingMax, TimeUnit.MILLISECONDS.toNanos(queueMillis));
+    this.inFlightWindow = new InFlightWindow(flyingMax, TimeUnit.MILLISECONDS.toNanos(queueMillis));
   }
 
   /** How long an answer takes now; 0 if that is not known. */
@@ -70,7 +70,7 @@ final class Flight {
   /** Starts a call as soon as there is room. It must {@link #leave} when it ends. */
   Admission enter(Place place, long nowNanos) {
     synchronized (this) {
-      if (flying >= window.size()) {
+      if (flying >= inFlightWindow.size()) {
         if (waiting.size() >= waitingMax) {
           return Admission.FULL;
         }
@@ -98,14 +98,14 @@ final class Flight {
       }
       if (isAnswered) {
         latencyNanos = nowNanos - place.startNanos;
-        window.answered(place.flying, latencyNanos);
+        inFlightWindow.answered(place.flying, latencyNanos);
       }
       place.flying = 0;
       flying--;
       turns = waiting.isEmpty() ? List.of() : takeTurns(nowNanos);
       isOverloaded &= !waiting.isEmpty();
       if (flying == 0) {
-        window.open();
+        inFlightWindow.open();
         latencyNanos = 0;
       }
     }
@@ -114,7 +114,7 @@ final class Flight {
 
   private List<Runnable> takeTurns(long nowNanos) {
     List<Runnable> turns = new ArrayList<>();
-    while (flying < window.size() && !waiting.isEmpty()) {
+    while (flying < inFlightWindow.size() && !waiting.isEmpty()) {
       Place next = waiting.iterator().next();
       waiting.remove(next);
       if (next.deadlineNanos - nowNanos > neededNanos()) {

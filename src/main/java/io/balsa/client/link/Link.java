@@ -42,7 +42,7 @@ public interface Link extends Sender {
   }
 
   /** The way to ask single members about themselves; empty if this link cannot choose one. */
-  default Optional<Inquiry> inquiry() {
+  default Optional<MemberInspector> memberInspector() {
     return Optional.empty();
   }
 

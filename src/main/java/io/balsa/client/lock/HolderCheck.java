@@ -39,7 +39,7 @@ final class HolderCheck {
 
   void add(QueueKey key) {
     held.put(key, new Holder(key));
-    plan();
+    scheduleCheck();
   }
 
   void remove(QueueKey key) {
@@ -49,8 +49,8 @@ final class HolderCheck {
     }
   }
 
-  private void plan() {
-    Holder oldest = isRunning || lease.isOver() ? null : oldestInDoubt();
+  private void scheduleCheck() {
+    Holder oldest = isRunning || lease.isOver() ? null : oldestNeedingPoll();
     if (oldest != null) {
       isRunning = true;
       long millis = Math.max(oldest.firstRead.remainingMillis(), nextRead.remainingMillis());
@@ -59,9 +59,9 @@ final class HolderCheck {
   }
 
   /** Null for none. */
-  private Holder oldestInDoubt() {
+  private Holder oldestNeedingPoll() {
     for (Holder holder : held.values()) {
-      if (!holder.isBeyondDoubt()) {
+      if (!holder.isCoveredByWatch()) {
         return holder;
       }
     }
@@ -69,16 +69,16 @@ final class HolderCheck {
   }
 
   private void check() {
-    Holder oldest = oldestInDoubt();
+    Holder oldest = oldestNeedingPoll();
     if (oldest == null || !oldest.firstRead.hasPassed() || lease.isOver()) {
       checked();
       return;
     }
     nextRead = Deadline.in(INTERVAL_MILLIS, scheduler);
     List<Holder> expected = List.copyOf(held.values()); // A later key may be missing in the answer.
-    List<KeyWatch> inPlace = new ArrayList<>();
+    List<KeyWatch> established = new ArrayList<>();
     for (Holder holder : expected) {
-      inPlace.add(holder.watchInPlace());
+      established.add(holder.establishedWatch());
       if (expected.size() <= WATCHED_MAX) {
         holder.watchIfDue();
       }
@@ -89,7 +89,7 @@ final class HolderCheck {
             found -> {
               for (int i = 0; i < expected.size(); i++) {
                 Holder holder = expected.get(i);
-                holder.read(found.contains(holder.key.name()), inPlace.get(i));
+                holder.read(found.contains(holder.key.name()), established.get(i));
               }
             })
         .onComplete(answer -> checked());
@@ -97,7 +97,7 @@ final class HolderCheck {
 
   private void checked() {
     isRunning = false;
-    plan();
+    scheduleCheck();
   }
 
   private final class Holder {
@@ -112,13 +112,13 @@ final class HolderCheck {
       this.key = key;
     }
 
-    boolean isBeyondDoubt() {
-      return confirmed != null && confirmed.isInPlace();
+    boolean isCoveredByWatch() {
+      return confirmed != null && confirmed.isEstablished();
     }
 
     /** Null for none. */
-    KeyWatch watchInPlace() {
-      return watch != null && watch.isInPlace() ? watch : null;
+    KeyWatch establishedWatch() {
+      return watch != null && watch.isEstablished() ? watch : null;
     }
 
     void watchIfDue() {
@@ -131,12 +131,12 @@ final class HolderCheck {
     private void watchEnded() {
       watch = null;
       nextWatch = Deadline.in(backoff.nextMillis(scheduler.random()), scheduler);
-      plan();
+      scheduleCheck();
     }
 
-    void read(boolean exists, KeyWatch inPlaceBefore) {
-      confirmed = inPlaceBefore;
-      if (isBeyondDoubt()) {
+    void read(boolean exists, KeyWatch establishedBefore) {
+      confirmed = establishedBefore;
+      if (isCoveredByWatch()) {
         backoff.reset();
       }
       if (!exists && held.containsKey(key)) {

@@ -42,8 +42,8 @@ final class KeyCreation {
   private final String prefix;
   private final String name;
   private final boolean isLeaseReused;
-  private OnceKey once; // Null unless an attempt may yet be applied.
-  private int unrefused; // Attempts; the key cannot exist while this is 0.
+  private OnceKey idempotencyKey; // Null unless an attempt may yet be applied.
+  private int possiblyAppliedAttempts; // Attempts; the key cannot exist while this is 0.
   private boolean isStopped;
 
   /**
@@ -118,7 +118,7 @@ final class KeyCreation {
       return new Result(put.revision(), isFirst ? Position.FIRST : Position.BEHIND);
     }
     if (get.items().isEmpty()) {
-      unrefused = 0; // No attempt has created it, and none will.
+      possiblyAppliedAttempts = 0; // No attempt has created it, and none will.
       return new Result(0, Position.NONE);
     }
     return new Result(get.items().get(0).createRevision(), Position.UNKNOWN);
@@ -137,22 +137,23 @@ final class KeyCreation {
     return !isStopped
         && !lease.isOver()
         && !ClientErrors.isFull(failure)
-        && (unrefused > 0 || !isLeaseReused);
+        && (possiblyAppliedAttempts > 0 || !isLeaseReused);
   }
 
   private Future<TxnResult> attempt(LinkCall<TxnResult> call) {
     if (isStopped || channel.context().isClosed()) {
       return Future.failedFuture(ClientErrors.lockLost());
     }
-    if (once == null) {
-      once = new OnceKey(lease.id(), shared.nextNumber());
+    if (idempotencyKey == null) {
+      idempotencyKey = new OnceKey(lease.id(), shared.nextNumber());
     }
-    unrefused++;
+    possiblyAppliedAttempts++;
     return sendOnce(call)
         .onFailure(
             failure -> {
-              if (failure instanceof RefusedException && !ClientErrors.isUsedUp(failure)) {
-                unrefused--;
+              if (failure instanceof RefusedException
+                  && !ClientErrors.isIdempotencyKeySpent(failure)) {
+                possiblyAppliedAttempts--;
               }
             });
   }
@@ -161,11 +162,11 @@ final class KeyCreation {
   private Future<TxnResult> sendOnce(LinkCall<TxnResult> call) {
     return channel
         .link()
-        .send(call.once(once).as(Effect.WRITE))
+        .send(call.once(idempotencyKey).as(Effect.WRITE))
         .andThen(
             answer -> {
-              if (answer.succeeded() || ClientErrors.isUsedUp(answer.cause())) {
-                once = null;
+              if (answer.succeeded() || ClientErrors.isIdempotencyKeySpent(answer.cause())) {
+                idempotencyKey = null;
               } else if (ClientErrors.isLeaseNotFound(answer.cause())) {
                 lease.lose(answer.cause());
               }
@@ -175,15 +176,18 @@ final class KeyCreation {
   /** Makes no further attempt. Returns whether the key exists, or may yet. */
   boolean stop() {
     isStopped = true;
-    return unrefused > 0;
+    return possiblyAppliedAttempts > 0;
   }
 
   /** After this, an attempt has been applied or never will be. */
-  Future<?> useUp() {
-    return once == null
+  Future<?> consumeIdempotencyKey() {
+    return idempotencyKey == null
         ? Future.succeededFuture()
         : sendOnce(LinkCalls.txn(new Txn().then(Operation.delete(name))))
             .recover(
-                failure -> once == null ? Future.succeededFuture() : Future.failedFuture(failure));
+                failure ->
+                    idempotencyKey == null
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(failure));
   }
 }

@@ -42,13 +42,13 @@ final class KeyWatch implements Link.WatchSink {
   }
 
   /** Whether a deletion from now on would end it. */
-  boolean isInPlace() {
+  boolean isEstablished() {
     return watch != null && !isOver;
   }
 
   void close() {
     // An aborted client closes its whole link, and its event loop may be dead.
-    boolean mustClose = isInPlace() && channel.context().failure() == null;
+    boolean mustClose = isEstablished() && channel.context().failure() == null;
     isOver = true;
     if (mustClose) {
       watch.close();

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 final class LocalQueue {
   private static final int ENTERED_MAX = 1_024;
   // After so many places in a row were given up, an heir may overtake requests of another kind.
-  private static final int FORFEITS_MAX = 2;
+  private static final int DROPPED_IN_A_ROW_MAX = 2;
 
   private final Watches watches;
   private final Channel channel;
@@ -40,14 +40,15 @@ final class LocalQueue {
   private final EntryDelay delay;
   private final Set<Waiter> queued = new LinkedHashSet<>();
   private final Set<Waiter> entered = new LinkedHashSet<>();
-  private final Set<Waiter> impatient = new LinkedHashSet<>(); // Of both.
+  private final Set<Waiter> waitEnded = new LinkedHashSet<>(); // Of both.
   private final Set<Waiter> withRoom = new HashSet<>(); // Queued, and found to fit.
-  private final List<Place> places = new ArrayList<>(); // Invariant: one for each entered waiter.
-  private final Set<Place> behind = new HashSet<>(); // Of those.
+  private final List<LockQueueEntry> entries =
+      new ArrayList<>(); // Invariant: one for each entered waiter.
+  private final Set<LockQueueEntry> behind = new HashSet<>(); // Of those.
   private final Deque<Runnable> events = new ArrayDeque<>();
   private QueueView view; // Null while no place needs it.
   private long lastNumber;
-  private int forfeits;
+  private int droppedInARow;
   private boolean isRunning;
   private boolean isLookingForRoom;
 
@@ -92,7 +93,7 @@ final class LocalQueue {
       while (!events.isEmpty()) {
         events.remove().run();
         if (events.isEmpty()) {
-          refuseThoseBehind();
+          refuseBlockedWaiters();
           admit();
         }
       }
@@ -100,25 +101,25 @@ final class LocalQueue {
       isRunning = false;
     }
     Checks.invariant(
-        places.size() == entered.size(), "places and waiters", places.size(), entered.size());
+        entries.size() == entered.size(), "places and waiters", entries.size(), entered.size());
     tidyUp();
   }
 
-  private void ifPresent(Place place, Runnable event) {
+  private void ifPresent(LockQueueEntry entry, Runnable event) {
     run(
         () -> {
-          if (places.contains(place)) {
+          if (entries.contains(entry)) {
             event.run();
           }
         });
   }
 
-  void isImpatient(Waiter waiter) {
+  void onWaitEnded(Waiter waiter) {
     if (waiter.isWaiting()) {
       run(
           () -> {
             if (waiter.isWaiting()) {
-              impatient.add(waiter);
+              waitEnded.add(waiter);
             }
           });
     }
@@ -132,40 +133,40 @@ final class LocalQueue {
         });
   }
 
-  void isBehind(Place place) {
-    ifPresent(place, () -> behind.add(place));
+  void isBehind(LockQueueEntry entry) {
+    ifPresent(entry, () -> behind.add(entry));
   }
 
-  void hasTurn(Place place) {
-    ifPresent(place, () -> grant(place));
+  void onTurn(LockQueueEntry entry) {
+    ifPresent(entry, () -> grant(entry));
   }
 
-  private void grant(Place place) {
+  private void grant(LockQueueEntry entry) {
     Waiter winner = first(entered);
     boolean isFull = entered.size() >= winner.request().limit();
-    boolean hasWaited = behind.contains(place);
+    boolean hasWaited = behind.contains(entry);
     forget(winner);
-    forget(place);
-    forfeits = 0;
-    HeldLock held = place.take();
+    forget(entry);
+    droppedInARow = 0;
+    HeldLock held = entry.take();
     if (isFull) {
-      refuseImpatient(queued::contains);
+      refuseIfWaitEnded(queued::contains);
     }
     if (!winner.request().isShared()) {
-      delay.granted(place.key(), hasWaited);
+      delay.granted(entry.key(), hasWaited);
     }
-    winner.grant(held, place.request());
+    winner.grant(held, entry.request());
   }
 
   /** An outage fails all requests, which would else time out one after another. */
-  void failed(Place place, Throwable failure) {
+  void failed(LockQueueEntry entry, Throwable failure) {
     ifPresent(
-        place,
+        entry,
         () -> {
           Waiter victim = first(entered);
           forget(victim);
-          forget(place);
-          Future<Void> deleted = place.drop();
+          forget(entry);
+          Future<Void> deleted = entry.drop();
           failAllIfOutage(failure);
           victim.refuse(failure, deleted);
         });
@@ -178,10 +179,10 @@ final class LocalQueue {
   }
 
   /** The lock was taken when a place tried it, which says nothing to later requests. */
-  private void occupied(Place place, long askedAfter) {
-    forget(place);
-    place.drop();
-    refuseImpatient(waiter -> waiter.number() <= askedAfter);
+  private void onOccupied(LockQueueEntry entry, long lastRequestNumber) {
+    forget(entry);
+    entry.drop();
+    refuseIfWaitEnded(waiter -> waiter.number() <= lastRequestNumber);
     entered.forEach(this::open);
   }
 
@@ -193,13 +194,13 @@ final class LocalQueue {
       LockRequest request = next.request();
       if (!entered.isEmpty()
           && (entered.size() >= Math.min(request.limit(), ENTERED_MAX)
-              || !request.isLike(first(entered).request()))) {
+              || !request.isCompatibleWith(first(entered).request()))) {
         return;
       }
-      if (!next.isImpatient() && delay.isActive()) {
+      if (!next.hasWaitEnded() && delay.isActive()) {
         return;
       }
-      if (request.isShared() && next.isImpatient() && !withRoom.contains(next)) {
+      if (request.isShared() && next.hasWaitEnded() && !withRoom.contains(next)) {
         lookForRoom(request);
         return;
       }
@@ -216,11 +217,11 @@ final class LocalQueue {
   }
 
   private void open(Waiter waiter) {
-    Place place = new Place(channel, this, waiter.request());
-    places.add(place);
-    long askedAfter = lastNumber;
-    boolean mayWait = waiter.request().isShared() || !waiter.isImpatient();
-    place.open(mayWait ? null : () -> ifPresent(place, () -> occupied(place, askedAfter)));
+    LockQueueEntry entry = new LockQueueEntry(channel, this, waiter.request());
+    entries.add(entry);
+    long lastRequestNumber = lastNumber;
+    boolean mayWait = waiter.request().isShared() || !waiter.hasWaitEnded();
+    entry.open(mayWait ? null : () -> ifPresent(entry, () -> onOccupied(entry, lastRequestNumber)));
   }
 
   /** One read serves all attempts so far. Keys that are bound to fail would turn others away. */
@@ -229,8 +230,9 @@ final class LocalQueue {
       return;
     }
     isLookingForRoom = true;
-    long askedAfter = lastNumber;
-    Predicate<Waiter> isServed = each -> each.number() <= askedAfter && each.request().isLike(like);
+    long lastRequestNumber = lastNumber;
+    Predicate<Waiter> isServed =
+        each -> each.number() <= lastRequestNumber && each.request().isCompatibleWith(like);
     LockQueue.read(channel, prefix, 0)
         .onComplete(
             read ->
@@ -241,7 +243,7 @@ final class LocalQueue {
                         shareRoom(new Holders(read.result().keys()), like.limit(), isServed);
                       } else {
                         queued.stream()
-                            .filter(each -> each.isImpatient() && isServed.test(each))
+                            .filter(each -> each.hasWaitEnded() && isServed.test(each))
                             .toList()
                             .forEach(each -> leave(each, read.cause()));
                       }
@@ -250,35 +252,35 @@ final class LocalQueue {
 
   private void shareRoom(Holders holders, int limit, Predicate<Waiter> isServed) {
     long coming =
-        places.stream().filter(each -> !each.hasName() || !holders.contains(each.name())).count();
+        entries.stream().filter(each -> !each.hasName() || !holders.contains(each.name())).count();
     Set<Waiter> fitting =
         queued.stream()
             .filter(isServed)
             .limit(Math.max(0, holders.room(limit) - coming))
             .collect(Collectors.toSet());
     withRoom.addAll(fitting);
-    refuseImpatient(
+    refuseIfWaitEnded(
         each -> queued.contains(each) && isServed.test(each) && !fitting.contains(each));
   }
 
   // ---- Leaving
 
   /** The places that are not known to be behind may yet go to the oldest waiters. */
-  private void refuseThoseBehind() {
-    while (!behind.isEmpty() && !impatient.isEmpty()) {
-      Set<Waiter> hopeful =
-          entered.stream().limit(places.size() - behind.size()).collect(Collectors.toSet());
-      if (hopeful.containsAll(impatient)) {
+  private void refuseBlockedWaiters() {
+    while (!behind.isEmpty() && !waitEnded.isEmpty()) {
+      Set<Waiter> candidates =
+          entered.stream().limit(entries.size() - behind.size()).collect(Collectors.toSet());
+      if (candidates.containsAll(waitEnded)) {
         return;
       }
-      refuseImpatient(waiter -> !hopeful.contains(waiter));
+      refuseIfWaitEnded(waiter -> !candidates.contains(waiter));
     }
   }
 
-  private void refuseImpatient(Predicate<Waiter> isBehind) {
-    for (Waiter waiter : List.copyOf(impatient)) {
+  private void refuseIfWaitEnded(Predicate<Waiter> isBehind) {
+    for (Waiter waiter : List.copyOf(waitEnded)) {
       if (isBehind.test(waiter)) {
-        leave(waiter, waiter.busy());
+        leave(waiter, waiter.busyError());
       }
     }
   }
@@ -289,40 +291,40 @@ final class LocalQueue {
     }
     forget(waiter);
     Future<Void> deleted = Future.succeededFuture();
-    if (places.size() > entered.size() && !bequeath(waiter.request())) {
-      Place last = places.get(places.size() - 1);
+    if (entries.size() > entered.size() && !passEntryOn(waiter.request())) {
+      LockQueueEntry last = entries.get(entries.size() - 1);
       forget(last);
       deleted = last.drop();
-      forfeits += entered.isEmpty() ? 1 : 0;
+      droppedInARow += entered.isEmpty() ? 1 : 0;
     }
     waiter.refuse(failure, deleted);
   }
 
-  private boolean bequeath(LockRequest request) {
-    Optional<Waiter> heir =
+  private boolean passEntryOn(LockRequest request) {
+    Optional<Waiter> successor =
         queued.stream()
-            .filter(waiter -> !waiter.isImpatient())
-            .limit(forfeits < FORFEITS_MAX ? 1 : ENTERED_MAX)
-            .filter(waiter -> waiter.request().isLike(request))
+            .filter(waiter -> !waiter.hasWaitEnded())
+            .limit(droppedInARow < DROPPED_IN_A_ROW_MAX ? 1 : ENTERED_MAX)
+            .filter(waiter -> waiter.request().isCompatibleWith(request))
             .findFirst();
-    heir.ifPresent(this::enter);
-    return heir.isPresent();
+    successor.ifPresent(this::enter);
+    return successor.isPresent();
   }
 
   private void forget(Waiter waiter) {
     queued.remove(waiter);
     entered.remove(waiter);
-    impatient.remove(waiter);
+    waitEnded.remove(waiter);
     withRoom.remove(waiter);
   }
 
-  private void forget(Place place) {
-    places.remove(place);
-    behind.remove(place);
+  private void forget(LockQueueEntry entry) {
+    entries.remove(entry);
+    behind.remove(entry);
   }
 
   private void tidyUp() {
-    boolean mayNeedView = !places.isEmpty() && places.get(0).request().isShared();
+    boolean mayNeedView = !entries.isEmpty() && entries.get(0).request().isShared();
     if (view != null && view.isEmpty() && !mayNeedView) {
       view.close();
       view = null;

@@ -33,7 +33,7 @@ record LockRequest(
   }
 
   /** Whether either can take over the other's key. Observers must not see another's candidate. */
-  boolean isLike(LockRequest other) {
+  boolean isCompatibleWith(LockRequest other) {
     return limit == other.limit
         && leases.equals(other.leases)
         && (kind != Kind.LEADERSHIP || value.equals(other.value));

@@ -136,7 +136,7 @@ public final class Locks {
               "waitMillis: found " + request.waitMillis() + ", expected 0 or more"));
     }
     if (channel.writer() instanceof Session session && session.isOver()) {
-      return Future.failedFuture(session.over());
+      return Future.failedFuture(session.endedError());
     }
     if (waiting == WAITING_MAX) {
       return Future.failedFuture(

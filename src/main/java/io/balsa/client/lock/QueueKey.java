@@ -247,7 +247,7 @@ final class QueueKey {
       return; // The key goes with its lease.
     }
     creation
-        .useUp()
+        .consumeIdempotencyKey()
         .compose(none -> sendDeletion(Effect.LEASE, Deadline.NEVER))
         .onSuccess(none -> end(Future.succeededFuture()))
         .onFailure(failure -> removeLater(failure, backoff));
@@ -285,14 +285,14 @@ final class QueueKey {
   }
 
   /** The holder is told before its lease may be revoked, and before its release completes. */
-  private void finish(AsyncResult<Void> ofDeletion, AsyncResult<Void> ofHold) {
+  private void finish(AsyncResult<Void> deletionOutcome, AsyncResult<Void> lockOutcome) {
     if (state != State.ENDED) {
       become(State.ENDED);
-      ended.handle(ofHold);
+      ended.handle(lockOutcome);
     }
     shared.leave(this);
     if (deleted != null && !deleted.future().isComplete()) {
-      deleted.handle(ofDeletion);
+      deleted.handle(deletionOutcome);
     }
     leaving.tryComplete();
   }

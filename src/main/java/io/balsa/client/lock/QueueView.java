@@ -19,7 +19,8 @@ final class QueueView {
   private final Watches watches;
   private final Channel channel;
   private final String prefix;
-  private final Map<String, Place> places = new LinkedHashMap<>(); // By the names of their keys.
+  private final Map<String, LockQueueEntry> entries =
+      new LinkedHashMap<>(); // By the names of their keys.
   private Holders holders; // Null until it is read.
   private long revision;
   private DeletionWatch changes; // Null unless it follows.
@@ -33,21 +34,21 @@ final class QueueView {
   }
 
   /** Adds a place whose key exists. */
-  void add(Place place) {
-    places.put(place.name(), place);
+  void add(LockQueueEntry entry) {
+    entries.put(entry.name(), entry);
     if (holders != null) {
-      tell(place.name());
+      notifyEntry(entry.name());
     } else if (!isReading) {
       read();
     }
   }
 
-  void remove(Place place) {
-    places.remove(place.name());
+  void remove(LockQueueEntry entry) {
+    entries.remove(entry.name());
   }
 
   boolean isEmpty() {
-    return places.isEmpty();
+    return entries.isEmpty();
   }
 
   void close() {
@@ -63,18 +64,18 @@ final class QueueView {
     channel
         .context()
         .retry(() -> LockQueue.read(channel, prefix, 0), () -> !isClosed)
-        .onComplete(this::take, this::failed);
+        .onComplete(this::onQueueRead, this::failed);
   }
 
-  private void take(LockQueue queue) {
+  private void onQueueRead(LockQueue queue) {
     isReading = false;
     holders = new Holders(queue.keys());
     revision = queue.revision();
-    places.values().stream()
-        .sorted(Comparator.comparingLong(Place::revision))
-        .map(Place::name)
+    entries.values().stream()
+        .sorted(Comparator.comparingLong(LockQueueEntry::revision))
+        .map(LockQueueEntry::name)
         .toList()
-        .forEach(this::tell);
+        .forEach(this::notifyEntry);
     if (!isClosed) {
       changes = DeletionWatch.following(watches, prefix, revision + 1, this::apply);
       changes.deleted().onComplete(compacted -> readUnlessClosed(), this::failed);
@@ -96,20 +97,20 @@ final class QueueView {
       names.addAll(change.isDelete() ? holders.remove(name) : holders.add(name));
       names.add(name);
     }
-    names.forEach(this::tell);
+    names.forEach(this::notifyEntry);
   }
 
-  private void tell(String name) {
-    Place place = places.get(name);
-    if (place == null || place.revision() > revision) {
+  private void notifyEntry(String name) {
+    LockQueueEntry entry = entries.get(name);
+    if (entry == null || entry.revision() > revision) {
       return;
     }
     if (holders.holds(name)) {
-      place.hasTurn();
+      entry.onTurn();
     } else if (holders.contains(name)) {
-      place.isBehind();
+      entry.onBehind();
     } else {
-      place.lost();
+      entry.lost();
     }
   }
 
@@ -117,6 +118,6 @@ final class QueueView {
     holders = null;
     changes = null;
     isReading = false;
-    List.copyOf(places.values()).forEach(place -> place.fail(failure));
+    List.copyOf(entries.values()).forEach(entry -> entry.fail(failure));
   }
 }

@@ -22,7 +22,7 @@ public final class StandingLease {
   private final Locks locks;
   private final ClientContext clientContext;
   private final KeptLease lease;
-  private final Supplier<SharedLease> ofLocks;
+  private final Supplier<SharedLease> leaseForLocks;
 
   /** On the client's scheduler. */
   StandingLease(Locks locks, Channel channel, KeptLease lease) {
@@ -30,7 +30,7 @@ public final class StandingLease {
     this.clientContext = channel.context();
     this.lease = lease;
     SharedLease borrowed = SharedLease.borrowed(channel, lease);
-    ofLocks = () -> borrowed;
+    leaseForLocks = () -> borrowed;
   }
 
   public String id() {
@@ -82,7 +82,7 @@ public final class StandingLease {
                             prefix,
                             HolderLimit.EXCLUSIVE,
                             holder,
-                            ofLocks,
+                            leaseForLocks,
                             waitMillis,
                             stop))
                 .compose(locks::acquire)

@@ -46,7 +46,7 @@ final class Waiter {
   private State state = State.QUEUED;
   private Scheduler.Pending waitTimer = Scheduler.Pending.NONE;
   private Scheduler.Pending deadline; // Null until the wait has ended.
-  private RefusedException busy; // Its refusal if somebody is ahead; null while it is patient.
+  private RefusedException busyError; // Its refusal if somebody is ahead; null while it is patient.
   private Throwable failure; // Null until it is refused.
 
   /** The number rises with each request of its queue. */
@@ -74,12 +74,12 @@ final class Waiter {
     return state == State.QUEUED || state == State.ENTERED;
   }
 
-  boolean isImpatient() {
-    return busy != null;
+  boolean hasWaitEnded() {
+    return busyError != null;
   }
 
-  RefusedException busy() {
-    return busy;
+  RefusedException busyError() {
+    return busyError;
   }
 
   private void become(State next) {
@@ -101,10 +101,10 @@ final class Waiter {
   }
 
   private void endWait(RefusedException refusal) {
-    if (state != State.DONE && busy == null) {
-      busy = refusal;
+    if (state != State.DONE && busyError == null) {
+      busyError = refusal;
       startDeadline();
-      queue.isImpatient(this);
+      queue.onWaitEnded(this);
     }
   }
 

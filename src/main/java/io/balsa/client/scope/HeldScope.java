@@ -26,7 +26,8 @@ public class HeldScope implements Scope, Expiring {
   private final Future<Void> ended;
   private final Promise<Void> cancelled = Promise.promise();
   private volatile boolean isListening; // The work waits for its cancellation.
-  private volatile boolean isTold; // The work has learnt of it, and may have stopped early.
+  private volatile boolean
+      isCancellationObserved; // The work has learnt of it, and may have stopped early.
 
   HeldScope(ClientContext clientContext, ScopedCall call, BalsaLock hold) {
     this.clientContext = clientContext;
@@ -60,9 +61,9 @@ public class HeldScope implements Scope, Expiring {
   @Override
   public final boolean isCancelled() {
     if (cancelled.future().isComplete()) {
-      tell();
+      markCancellationObserved();
     }
-    return isTold;
+    return isCancellationObserved;
   }
 
   /** As {@link #cancelled}, for an adapter: the work does not learn of it by this. */
@@ -71,8 +72,8 @@ public class HeldScope implements Scope, Expiring {
   }
 
   /** The work has learnt of a cancellation, perhaps of an expiry that is not reported yet. */
-  public final void tell() {
-    isTold = true;
+  public final void markCancellationObserved() {
+    isCancellationObserved = true;
   }
 
   @Override
@@ -126,7 +127,8 @@ public class HeldScope implements Scope, Expiring {
   /** Judges on the work's thread: a cancellation after this moment has cut nothing short. */
   private <T> void finish(AsyncResult<T> work, Promise<T> outcome) {
     boolean wasCancelled =
-        isTold || (cancelled.future().isComplete() && (isListening || work.failed()));
+        isCancellationObserved
+            || (cancelled.future().isComplete() && (isListening || work.failed()));
     clientContext
         .scheduler()
         .run(

@@ -3,7 +3,7 @@ package io.balsa.client.scope;
 import io.balsa.client.Change;
 import io.balsa.client.JobRun;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.job.Agenda;
+import io.balsa.client.job.JobPlanner;
 import io.balsa.client.watch.DeletionWatch;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,33 +20,33 @@ final class JobRoutine {
   private static final long HEAD_START_MILLIS_MAX = 500;
 
   private final JobRunner.Parts parts;
-  private final Agenda agenda;
+  private final JobPlanner planner;
   private final Scheduler scheduler;
   private final Scheduler caller;
   private final Function<JobRun, ? extends Future<?>> work;
   private final ControlWatches.Listener control;
   private final JobRunner runner;
-  private Rounds rounds;
+  private RoutineLoop routineLoop;
   private Long ownDone; // The last period that this routine has done itself.
 
   JobRoutine(
       JobRunner.Parts parts,
-      Agenda agenda,
+      JobPlanner planner,
       ControlWatches controls,
       Scheduler caller,
       Function<JobRun, ? extends Future<?>> work) {
     this.parts = parts;
-    this.agenda = agenda;
+    this.planner = planner;
     this.scheduler = parts.clientContext().scheduler();
     this.caller = caller;
     this.work = work;
-    this.control = controls.listener(parts.keys().controlKey(), () -> rounds.wake());
-    this.runner = new JobRunner(parts, agenda, control::watchAfter);
+    this.control = controls.listener(parts.keys().controlKey(), () -> routineLoop.wake());
+    this.runner = new JobRunner(parts, planner, control::watchAfter);
   }
 
   /** Must precede the first round. */
-  void attach(Rounds loop) {
-    rounds = loop;
+  void attach(RoutineLoop loop) {
+    routineLoop = loop;
     parts.scheduled().register(parts.keys().name(), loop);
     loop.ended().onComplete(none -> control.close());
   }
@@ -67,7 +67,7 @@ final class JobRoutine {
         .tryOnce(call, caller, work)
         .onComplete(
             outcome -> {
-              if (outcome.step() instanceof Agenda.Busy && call.cancellation() == null) {
+              if (outcome.step() instanceof JobPlanner.Busy && call.cancellation() == null) {
                 awaitRelease(call, outcome.state().revision())
                     .onComplete(none -> standBy(call, sleep));
               } else {
@@ -99,10 +99,10 @@ final class JobRoutine {
 
   private long sleepMillis(JobRunner.Outcome outcome) {
     long until = 0;
-    if (outcome.step() instanceof Agenda.Run run) {
+    if (outcome.step() instanceof JobPlanner.Run run) {
       ownDone = run.start();
       until = run.next();
-    } else if (outcome.step() instanceof Agenda.Wait wait) {
+    } else if (outcome.step() instanceof JobPlanner.Wait wait) {
       until = wait.until();
     }
     long millis = until - scheduler.wallMillis();
@@ -110,14 +110,14 @@ final class JobRoutine {
       return millis <= 0 ? 1 : SLEEP_MILLIS_MAX;
     }
     boolean hasRunLast =
-        outcome.step() instanceof Agenda.Run
+        outcome.step() instanceof JobPlanner.Run
             || (ownDone != null && ownDone.equals(outcome.state().done()));
     return hasRunLast ? millis : millis + headStartMillis(until);
   }
 
   /** The last runner tries first, so that the others find the lock taken and send no write. */
   private long headStartMillis(long start) {
-    long most = headStartMillisMax(agenda.next(start) - start);
+    long most = headStartMillisMax(planner.next(start) - start);
     return most / 5 + scheduler.random().nextLong(most - most / 5 + 1);
   }
 

@@ -7,8 +7,8 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.job.Agenda;
 import io.balsa.client.job.JobKeys;
+import io.balsa.client.job.JobPlanner;
 import io.balsa.client.job.JobState;
 import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.lock.Locks;
@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a job's lock if a run is due, and leaves the run to a {@link JobTurn}. Clients do not queue
- * for the lock: they try it only when it is free, so normally only one client writes. Confined to
- * the client's scheduler.
+ * Takes a job's lock if a run is due, and leaves the run to a {@link JobExecution}. Clients do not
+ * queue for the lock: they try it only when it is free, so normally only one client writes.
+ * Confined to the client's scheduler.
  */
 final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
@@ -42,36 +42,36 @@ final class JobRunner {
   }
 
   /** What one try has found, and in which state. A {@code Run} has succeeded. */
-  record Outcome(Agenda.Step step, JobState state) {}
+  record Outcome(JobPlanner.Step step, JobState state) {}
 
   private final Parts parts;
   private final Scheduler scheduler;
   private final JobKeys keys;
-  private final Agenda agenda;
+  private final JobPlanner planner;
   private final LongConsumer onControlRead;
-  private final RecordUpkeep upkeep;
-  private final JobTurn.Shared shared;
+  private final JobRecordUpdater recordUpdater;
+  private final JobExecution.Shared shared;
   private Long reportedDone; // The last future time that the log has named.
 
   /** The listener gets the revision of each read that has included the key {@code control}. */
-  JobRunner(Parts parts, Agenda agenda, LongConsumer onControlRead) {
+  JobRunner(Parts parts, JobPlanner planner, LongConsumer onControlRead) {
     this.parts = parts;
     this.scheduler = parts.clientContext().scheduler();
     this.keys = parts.keys();
-    this.agenda = agenda;
+    this.planner = planner;
     this.onControlRead = onControlRead;
-    this.upkeep = new RecordUpkeep(scheduler, keys, agenda);
-    this.shared = new JobTurn.Shared(parts.clientContext(), keys, agenda);
+    this.recordUpdater = new JobRecordUpdater(scheduler, keys, planner);
+    this.shared = new JobExecution.Shared(parts.clientContext(), keys, planner);
   }
 
   Future<Outcome> tryOnce(
       ScopedCall call, Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
-    Try once = new Try(call, caller, work);
-    return once.begin().andThen(ended -> once.releasePermits()).recover(keys::explained);
+    DueCheck once = new DueCheck(call, caller, work);
+    return once.begin().andThen(ended -> once.releasePermits()).recover(keys::explainDenial);
   }
 
   private Future<JobState> read() {
-    return keys.read(agenda.needsRecord()).map(this::checked);
+    return keys.read(planner.needsRecord()).map(this::checked);
   }
 
   private JobState checked(JobState state) {
@@ -80,7 +80,7 @@ final class JobRunner {
     }
     Long done = state.done();
     if (done != null
-        && done - scheduler.wallMillis() > Agenda.SKEW_MILLIS_MAX
+        && done - scheduler.wallMillis() > JobPlanner.SKEW_MILLIS_MAX
         && !done.equals(reportedDone)) {
       reportedDone = done;
       LOG.warn(
@@ -91,11 +91,11 @@ final class JobRunner {
     return state;
   }
 
-  private Agenda.Step step(JobState state) {
+  private JobPlanner.Step step(JobState state) {
     long now = scheduler.wallMillis();
-    Agenda.Step step = agenda.step(state, now);
-    return agenda.isScheduled() && step instanceof Agenda.Run run && run.retryAt() > now
-        ? new Agenda.Wait(Math.min(run.retryAt(), run.next()))
+    JobPlanner.Step step = planner.step(state, now);
+    return planner.isScheduled() && step instanceof JobPlanner.Run run && run.retryAt() > now
+        ? new JobPlanner.Wait(Math.min(run.retryAt(), run.next()))
         : step;
   }
 
@@ -103,22 +103,22 @@ final class JobRunner {
    * One try to run the job. Only routines need permits, because the application paces its own calls
    * of {@code runIfDue}.
    */
-  private final class Try {
+  private final class DueCheck {
     private final ScopedCall call;
     private final Scheduler caller;
     private final Function<JobRun, ? extends Future<?>> work;
     private final Permits.Claim startPermit = parts.scheduled().starts().claim();
     private final Permits.Claim runPermit = parts.scheduled().runs().claim();
 
-    Try(ScopedCall call, Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+    DueCheck(ScopedCall call, Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
       this.call = call;
       this.caller = caller;
       this.work = work;
     }
 
     Future<Outcome> begin() {
-      return (agenda.isScheduled() ? startPermit.acquire(call).compose(none -> read()) : read())
-          .compose(this::follow);
+      return (planner.isScheduled() ? startPermit.acquire(call).compose(none -> read()) : read())
+          .compose(this::actOn);
     }
 
     void releasePermits() {
@@ -126,20 +126,20 @@ final class JobRunner {
       runPermit.release();
     }
 
-    private Future<Outcome> follow(JobState state) {
+    private Future<Outcome> actOn(JobState state) {
       try {
-        Agenda.Step step = step(state);
-        if (step instanceof Agenda.Register) {
-          return upkeep.register(state).compose(either -> read()).compose(this::follow);
+        JobPlanner.Step step = step(state);
+        if (step instanceof JobPlanner.Register) {
+          return recordUpdater.register(state).compose(either -> read()).compose(this::actOn);
         }
-        upkeep.noteRegistered();
-        if (!(step instanceof Agenda.Run)) {
-          return upkeep.correct(state).map(new Outcome(step, state));
+        recordUpdater.noteRegistered();
+        if (!(step instanceof JobPlanner.Run)) {
+          return recordUpdater.correct(state).map(new Outcome(step, state));
         }
-      } catch (RefusedException ofCalendar) {
-        return upkeep.reportBroken(state, ofCalendar);
+      } catch (RefusedException calendarError) {
+        return recordUpdater.reportBroken(state, calendarError);
       }
-      if (agenda.isScheduled() && !runPermit.tryAcquire()) {
+      if (planner.isScheduled() && !runPermit.tryAcquire()) {
         startPermit.release();
         return runPermit.acquire(call).compose(none -> begin());
       }
@@ -156,41 +156,43 @@ final class JobRunner {
               Future.succeededFuture())
           .compose(
               lock -> {
-                JobTurn turn = new JobTurn(shared, call, lock);
-                return runUnder(turn, START_RETRIES_MAX).eventually(() -> turn.release());
+                JobExecution execution = new JobExecution(shared, call, lock);
+                return runUnder(execution, START_RETRIES_MAX).eventually(() -> execution.release());
               },
               failure ->
                   ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-                      ? Future.succeededFuture(new Outcome(new Agenda.Busy(), state))
+                      ? Future.succeededFuture(new Outcome(new JobPlanner.Busy(), state))
                       : Future.failedFuture(failure));
     }
 
     /** Another client may have run since the keys were read. */
-    private Future<Outcome> runUnder(JobTurn turn, int retries) {
+    private Future<Outcome> runUnder(JobExecution execution, int retries) {
       return scheduler
           .processName()
           .compose(
-              instance -> read().compose(state -> runIfStillDue(turn, state, instance, retries)));
+              instance ->
+                  read().compose(state -> runIfStillDue(execution, state, instance, retries)));
     }
 
     private Future<Outcome> runIfStillDue(
-        JobTurn turn, JobState state, String instance, int retries) {
-      Outcome outcome = new Outcome(step(state.unlocked()), state);
-      if (!(outcome.step() instanceof Agenda.Run run)) {
+        JobExecution execution, JobState state, String instance, int retries) {
+      Outcome outcome = new Outcome(step(state.withoutLock()), state);
+      if (!(outcome.step() instanceof JobPlanner.Run run)) {
         return Future.succeededFuture(outcome);
       }
-      return turn.recordStart(state, run, instance)
+      return execution
+          .recordStart(state, run, instance)
           .compose(
               hasStarted -> {
                 if (hasStarted) {
                   startPermit.release();
-                  return turn.perform(caller, work).map(outcome);
+                  return execution.perform(caller, work).map(outcome);
                 }
                 // A command or a correction came between the read and the write, or the lock is
                 // lost.
-                return retries > 0 && !turn.hasEnded()
-                    ? runUnder(turn, retries - 1)
-                    : Future.failedFuture(ClientErrors.beforeSending(turn.loss(), "job: "));
+                return retries > 0 && !execution.hasEnded()
+                    ? runUnder(execution, retries - 1)
+                    : Future.failedFuture(ClientErrors.beforeSending(execution.loss(), "job: "));
               });
     }
   }

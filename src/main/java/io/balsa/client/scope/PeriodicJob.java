@@ -7,8 +7,8 @@ import io.balsa.client.JobRun;
 import io.balsa.client.Routine;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.job.Agenda;
 import io.balsa.client.job.JobAction;
+import io.balsa.client.job.JobPlanner;
 import io.balsa.client.job.JobReport;
 import io.vertx.core.Future;
 import java.util.Objects;
@@ -27,7 +27,7 @@ final class PeriodicJob implements Job {
   private final JobOptions options;
   private final ClientContext clientContext;
   private final Scheduler scheduler;
-  private final Agenda agenda;
+  private final JobPlanner planner;
   private final JobRunner triggered; // Serves all calls of runIfDue.
 
   PeriodicJob(Scopes scopes, JobRunner.Parts parts, ControlWatches controls, JobOptions options) {
@@ -37,8 +37,8 @@ final class PeriodicJob implements Job {
     this.options = new JobOptions(options);
     this.clientContext = parts.clientContext();
     this.scheduler = clientContext.scheduler();
-    this.agenda = new Agenda(options, /* isScheduled= */ false);
-    this.triggered = new JobRunner(parts, agenda, revision -> {});
+    this.planner = new JobPlanner(options, /* isScheduled= */ false);
+    this.triggered = new JobRunner(parts, planner, revision -> {});
   }
 
   @Override
@@ -52,7 +52,7 @@ final class PeriodicJob implements Job {
         call ->
             awaitNearPeriod()
                 .compose(none -> triggered.tryOnce(call, caller, work))
-                .map(outcome -> outcome.step() instanceof Agenda.Run)
+                .map(outcome -> outcome.step() instanceof JobPlanner.Run)
                 .recover(
                     failure ->
                         Future.failedFuture(
@@ -62,14 +62,14 @@ final class PeriodicJob implements Job {
   /** A trigger that is set for the start of a period may fire a little before it. */
   private Future<Void> awaitNearPeriod() {
     long now = scheduler.wallMillis();
-    long next = agenda.next(now);
+    long next = planner.next(now);
     return next - now <= EARLY_MILLIS_MAX && next - now <= tenthOfPeriod(next)
         ? scheduler.delay(next - now + 1)
         : Future.succeededFuture();
   }
 
   private long tenthOfPeriod(long start) {
-    return (agenda.next(start) - start) / 10;
+    return (planner.next(start) - start) / 10;
   }
 
   @Override
@@ -77,7 +77,8 @@ final class PeriodicJob implements Job {
     Objects.requireNonNull(work, "work");
     Scheduler caller = clientContext.schedulerOfCaller();
     JobRoutine routine =
-        new JobRoutine(parts, new Agenda(options, /* isScheduled= */ true), controls, caller, work);
+        new JobRoutine(
+            parts, new JobPlanner(options, /* isScheduled= */ true), controls, caller, work);
     return scopes.repeat(
         "job=" + parts.keys().name(),
         caller,

@@ -37,7 +37,7 @@ record QueueElection(
         "election=" + name,
         caller,
         ttl.getTtlSeconds(),
-        rounds -> {},
+        routineLoop -> {},
         call ->
             locks
                 .campaign(prefix, candidate, ttl, call.cancelled())
@@ -49,7 +49,7 @@ record QueueElection(
       HeldScope scope, Scheduler caller, Function<Scope, Future<T>> work) {
     return scope
         .run(caller, () -> work.apply(scope))
-        .map(Rounds.PAUSE_MILLIS)
+        .map(RoutineLoop.PAUSE_MILLIS)
         .eventually(() -> scope.release());
   }
 

@@ -19,7 +19,7 @@ public final class ScheduledJobs {
   private final Scheduler scheduler;
   private final Permits starts;
   private final Permits runs;
-  private final Map<String, List<Rounds>> byName = new HashMap<>();
+  private final Map<String, List<RoutineLoop>> byName = new HashMap<>();
 
   public ScheduledJobs(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -49,8 +49,8 @@ public final class ScheduledJobs {
     scheduler.run(() -> runs.setLimit(limit));
   }
 
-  void register(String name, Rounds routine) {
-    List<Rounds> routines = byName.computeIfAbsent(name, first -> new ArrayList<>(1));
+  void register(String name, RoutineLoop routine) {
+    List<RoutineLoop> routines = byName.computeIfAbsent(name, first -> new ArrayList<>(1));
     if (routines.stream().anyMatch(other -> !other.isEnding())) {
       LOG.warn(
           "this client already schedules a job with this name, and only one of them runs in each period; give different work different names job={}",

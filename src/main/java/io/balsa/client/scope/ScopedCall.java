@@ -129,9 +129,9 @@ public final class ScopedCall {
 
   /** Nobody waits for its work from now on. Returns true once, and only if it is at work. */
   synchronized boolean becomeOverdue() {
-    boolean isNews = isAtWork() && !isOverdue;
+    boolean isNewlyOverdue = isAtWork() && !isOverdue;
     isOverdue = true;
-    return isNews;
+    return isNewlyOverdue;
   }
 
   /** Releases the hold although the work has not ended. */

@@ -30,21 +30,21 @@ final class ScopedLock implements BalsaLock, Expiring {
   private void cancel(BalsaException why) {
     if (!ended.future().isComplete()) {
       isCancelled = true;
-      tellListener();
+      markObservedIfListening();
       ended.tryFail(ClientErrors.cancelledWork(why));
     }
   }
 
-  private void tellListener() {
+  private void markObservedIfListening() {
     if (isListening && isCancelled) {
-      scope.tell();
+      scope.markCancellationObserved();
     }
   }
 
   @Override
   public Future<Void> ended() {
     isListening = true;
-    tellListener();
+    markObservedIfListening();
     return clientContext.toCaller(ended.future());
   }
 

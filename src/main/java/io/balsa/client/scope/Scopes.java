@@ -30,7 +30,7 @@ public final class Scopes {
   private final ScopedCalls calls;
   private final ScheduledJobs scheduled;
   private final ControlWatches controls;
-  private final Set<Rounds> routines = new LinkedHashSet<>(); // On the scheduler.
+  private final Set<RoutineLoop> routines = new LinkedHashSet<>(); // On the scheduler.
 
   public Scopes(Watches watches, Locks locks, ScopedCalls calls, ScheduledJobs scheduled) {
     this.watches = watches;
@@ -123,7 +123,7 @@ public final class Scopes {
   }
 
   /**
-   * Starts {@link Rounds} that end with the caller's verticle at the latest.
+   * Starts {@link RoutineLoop} that end with the caller's verticle at the latest.
    *
    * @param beforeStart is called on the scheduler
    */
@@ -131,15 +131,15 @@ public final class Scopes {
       String name,
       Scheduler caller,
       long ttlSeconds,
-      Consumer<Rounds> beforeStart,
+      Consumer<RoutineLoop> beforeStart,
       Function<ScopedCall, Future<Long>> round) {
     if (calls.isClosing()) {
       throw clientContext.closedError();
     }
     Scheduler scheduler = clientContext.scheduler();
     calls.shutdown().applicationStartsWork();
-    Rounds rounds =
-        new Rounds(
+    RoutineLoop routineLoop =
+        new RoutineLoop(
             clientContext,
             calls.shutdown(),
             name,
@@ -149,27 +149,27 @@ public final class Scopes {
     Scheduler.Pending hook =
         caller.onEnd(
             () -> {
-              scheduler.run(rounds::stop);
+              scheduler.run(routineLoop::stop);
               return Future.succeededFuture(); // A round under way has a hook of its own.
             });
     scheduler.run(
         () -> {
-          routines.add(rounds);
-          rounds
+          routines.add(routineLoop);
+          routineLoop
               .ended()
               .onComplete(
                   none -> {
                     hook.cancel();
-                    routines.remove(rounds);
+                    routines.remove(routineLoop);
                   });
-          beforeStart.accept(rounds);
-          rounds.start();
+          beforeStart.accept(routineLoop);
+          routineLoop.start();
         });
-    return rounds;
+    return routineLoop;
   }
 
   /** Stops all routines, because the client is closed. On the scheduler. */
   public void end() {
-    List.copyOf(routines).forEach(Rounds::stop);
+    List.copyOf(routines).forEach(RoutineLoop::stop);
   }
 }

@@ -5,7 +5,7 @@ import static io.balsa.bus.Steps.ifSucceeded;
 import io.balsa.client.BalsaException;
 import io.balsa.client.MemberStatus;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.link.Inquiry;
+import io.balsa.client.link.MemberInspector;
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.doctor.ClusterFacts.Member;
@@ -32,15 +32,15 @@ final class ClusterReader {
   // A member looks at its links once a second.
   private static final long LINKS_REFRESHED_MILLIS = 1_200;
 
-  private final Inquiry inquiry;
+  private final MemberInspector inspector;
   private final boolean followsClientUrls;
   private final Map<String, Answer> answers = new LinkedHashMap<>(); // By URL.
   private final Map<String, String> silences = new LinkedHashMap<>();
   private final Map<String, Waiting> waiting = new LinkedHashMap<>();
   private final List<Report> throughPeers = new ArrayList<>();
 
-  private ClusterReader(Inquiry inquiry, boolean followsClientUrls) {
-    this.inquiry = inquiry;
+  private ClusterReader(MemberInspector inspector, boolean followsClientUrls) {
+    this.inspector = inspector;
     this.followsClientUrls = followsClientUrls;
   }
 
@@ -49,8 +49,8 @@ final class ClusterReader {
 
   /** As {@link InternalClient#examine}. */
   static Future<ClusterFacts> read(
-      Inquiry inquiry, boolean followsClientUrls, Scheduler scheduler) {
-    return new ClusterReader(inquiry, followsClientUrls)
+      MemberInspector inspector, boolean followsClientUrls, Scheduler scheduler) {
+    return new ClusterReader(inspector, followsClientUrls)
         .read()
         .compose(
             facts -> {
@@ -60,14 +60,14 @@ final class ClusterReader {
               // Otherwise a member that has just stopped would seem to hang.
               return Future.<Void>future(
                       later -> scheduler.after(LINKS_REFRESHED_MILLIS, later::complete))
-                  .compose(none -> new ClusterReader(inquiry, followsClientUrls).read());
+                  .compose(none -> new ClusterReader(inspector, followsClientUrls).read());
             });
   }
 
   private Future<ClusterFacts> read() {
-    return askAll(inquiry.urls())
-        .compose(none -> askAll(followsClientUrls ? clientUrlsOfEachCluster() : List.of()))
-        .compose(none -> askPeers())
+    return probeAll(inspector.urls())
+        .compose(none -> probeAll(followsClientUrls ? clientUrlsOfEachCluster() : List.of()))
+        .compose(none -> probeThroughPeers())
         .map(none -> facts());
   }
 
@@ -84,7 +84,7 @@ final class ClusterReader {
           report);
     }
     if (followsClientUrls) {
-      members.forEach(this::noteStrangersAt);
+      members.forEach(this::noteOtherProcessesAt);
     }
     return new ClusterFacts(
         members,
@@ -95,7 +95,7 @@ final class ClusterReader {
         List.copyOf(waiting.values()));
   }
 
-  private void noteStrangersAt(Member member) {
+  private void noteOtherProcessesAt(Member member) {
     for (String url : member.clientUrls()) {
       Answer answer = answers.get(url);
       if (answer != null && !answer.report().id().equals(member.id())) {
@@ -140,40 +140,40 @@ final class ClusterReader {
   }
 
   /** Takes the answers in the order of the URLs, so that the findings keep theirs. */
-  private Future<Void> askAll(Collection<String> urls) {
-    Map<String, Future<Runnable>> asked = new LinkedHashMap<>();
+  private Future<Void> probeAll(Collection<String> urls) {
+    Map<String, Future<Runnable>> probes = new LinkedHashMap<>();
     for (String url : urls) {
       if (!answers.containsKey(url) && !silences.containsKey(url) && !waiting.containsKey(url)) {
-        asked.computeIfAbsent(url, this::ask);
+        probes.computeIfAbsent(url, this::probe);
       }
     }
-    return Future.join(List.copyOf(asked.values()))
-        .andThen(ifSucceeded(all -> asked.values().forEach(note -> note.result().run())))
+    return Future.join(List.copyOf(probes.values()))
+        .andThen(ifSucceeded(all -> probes.values().forEach(note -> note.result().run())))
         .mapEmpty();
   }
 
   /** Gives the action that notes the outcome. Fails if no other member would do better. */
-  private Future<Runnable> ask(String url) {
-    return inquiry
+  private Future<Runnable> probe(String url) {
+    return inspector
         .status(url)
         .compose(status -> answered(url, status))
         .recover(
             failure ->
-                url.equals(Inquiry.LOCAL)
+                url.equals(MemberInspector.LOCAL)
                     ? Future.failedFuture(failure)
                     : whySilent(url, failure).map(reason -> () -> silences.put(url, reason)));
   }
 
   private Future<Runnable> answered(String url, JsonObject status) {
-    long receivedMillis = inquiry.clockMillis();
+    long receivedMillis = inspector.clockMillis();
     // It has neither an ID nor a cluster to compare with the others.
     Optional<String> waitingFor = StatusFacts.waitingFor(status);
     if (waitingFor.isPresent()) {
       Waiting process = new Waiting(url, new MemberStatus(status).name(), waitingFor.get());
       return Future.succeededFuture(() -> waiting.put(url, process));
     }
-    Future<JsonObject> members = inquiry.members(url);
-    Future<List<String>> notReady = inquiry.notReadyReasons(url);
+    Future<JsonObject> members = inspector.members(url);
+    Future<List<String>> notReady = inspector.notReadyReasons(url);
     return Future.all(members, notReady)
         .map(
             both ->
@@ -184,16 +184,16 @@ final class ClusterReader {
   }
 
   /** Whether the member answers, and wants another user or password. */
-  private static boolean isAboutUser(Throwable failure) {
+  private static boolean isUnauthorized(Throwable failure) {
     return failure instanceof BalsaException refusal && refusal.status() == UNAUTHORIZED;
   }
 
   /** A stuck command or a lost quorum blocks logins. The readiness probe tells without a user. */
   private Future<String> whySilent(String url, Throwable failure) {
     if (!(failure instanceof BalsaException)) {
-      return Future.succeededFuture(withoutUrl(url, Inquiry.notBalsa(url)));
+      return Future.succeededFuture(withoutUrl(url, MemberInspector.notBalsa(url)));
     }
-    return inquiry
+    return inspector
         .notReadyReasons(url)
         .otherwise(List.of())
         .compose(
@@ -201,7 +201,7 @@ final class ClusterReader {
               if (reasons.contains(Silence.STUCK)) {
                 return Future.succeededFuture(Silence.STUCK);
               }
-              if (isAboutUser(failure)) {
+              if (isUnauthorized(failure)) {
                 return Future.failedFuture(failure);
               }
               return Future.succeededFuture(
@@ -215,19 +215,19 @@ final class ClusterReader {
     return failure.getMessage().replace(url + " ", "");
   }
 
-  private Future<Void> askPeers() {
-    List<Future<Report>> asked = new ArrayList<>();
+  private Future<Void> probeThroughPeers() {
+    List<Future<Report>> probes = new ArrayList<>();
     for (List<Answer> cluster : clusters()) {
       members(cluster).stream()
           .filter(member -> needsPeer(cluster, member))
-          .forEach(member -> asked.add(askPeer(cluster, member)));
+          .forEach(member -> probes.add(probeThroughPeer(cluster, member)));
     }
-    return Future.join(asked)
+    return Future.join(probes)
         .otherwiseEmpty()
         .andThen(
             ifSucceeded(
                 all ->
-                    asked.stream()
+                    probes.stream()
                         .filter(Future::succeeded)
                         .map(Future::result)
                         .forEach(throughPeers::add)))
@@ -246,7 +246,7 @@ final class ClusterReader {
     return !followsClientUrls && member.clientUrls().stream().noneMatch(silences::containsKey);
   }
 
-  private Future<Report> askPeer(List<Answer> cluster, Member member) {
+  private Future<Report> probeThroughPeer(List<Answer> cluster, Member member) {
     Optional<Answer> connected =
         cluster.stream()
             .filter(
@@ -255,12 +255,15 @@ final class ClusterReader {
                         .anyMatch(
                             link -> link.id().equals(member.id()) && link.trouble().isEmpty()))
             .findFirst();
-    return inquiry
+    return inspector
         .statusOfPeer(connected.orElse(cluster.get(0)).report().url(), member.id())
         .map(
             status ->
                 StatusFacts.report(
-                    "", status, new MemberStatus(status).notReadyReasons(), inquiry.clockMillis()))
+                    "",
+                    status,
+                    new MemberStatus(status).notReadyReasons(),
+                    inspector.clockMillis()))
         // A new member may have taken over its address.
         .compose(
             report ->

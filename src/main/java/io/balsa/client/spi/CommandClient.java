@@ -55,7 +55,7 @@ public final class CommandClient {
 
   /** The user's token, after a login at this member if there is none; null if none is needed. */
   public Future<String> token(Endpoint member) {
-    return link.singleMembers().token(member);
+    return link.httpInspector().token(member);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class CommandClient {
    * @param token null for none
    */
   public Future<Answer> get(Endpoint member, String path, String token) {
-    return link.singleMembers()
+    return link.httpInspector()
         .get(member, path, token)
         .map(answer -> new Answer(answer.status(), answer.body()));
   }

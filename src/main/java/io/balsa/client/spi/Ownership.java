@@ -1,6 +1,6 @@
 package io.balsa.client.spi;
 
-import io.balsa.bus.Placement;
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.balsa.watchdog.ErrorTrap;
@@ -44,15 +44,15 @@ final class Ownership implements Closeable {
 
   /** Creates a client that the caller owns. Any thread. */
   static StandardClient create(Vertx vertx, Supplier<Link> opener) {
-    Placement placement = Placement.ofCaller(vertx);
+    EventLoopPlacement eventLoopPlacement = EventLoopPlacement.ofCaller(vertx);
     Ownership ownership = new Ownership((VertxInternal) vertx);
     try {
       Link link = on(ownership.home, opener);
-      Context own = placement.newOwnContext();
+      Context own = eventLoopPlacement.newOwnContext();
       ownership.trap.guardShared(own);
       StandardClient client =
           StandardClient.create(
-              new VertxScheduler(own, placement.newHandlerContext()),
+              new VertxScheduler(own, eventLoopPlacement.newHandlerContext()),
               link,
               () -> link.close().eventually(ownership::release));
       ownership.client = new WeakReference<>(client);

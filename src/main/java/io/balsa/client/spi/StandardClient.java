@@ -392,10 +392,11 @@ final class StandardClient implements InternalClient {
   public Future<ClusterFacts> examine(boolean followsClientUrls) {
     return clientContext.call(
         () ->
-            link.inquiry()
+            link.memberInspector()
                 .map(
-                    inquiry ->
-                        ClusterReader.read(inquiry, followsClientUrls, clientContext.scheduler()))
+                    memberInspector ->
+                        ClusterReader.read(
+                            memberInspector, followsClientUrls, clientContext.scheduler()))
                 .orElseGet(() -> Future.failedFuture(Fault.notOnEventBus().asRefused())));
   }
 

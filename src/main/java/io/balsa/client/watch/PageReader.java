@@ -67,12 +67,12 @@ public final class PageReader {
         .map(
             page -> {
               options.setAfter(page.next());
-              options.setLimit(keysOfNext(page.items()));
+              options.setLimit(nextPageLimit(page.items()));
               return page;
             })
         .recover(
             failure -> {
-              if (maxBytes != null && isOfMaxBytes(failure)) {
+              if (maxBytes != null && isMaxBytesUnsupported(failure)) {
                 boundByKeys();
               } else if (ClientErrors.isTooLarge(failure) && options.getLimit() > 1) {
                 options.setLimit(options.getLimit() / 2);
@@ -84,13 +84,13 @@ public final class PageReader {
   }
 
   /** Members before 0.6.0 refuse the field by its name. */
-  private static boolean isOfMaxBytes(Throwable failure) {
+  private static boolean isMaxBytesUnsupported(Throwable failure) {
     return failure instanceof RefusedException refused
         && refused.kind().equals(ErrorKinds.INVALID)
         && refused.getMessage().contains(RangePage.MAX_BYTES);
   }
 
-  private int keysOfNext(List<KeyValue> items) {
+  private int nextPageLimit(List<KeyValue> items) {
     long bytes = 1;
     for (KeyValue item : items) {
       bytes += item.key().length() + item.value().length();

@@ -22,7 +22,7 @@ public final class EtcdBackupCheck {
   private final long length;
   private final Progress progress;
   private long revision = 1; // A store without changes.
-  private long pagesTold;
+  private long pagesReported;
 
   private EtcdBackupCheck(BoltReader database, long length, Progress progress) {
     this.database = database;
@@ -52,7 +52,8 @@ public final class EtcdBackupCheck {
       if (!database.hasBucket(bucket)) {
         throw new MalformedException(Text.format("bucket %s is missing", bucket));
       }
-      database.read(bucket, bucket.equals(EtcdSchema.KEYS) ? this::change : (key, value) -> tell());
+      database.read(
+          bucket, bucket.equals(EtcdSchema.KEYS) ? this::change : (key, value) -> reportProgress());
     }
     return new Found(clusterId, revision);
   }
@@ -61,13 +62,13 @@ public final class EtcdBackupCheck {
       throws MalformedException, StorageException {
     revision = EtcdSchema.revision(revisionKey); // The last one is that of the store.
     EtcdRecords.change(revisionKey, message);
-    tell();
+    reportProgress();
   }
 
-  private void tell() throws StorageException {
-    if (database.pagesRead() > pagesTold) {
-      pagesTold = database.pagesRead();
-      progress.reached(length / database.pages() * pagesTold, length);
+  private void reportProgress() throws StorageException {
+    if (database.pagesRead() > pagesReported) {
+      pagesReported = database.pagesRead();
+      progress.reached(length / database.pages() * pagesReported, length);
     }
   }
 }

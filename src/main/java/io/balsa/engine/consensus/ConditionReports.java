@@ -34,7 +34,7 @@ final class ConditionReports {
   private final Set<Long> exited = new TreeSet<>(); // Since there last was a leader.
   private RaftInput.Managed managed; // Null in manual mode.
   private boolean isStopping;
-  private long diskAskedAt = NEVER; // The oldest question that the disk writer has not answered.
+  private long diskProbedAt = NEVER; // The oldest question that the disk writer has not answered.
   private long stalledTicks;
   private Condition own = Condition.PLAIN;
   private Condition sent = Condition.PLAIN;
@@ -75,12 +75,12 @@ final class ConditionReports {
   }
 
   /** The disk writer was asked for its figures, which shows a hang in an idle cluster too. */
-  void diskAsked() {
-    diskAskedAt = Math.min(diskAskedAt, ticks);
+  void diskProbed() {
+    diskProbedAt = Math.min(diskProbedAt, ticks);
   }
 
-  void diskAnswered() {
-    diskAskedAt = NEVER;
+  void diskResponded() {
+    diskProbedAt = NEVER;
   }
 
   /**
@@ -90,7 +90,7 @@ final class ConditionReports {
    */
   void tick(long storingTicks) {
     ticks++;
-    stalledTicks = Math.max(storingTicks, ticks - diskAskedAt);
+    stalledTicks = Math.max(storingTicks, ticks - diskProbedAt);
     long oldest = ticks - (long) EXPIRY_ELECTION_TIMEOUTS * electionTicks;
     if (received.values().removeIf(each -> each.at() < oldest)) {
       onChange.run();
@@ -162,18 +162,19 @@ final class ConditionReports {
     if (!exited.isEmpty() && exited.remove(message.from())) {
       onChange.run();
     }
-    if (message instanceof Message.Signal signal && signal.content() instanceof Condition said) {
-      if (!said.equals(of(signal.from()))) {
+    if (message instanceof Message.Signal signal
+        && signal.content() instanceof Condition reported) {
+      if (!reported.equals(of(signal.from()))) {
         onChange.run();
       }
-      received.put(signal.from(), new Received(said, ticks));
+      received.put(signal.from(), new Received(reported, ticks));
       return true;
     }
     return false;
   }
 
   /** The process of another member has ended. */
-  void gone(long member) {
+  void memberExited(long member) {
     received.remove(member);
     exited.add(member);
     onChange.run();

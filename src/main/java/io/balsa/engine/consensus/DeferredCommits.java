@@ -31,7 +31,7 @@ final class DeferredCommits {
   private int holding;
   private long ticks;
   private boolean isWatched;
-  private long toldInTerm; // 0 if the leader must be told again.
+  private long reportedInTerm; // 0 if the leader must be told again.
 
   /**
    * Defers nothing yet.
@@ -47,7 +47,7 @@ final class DeferredCommits {
   void tick() {
     ticks++;
     if (ticks % options.electionTicks() == 0) {
-      toldInTerm = 0; // The signal may have been lost.
+      reportedInTerm = 0; // The signal may have been lost.
     }
   }
 
@@ -56,13 +56,13 @@ final class DeferredCommits {
   /** Whether this member's clients wait for entries that others propose. */
   void watched(boolean isWatchedNow) {
     isWatched = isWatchedNow;
-    toldInTerm = 0;
+    reportedInTerm = 0;
   }
 
   /** Sends the leader a signal if one is due. */
-  void tellLeader() {
-    if (toldInTerm != node.term() && !node.isLeader() && node.leader() != Message.NOBODY) {
-      toldInTerm = node.term();
+  void reportToLeader() {
+    if (reportedInTerm != node.term() && !node.isLeader() && node.leader() != Message.NOBODY) {
+      reportedInTerm = node.term();
       toPeers.accept(
           new Message.Signal(
               options.memberId(), node.leader(), node.term(), new PeerSignal.Watched(isWatched)));

@@ -8,7 +8,7 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.membership.ChangeGuard;
-import io.balsa.engine.membership.Health;
+import io.balsa.engine.membership.ReplicationHealth;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.ConfChangeRefusal;
 import io.balsa.raft.ProposalDroppedException;
@@ -246,9 +246,12 @@ final class ProposalIntake {
     } catch (MalformedException e) {
       throw new InvariantException("raft loop: proposed change cannot be read: " + e.getMessage());
     }
-    Health health = Health.of(node.status(), activity::isActive);
-    Result.Refused refusal = ChangeGuard.judge(health, activity.isNewLeader(), change, asked);
-    if (refusal == null && ChangeGuard.deposesLeader(health, change) && handover.beforeRemoval()) {
+    ReplicationHealth replicationHealth = ReplicationHealth.of(node.status(), activity::isActive);
+    Result.Refused refusal =
+        ChangeGuard.check(replicationHealth, activity.isNewLeader(), change, asked);
+    if (refusal == null
+        && ChangeGuard.deposesLeader(replicationHealth, change)
+        && handover.beforeRemoval()) {
       return new Result.Refused(
           Refusal.NO_LEADER, "the leader transfers leadership before it loses its vote");
     }

@@ -66,8 +66,8 @@ public final class RaftLoop {
   private final Activity activity;
   private final FullDisks disks;
   private final ConditionReports reports;
-  private final Assessor assessor;
-  private final Shortcuts shortcuts;
+  private final ImpairmentDetector impairmentDetector;
+  private final PeerMessageOptimizer optimizer;
   private final SnapshotQueue snapshots;
 
   private final CommitNotices commitNotices = new CommitNotices();
@@ -133,14 +133,15 @@ public final class RaftLoop {
     this.disks = new FullDisks(options, node, activity::isActive, outgoing::add);
     Runnable onChange = () -> mayViewDiffer = true;
     this.reports = new ConditionReports(options, node, outgoing::add, onChange);
-    this.assessor =
-        new Assessor(options, node, reports, disks, activity::isActive, outgoing::add, onChange);
+    this.impairmentDetector =
+        new ImpairmentDetector(
+            options, node, reports, disks, activity::isActive, outgoing::add, onChange);
     this.handover =
         new Handover(
             options, node, priorities, activity::isActive, disks::isFull, outgoing::add, logger);
     this.intake =
         new ProposalIntake(options, node, handover, disks, activity, out, outgoing::add, logger);
-    this.shortcuts = new Shortcuts(options, node, log::configuration, out);
+    this.optimizer = new PeerMessageOptimizer(options, node, log::configuration, out);
     this.snapshots = new SnapshotQueue(options, node, outgoing::add, onChange, logger);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
@@ -172,14 +173,14 @@ public final class RaftLoop {
     } else if (input instanceof RaftInput.Paused paused && node.isLeader()) {
       out.toReplica(new ReplicaInput.LeaderPaused(paused.nanos()));
     } else if (input instanceof RaftInput.HoldEnded) {
-      shortcuts.release();
+      optimizer.release();
     } else if (input instanceof RaftInput.Watched watched) {
-      shortcuts.watched(watched.isWatched());
+      optimizer.watched(watched.isWatched());
     } else if (input instanceof RaftInput.Refuse refuse) {
       intake.refuse(refuse);
     } else if (input instanceof RaftInput.Unreachable unreachable) {
       node.reportUnreachable(unreachable.member());
-      shortcuts.unreachable(unreachable.member());
+      optimizer.unreachable(unreachable.member());
     } else if (input instanceof RaftInput.Gone gone) {
       gone(gone.member());
     } else if (input instanceof RaftInput.SnapshotSent sent) {
@@ -206,7 +207,7 @@ public final class RaftLoop {
       handover.request(transfer.member());
     } else if (input instanceof RaftInput.Stopping) {
       handover.stopping();
-      shortcuts.stopping();
+      optimizer.stopping();
       reports.stopping();
     } else if (input instanceof RaftInput.Managed managed) {
       reports.managed(managed);
@@ -238,13 +239,13 @@ public final class RaftLoop {
     node.tick();
     disks.tick();
     reports.tick(stalledTicks());
-    assessor.tick();
-    shortcuts.tick();
+    impairmentDetector.tick();
+    optimizer.tick();
     snapshots.tick();
     catchUp.tick(member -> node.isLeader() && needsLog(member), diskUse);
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
-      reports.diskAsked();
+      reports.diskProbed();
     }
     priorities.tick(unfitToLead() != null);
     precedence.tick();
@@ -307,7 +308,7 @@ public final class RaftLoop {
 
   private void gone(long member) {
     handover.gone(member);
-    reports.gone(member);
+    reports.memberExited(member);
     if (!node.isLeader() && member == node.leader()) {
       logger.info("the leader's process has exited leader={}", hex(member));
       node.forgetLeader();
@@ -318,7 +319,7 @@ public final class RaftLoop {
   // ---- From peers
 
   private void fromPeer(Message message) {
-    if (reports.take(message) || assessor.take(message)) {
+    if (reports.take(message) || impairmentDetector.take(message)) {
       return; // They wake the replica only if they bring a change.
     }
     hasNews |= !isHeartbeat(message);
@@ -326,7 +327,7 @@ public final class RaftLoop {
       return; // No sign of activity: the sender may not hear this member.
     }
     activity.heard(message.from());
-    if (shortcuts.take(message)) {
+    if (optimizer.take(message)) {
       return;
     }
     if (message instanceof Message.VoteRequest request) {
@@ -364,7 +365,7 @@ public final class RaftLoop {
     } else if (signal.content() instanceof PeerSignal.LeaderMoved) {
       handover.movedHere(signal.from(), signal.term());
     } else if (signal.content() instanceof PeerSignal.Queued queued) {
-      snapshots.told(queued);
+      snapshots.onQueued(queued);
     }
   }
 
@@ -433,7 +434,7 @@ public final class RaftLoop {
     for (Message.StorageAppend append : stored.batches()) {
       StorageQueue.Batch batch = storage.stored(append);
       log.stored(append);
-      reports.diskAnswered();
+      reports.diskResponded();
       release(batch);
       if (!append.snapshot().isEmpty()) {
         out.toReplica(new ReplicaInput.Install(append.snapshot()));
@@ -484,7 +485,7 @@ public final class RaftLoop {
   private void diskSpace(RaftInput.DiskSpace space) {
     boolean wasFull = disks.isFull();
     disks.measured(space);
-    reports.diskAnswered();
+    reports.diskResponded();
     if (space.full() != wasFull) {
       mayViewDiffer = true;
       if (space.full()) {
@@ -533,7 +534,7 @@ public final class RaftLoop {
     if (disks.hasFullFollowers()) {
       disks.withhold(outgoing, diverged ? Optional.empty() : log.snapshot());
     }
-    shortcuts.send(outgoing);
+    optimizer.send(outgoing);
     outgoing.clear();
     // After the messages: when the replica applies the removal of a member, the stream to that
     // member ends, and the member must first learn from it that the removal is committed.
@@ -574,7 +575,7 @@ public final class RaftLoop {
         forReplica.add(new ReplicaInput.Committed(apply));
         if (ProposalIntake.hasConfChange(apply.entries())) {
           storage.forceCommit();
-          shortcuts.release();
+          optimizer.release();
         }
       } else if (message instanceof Message.VoteRequest vote && !vote.preVote()) {
         // A vote request names a term and a log position that must survive a crash.
@@ -584,7 +585,7 @@ public final class RaftLoop {
         precedence.requested(preVote);
         outgoing.add(preVote);
       } else if (message instanceof Message.InstallSnapshot install) {
-        if (!diverged && snapshots.isTurnOf(install.to()) && log.claimSnapshot()) {
+        if (!diverged && snapshots.maySendTo(install.to()) && log.claimSnapshot()) {
           snapshots.sending(install.to());
           catchUp.sendingSnapshot(install.to(), install.snapshot().last().index());
           outgoing.add(install);
@@ -623,7 +624,7 @@ public final class RaftLoop {
    * lasts for {@link #HOLD_MILLIS}, {@link RaftInput.HoldEnded} is due.
    */
   public boolean isHolding() {
-    return shortcuts.isHolding();
+    return optimizer.isHolding();
   }
 
   /**
@@ -645,7 +646,7 @@ public final class RaftLoop {
     List<String> trouble =
         isStalled()
             ? List.of("the disk has made no progress for " + stalledTicks() + " heartbeats")
-            : snapshots.ownWait().stream().toList();
+            : snapshots.waitReason().stream().toList();
     return new RaftView(
         status.term(),
         status.leader(),
@@ -657,7 +658,7 @@ public final class RaftLoop {
         status.transferee() != Message.NOBODY,
         activity.progress(status),
         priorities.known(),
-        new MemberConditions(assessor.current(status), reports.all()),
+        new MemberConditions(impairmentDetector.current(status), reports.all()),
         diskUse,
         log.newestSnapshot().last().index(),
         log.bytesSinceSnapshot(),
@@ -681,7 +682,7 @@ public final class RaftLoop {
         if (leads) {
           activity.elected();
           handover.elected();
-          shortcuts.elected();
+          optimizer.elected();
         }
         String event = leads ? "became leader" : "no longer leader";
         logger.info("{} member={} term={}", event, hex(options.memberId()), term);

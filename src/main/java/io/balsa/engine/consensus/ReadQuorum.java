@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 final class ReadQuorum {
   /** Another member, in one term of this leader. */
   private static final class Follower {
-    private long asked; // The newest position that the core has sent it.
+    private long requested; // The newest position that the core has sent it.
     private long answered;
     private boolean isSpare; // The others confirmed the last read without it.
     private Message.Heartbeat held; // Null for none.
@@ -92,8 +92,8 @@ final class ReadQuorum {
     if (message instanceof Message.Heartbeat heartbeat && heartbeat.readPosition() > 0) {
       Follower follower = followers.computeIfAbsent(heartbeat.to(), id -> new Follower());
       // The heartbeat of a tick repeats the position, and must go.
-      boolean isHeld = follower.isSpare && heartbeat.readPosition() > follower.asked;
-      follower.asked = heartbeat.readPosition();
+      boolean isHeld = follower.isSpare && heartbeat.readPosition() > follower.requested;
+      follower.requested = heartbeat.readPosition();
       hold(follower, isHeld ? heartbeat : null);
       if (isHeld) {
         return;
@@ -119,7 +119,7 @@ final class ReadQuorum {
       confirmed = position;
       for (Follower follower : followers.values()) {
         follower.isSpare = follower.answered < position;
-        if (follower.asked <= position) {
+        if (follower.requested <= position) {
           hold(follower, null);
         }
       }

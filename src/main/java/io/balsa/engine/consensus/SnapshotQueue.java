@@ -33,15 +33,16 @@ final class SnapshotQueue {
   private final Runnable onChange;
   private final Logger logger;
   private final Set<Long> receivers = new TreeSet<>();
-  private final Map<Long, Long> askedAt = new LinkedHashMap<>(); // By member, the first in front.
+  private final Map<Long, Long> requestedAt =
+      new LinkedHashMap<>(); // By member, the first in front.
   private int ahead; // Of this member in its leader's queue; 0 unless it waits there.
-  private long toldAt;
+  private long notifiedAt;
   private long ticks;
 
   /**
    * Nobody waits yet.
    *
-   * @param onChange runs when {@link #ownWait} may have changed
+   * @param onChange runs when {@link #waitReason} may have changed
    */
   SnapshotQueue(
       RaftLoopOptions options,
@@ -58,20 +59,20 @@ final class SnapshotQueue {
   }
 
   /** Whether the member may be sent a snapshot now. It keeps its place until {@link #sending}. */
-  boolean isTurnOf(long member) {
+  boolean maySendTo(long member) {
     Status status = node.status();
     receivers.remove(member);
     dropFinished(status);
     if (status.isVoter(member)) {
       return true;
     }
-    askedAt.put(member, ticks);
-    return receivers.size() + new ArrayList<>(askedAt.keySet()).indexOf(member) < TRANSFERS_MAX;
+    requestedAt.put(member, ticks);
+    return receivers.size() + new ArrayList<>(requestedAt.keySet()).indexOf(member) < TRANSFERS_MAX;
   }
 
   /** The member's transfer begins. */
   void sending(long member) {
-    askedAt.remove(member);
+    requestedAt.remove(member);
     receivers.add(member);
   }
 
@@ -85,22 +86,22 @@ final class SnapshotQueue {
 
   void tick() {
     ticks++;
-    if (ahead > 0 && ticks - toldAt > 2L * electionTicks) {
+    if (ahead > 0 && ticks - notifiedAt > 2L * electionTicks) {
       ahead = 0;
       onChange.run();
     }
-    if (!askedAt.isEmpty()) {
-      askedAt.values().removeIf(at -> !node.isLeader() || ticks - at > electionTicks);
+    if (!requestedAt.isEmpty()) {
+      requestedAt.values().removeIf(at -> !node.isLeader() || ticks - at > electionTicks);
       if (ticks % electionTicks == 0) {
-        tell();
+        notifyWaitingLearners();
       }
     }
   }
 
-  private void tell() {
+  private void notifyWaitingLearners() {
     dropFinished(node.status());
     int before = receivers.size();
-    for (long member : List.copyOf(askedAt.keySet())) {
+    for (long member : List.copyOf(requestedAt.keySet())) {
       if (before >= TRANSFERS_MAX) {
         toPeers.accept(
             new Message.Signal(self, member, node.term(), new PeerSignal.Queued(before)));
@@ -110,12 +111,12 @@ final class SnapshotQueue {
   }
 
   /** The leader says that this member waits. */
-  void told(PeerSignal.Queued queued) {
+  void onQueued(PeerSignal.Queued queued) {
     if (ahead == 0) {
       logger.info("waiting for the leader's snapshot membersAhead={}", queued.ahead());
     }
     ahead = queued.ahead();
-    toldAt = ticks;
+    notifiedAt = ticks;
     onChange.run();
   }
 
@@ -126,7 +127,7 @@ final class SnapshotQueue {
   }
 
   /** Why this member does not catch up, while it waits in its leader's queue. */
-  Optional<String> ownWait() {
+  Optional<String> waitReason() {
     return ahead == 0
         ? Optional.empty()
         : Optional.of("waiting for the leader's snapshot, behind " + ahead + " other members");

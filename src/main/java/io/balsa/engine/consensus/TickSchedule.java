@@ -42,9 +42,9 @@ public final class TickSchedule {
     if (lateNanos < 0) {
       return 0;
     }
-    boolean keepsRhythm = isDeferred && lateNanos < intervalNanos;
-    int ticks = isDeferred && !keepsRhythm ? 2 : 1;
-    dueNanos = (keepsRhythm ? dueNanos : nowNanos) + intervalNanos;
+    boolean keepsSchedule = isDeferred && lateNanos < intervalNanos;
+    int ticks = isDeferred && !keepsSchedule ? 2 : 1;
+    dueNanos = (keepsSchedule ? dueNanos : nowNanos) + intervalNanos;
     isDeferred = false;
     return ticks;
   }

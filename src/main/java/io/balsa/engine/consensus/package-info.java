@@ -13,11 +13,11 @@
  * io.balsa.engine.PeerSignal}.
  *
  * <p>Each member reports on itself by {@link io.balsa.engine.consensus.ConditionReports}. From that
- * and the log's progress, the leader's {@link io.balsa.engine.consensus.Assessor} finds the members
- * that do not work.
+ * and the log's progress, the leader's {@link io.balsa.engine.consensus.ImpairmentDetector} finds
+ * the members that do not work.
  *
- * <p>{@link io.balsa.engine.consensus.Shortcuts} saves messages of single requests, also outside
- * the core.
+ * <p>{@link io.balsa.engine.consensus.PeerMessageOptimizer} saves messages of single requests, also
+ * outside the core.
  *
  * <p>Start with {@link io.balsa.engine.consensus.RaftLoop}.
  */

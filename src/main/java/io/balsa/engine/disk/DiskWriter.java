@@ -39,7 +39,7 @@ public final class DiskWriter implements AutoCloseable {
   private final MemberStore store;
   private final Outbox out;
   private final SnapshotImports imports;
-  private final MembershipNotes notes;
+  private final MembershipFiles notes;
   private final ScratchFile leaseTimes;
   private final ScratchFile leaderLoss;
   private final ScratchFile service;
@@ -64,7 +64,7 @@ public final class DiskWriter implements AutoCloseable {
     this.store = store;
     this.out = out;
     this.imports = new SnapshotImports(store, out);
-    this.notes = new MembershipNotes(store.directory());
+    this.notes = new MembershipFiles(store.directory());
     this.leaseTimes = store.scratch(DiskInput.KeepLeaseTimes.FILE);
     this.leaderLoss = store.scratch(DiskInput.KeepLeaderLoss.FILE);
     this.service = store.scratch(ServiceRecord.FILE);
@@ -156,7 +156,7 @@ public final class DiskWriter implements AutoCloseable {
 
   private void keep(DiskInput.KeepAcquaintances known) {
     try {
-      notes.keep(known.lines());
+      notes.store(known.lines());
       unkept = null;
     } catch (StorageException e) { // A full disk must not keep the member from its peers.
       if (unkept == null) {

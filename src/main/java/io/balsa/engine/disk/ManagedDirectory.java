@@ -1,7 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.engine.life.Run;
-import io.balsa.engine.membership.Newcomer;
+import io.balsa.engine.membership.JoinReason;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;
@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
  * The steps of a {@link Run} that only read and move the files of its data directory. One thread at
  * a time; waits for the disk.
  */
-public record ManagedDirectory(DataDir directory, Healings healings) {
+public record ManagedDirectory(DataDir directory, RejoinLimiter rejoinLimiter) {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedDirectory.class);
 
-  public MembershipNotes notes() {
-    return new MembershipNotes(directory);
+  public MembershipFiles notes() {
+    return new MembershipFiles(directory);
   }
 
   public Run.Contents inspect() throws StorageException, IOException {
@@ -32,20 +32,20 @@ public record ManagedDirectory(DataDir directory, Healings healings) {
   }
 
   /** As {@link Run#permitHealing}. */
-  public Newcomer.Damaged permitHealing(String damage) throws StorageException {
-    healings.check(directory, damage);
+  public JoinReason.Damaged permitHealing(String damage) throws StorageException {
+    rejoinLimiter.check(directory, damage);
     LOG.warn(
         "rejoining as a new member, the old files stay until it is admitted reason={}", damage);
     try {
-      return new Newcomer.Damaged(directory.identity(), notes().hasVotedAsCopy());
+      return new JoinReason.Damaged(directory.identity(), notes().hasVotedAsCopy());
     } catch (StorageException e) {
       LOG.debug("the former member is not known reason={}", e.getMessage());
-      return new Newcomer.Damaged(Optional.empty(), false);
+      return new JoinReason.Damaged(Optional.empty(), false);
     }
   }
 
   public void setAsideDamaged() throws StorageException {
-    healings.complete(directory);
+    rejoinLimiter.complete(directory);
   }
 
   public void setAsideReplaced() throws StorageException {

@@ -14,7 +14,7 @@ public interface Host {
   // ---- Clients
 
   /** Calls wait from now on, and are refused with this reason at their deadline. */
-  void holdCalls(String reason);
+  void queueCalls(String reason);
 
   /** The engine gets the calls that wait, and all later ones. */
   void serveCalls();

@@ -131,24 +131,24 @@ public final class LifeCycle {
     member = Optional.empty();
     hasServed = false;
     begunNanos = host.nanos();
-    Arrival arrival = new Arrival(this, run);
+    StartupSequence startup = new StartupSequence(this, run);
     if (why.orElse(null) instanceof RestartCause.Damage damage) {
       become(State.HEALING);
-      arrival.heal(damage);
+      startup.rejoinAfterDamage(damage);
     } else if (why.orElse(null) instanceof RestartCause.Replacement replacement) {
       become(State.WAITING);
-      arrival.join(replacement.successor());
+      startup.joinSuccessor(replacement.successor());
     } else if (why.orElse(null) instanceof RestartCause.Recovery recovery) {
       become(State.RECOVERING);
-      run.recover(recovery.step(), () -> take(arrival));
+      run.recover(recovery.step(), () -> resumeOrEnroll(startup));
     } else {
-      take(arrival);
+      resumeOrEnroll(startup);
     }
   }
 
-  private void take(Arrival arrival) {
+  private void resumeOrEnroll(StartupSequence startup) {
     become(State.WAITING);
-    arrival.take();
+    startup.resumeOrEnroll();
   }
 
   /**
@@ -161,7 +161,7 @@ public final class LifeCycle {
       return;
     }
     String reason = line.isEmpty() ? "the member is looking for its cluster" : line;
-    host.holdCalls(cause.map(it -> it.explain() + "; " + reason).orElse(reason));
+    host.queueCalls(cause.map(it -> it.explain() + "; " + reason).orElse(reason));
     if (!hasWaited) {
       hasWaited = true;
       host.after(START_WAIT_MILLIS_MAX, this::completeStart);
@@ -176,11 +176,11 @@ public final class LifeCycle {
   }
 
   /** The run has read the data of this member. */
-  void placed(JoinStep.Admitted place) {
+  void admitted(JoinStep.Admitted admission) {
     become(State.JOINING);
-    member = Optional.of(place.identity());
-    host.holdCalls("the member is starting");
-    run.startEngine(place.cluster(), this::serve);
+    member = Optional.of(admission.identity());
+    host.queueCalls("the member is starting");
+    run.startEngine(admission.cluster(), this::serve);
   }
 
   private void serve() {
@@ -192,7 +192,7 @@ public final class LifeCycle {
       run.announceStop();
     }
     completeStart();
-    run.keepInTouch(this::restartFor);
+    run.startProbing(this::restartFor);
   }
 
   // ---- Stopping
@@ -240,7 +240,7 @@ public final class LifeCycle {
   public void forbidRuns() {
     isLastRun = true;
     if (state.serves()) {
-      run.endQuestions();
+      run.stopProbing();
       return;
     }
     host.refuseCalls();
@@ -282,7 +282,7 @@ public final class LifeCycle {
   public void removed(Run reporter) {
     if (reporter.equals(run) && state != State.ENDED) {
       if (state.hasLiveRun()) {
-        retire("the member was removed from its cluster");
+        takeOutOfService("the member was removed from its cluster");
       }
       completeStart();
       forbidRuns();
@@ -295,9 +295,9 @@ public final class LifeCycle {
   }
 
   /** Takes the engine out of service, before it stops. */
-  private void retire(String reason) {
+  private void takeOutOfService(String reason) {
     if (member.isPresent()) {
-      host.holdCalls(reason); // First, so that the engine gets no call after it has stopped.
+      host.queueCalls(reason); // First, so that the engine gets no call after it has stopped.
       run.refuseCalls();
     }
   }
@@ -309,7 +309,7 @@ public final class LifeCycle {
    */
   private void release(Optional<Failure> failure, Runnable next) {
     become(State.RELEASING);
-    run.endQuestions();
+    run.stopProbing();
     endHandover(false);
     run.release(
         failure.isPresent(),
@@ -341,7 +341,7 @@ public final class LifeCycle {
         next.map(RestartCause::explain)
             .orElse("the cluster has forgotten this member, which enrolls again");
     host.restarts(reason);
-    retire(reason);
+    takeOutOfService(reason);
     release(Optional.empty(), () -> begin(next));
   }
 
@@ -351,7 +351,7 @@ public final class LifeCycle {
   }
 
   private void rejoin(RestartCause why) {
-    host.holdCalls(why.explain());
+    host.queueCalls(why.explain());
     begin(Optional.of(why));
   }
 
@@ -360,7 +360,7 @@ public final class LifeCycle {
     if (!isLive(reporter)) {
       return false;
     }
-    retire(failure.reason());
+    takeOutOfService(failure.reason());
     release(Optional.of(failure), this::end);
     return true;
   }
@@ -395,7 +395,7 @@ public final class LifeCycle {
     }
     become(State.IDLE);
     host.restartsAfterError(restartMillis, error);
-    host.holdCalls("the member is restarting after " + error);
+    host.queueCalls("the member is restarting after " + error);
     host.after(restartMillis, () -> begin(Optional.empty()));
     restartMillis = Math.min(2 * restartMillis, RESTART_MILLIS_MAX);
   }

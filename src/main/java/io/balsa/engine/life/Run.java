@@ -2,8 +2,8 @@ package io.balsa.engine.life;
 
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.JoinReason;
 import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Newcomer;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,7 +42,7 @@ public interface Run {
   void inspect(Consumer<Contents> then);
 
   /** Fails if it has healed too recently. Gives what the directory says of its member. */
-  void permitHealing(String damage, Consumer<Newcomer.Damaged> then);
+  void permitHealing(String damage, Consumer<JoinReason.Damaged> then);
 
   /** Sets corrupt or copied data aside. */
   void setAsideDamaged(Runnable then);
@@ -68,13 +68,13 @@ public interface Run {
   void resume(Identity member, Consumer<JoinStep> then);
 
   /** Asks for a place as a new member. */
-  void enroll(Newcomer newcomer, Consumer<JoinStep> then);
+  void enroll(JoinReason joinReason, Consumer<JoinStep> then);
 
   /** Keeps a running member in touch with its cluster. Goes on only if it must restart. */
-  void keepInTouch(Consumer<JoinStep> then);
+  void startProbing(Consumer<JoinStep> then);
 
   /** Ends all questions, which then neither go on nor fail. */
-  void endQuestions();
+  void stopProbing();
 
   // ---- The engine. It reports LifeCycle.dismissed, removed and failed.
 

@@ -148,7 +148,7 @@ public final class MachineRun {
     try {
       found = new Outcome(perform(attempt), attempt.writes(), null, null);
     } catch (Throwable e) { // Kotlin and sneaky code throw checked exceptions too.
-      found = Thrown.outcome(e, attempt);
+      found = ExceptionOutcomes.outcome(e, attempt);
     }
     attempt.end();
     long ranNanos = host.nanos() - startNanos;
@@ -181,10 +181,10 @@ public final class MachineRun {
   private OpResult.Answered perform(Attempt attempt) {
     attempt.checkOpen();
     if (task instanceof Task.Park park) {
-      return Parking.park(park, program.keys(), attempt);
+      return TimerParking.park(park, program.keys(), attempt);
     }
     if (task instanceof Task.Unpark unpark) {
-      return Parking.unpark(unpark, program.keys(), attempt);
+      return TimerParking.unpark(unpark, program.keys(), attempt);
     }
     TimerAhead ahead = null;
     if (task instanceof Task.Timer timer) {
@@ -192,7 +192,7 @@ public final class MachineRun {
       if (ahead != null
           && ahead.isPremature(program.keys().millisOf(timer.due()), timer.millis())) {
         ahead.postpone(timer.due(), program.keys(), attempt);
-        return Parking.DONE;
+        return TimerParking.DONE;
       }
     }
     Object result = call(program, attempt, ahead);

@@ -31,7 +31,7 @@ final class AddressCheck {
   private static final long UNCALLED_NANOS = 15_000_000_000L;
   // Name servers and caches commonly keep the old address of a host name for 30 s each.
   private static final long MISLEADING_NANOS = 60_000_000_000L;
-  private static final String CURE =
+  private static final String ADVICE =
       "set initial-advertise-peer-urls on each such instance to an address at which the others reach it"
           + " (behind NAT, the host's address and the published port), and restart it";
 
@@ -55,13 +55,13 @@ final class AddressCheck {
    */
   private record Suspect(MemberInfo member, String foundAt, Streak misses, boolean isCleared) {}
 
-  private final JoinSettings place;
+  private final JoinSettings joinSettings;
   private final long self;
   private Map<Long, Suspect> suspects = Map.of();
   private Streak uncalled = Streak.NONE;
 
-  AddressCheck(JoinSettings place, long self) {
-    this.place = place;
+  AddressCheck(JoinSettings joinSettings, long self) {
+    this.joinSettings = joinSettings;
     this.self = self;
   }
 
@@ -84,7 +84,7 @@ final class AddressCheck {
    * @param newest the most recent description of this member's cluster, which may be its own
    * @param wasCalled whether any member has connected to this one since its start
    */
-  void take(
+  void recordRound(
       Map<String, PeerAnswer> answers,
       ClusterDescription newest,
       boolean wasCalled,
@@ -99,7 +99,9 @@ final class AddressCheck {
         isListed |= other.member(self).isPresent();
         published(other, newest)
             .filter(member -> !member.peerUrls().contains(answer.getKey()))
-            .map(member -> judge(member, answer.getKey(), answers, newest.clusterId(), nowNanos))
+            .map(
+                member ->
+                    checkMember(member, answer.getKey(), answers, newest.clusterId(), nowNanos))
             .ifPresent(suspect -> now.putIfAbsent(other.memberId(), suspect));
       }
     }
@@ -118,7 +120,7 @@ final class AddressCheck {
             member -> member.peerUrls().stream().allMatch(url -> Endpoint.parse(url).isPresent()));
   }
 
-  private Suspect judge(
+  private Suspect checkMember(
       MemberInfo member,
       String foundAt,
       Map<String, PeerAnswer> answers,
@@ -144,23 +146,23 @@ final class AddressCheck {
     boolean isMiss =
         isShared(member)
             || (probed.size() == member.peerUrls().size()
-                && probed.stream().noneMatch(AddressCheck::mayBeAnyone));
+                && probed.stream().noneMatch(AddressCheck::isInconclusive));
     return new Suspect(
         member, foundAt, isMiss ? before.misses().extended(nowNanos) : before.misses(), false);
   }
 
-  private static boolean mayBeAnyone(PeerAnswer answer) {
+  private static boolean isInconclusive(PeerAnswer answer) {
     return answer instanceof PeerAnswer.None none
         && (none.cause() == Cause.SLOW || none.cause() == Cause.UNTRUSTED);
   }
 
   private boolean isShared(MemberInfo member) {
-    return place.peerUrls().containsAll(member.peerUrls());
+    return joinSettings.peerUrls().containsAll(member.peerUrls());
   }
 
   /** The findings and their cure; empty if there are none. */
   String warning() {
-    String ownUrls = String.join(",", place.peerUrls());
+    String ownUrls = String.join(",", joinSettings.peerUrls());
     List<String> findings = new ArrayList<>();
     List<String> sharing =
         confirmed(SHARED_NANOS)
@@ -172,13 +174,16 @@ final class AddressCheck {
           Text.format(
               "%s advertise the same peer URL %s",
               String.join(
-                  ", ", Stream.concat(Stream.of(place.name()), sharing.stream()).sorted().toList()),
+                  ", ",
+                  Stream.concat(Stream.of(joinSettings.name()), sharing.stream())
+                      .sorted()
+                      .toList()),
               ownUrls));
     } else if (uncalled.lasts(UNCALLED_NANOS)) {
       findings.add(
           Text.format(
               "%s reaches its cluster, but no member has connected to its advertised peer URL %s, which is wrong or blocked by a firewall",
-              place.name(), ownUrls));
+              joinSettings.name(), ownUrls));
     }
     confirmed(MISLEADING_NANOS)
         .filter(each -> !isShared(each.member()))
@@ -190,7 +195,7 @@ final class AddressCheck {
                     each.foundAt(),
                     String.join(",", each.member().peerUrls())))
         .forEach(findings::add);
-    return findings.isEmpty() ? "" : String.join("; ", findings) + ": " + CURE;
+    return findings.isEmpty() ? "" : String.join("; ", findings) + ": " + ADVICE;
   }
 
   private Stream<Suspect> confirmed(long nanos) {

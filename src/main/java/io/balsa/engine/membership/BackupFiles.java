@@ -5,9 +5,9 @@ import java.util.Optional;
 /** The files that {@code restore-from} may name. Each call may wait for the disk. */
 public interface BackupFiles {
   /** The scheduled backups at this path; empty unless it is a directory. */
-  Optional<Archive> list(String path);
+  Optional<BackupListing> list(String path);
 
-  /** Reads a whole backup. The offer has no {@link BackupOffer#terms} yet. */
+  /** Reads a whole backup. The offer has no {@link BackupOffer#ranking} yet. */
   BackupOffer verify(String file);
 
   /** When a file that is ready was taken, as far as its name or the file system tell. */

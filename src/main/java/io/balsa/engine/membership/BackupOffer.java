@@ -3,7 +3,7 @@ package io.balsa.engine.membership;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +14,10 @@ import java.util.stream.Stream;
  *
  * @param detail for people: the file if it is ready, else what is wrong
  * @param clusterId of the cluster that was saved; 0 unless it is ready, as is {@code revision}
- * @param terms empty from release 0.5.0
+ * @param ranking empty from release 0.5.0
  */
 public record BackupOffer(
-    State state, String detail, long clusterId, long revision, Optional<Terms> terms) {
+    State state, String detail, long clusterId, long revision, Optional<RankingInfo> ranking) {
   /** Whether a cluster can begin with it. Release 0.5.0 reads these names, and no others. */
   public enum State {
     /** It was read completely. */
@@ -39,31 +39,31 @@ public record BackupOffer(
    * @param ancestors of its cluster, if the order names a directory
    * @param caution to be logged if it is restored; empty for none
    */
-  public record Terms(
-      RestoreOrder order,
+  public record RankingInfo(
+      RestoreRequest request,
       boolean isFile,
       boolean isWithheld,
       long takenMillis,
       List<Long> ancestors,
       String caution) {
-    public Terms {
+    public RankingInfo {
       ancestors = List.copyOf(ancestors);
     }
 
     /** Of an offer that is not ready. */
-    public static Terms of(RestoreOrder order, boolean isFile) {
-      return new Terms(order, isFile, false, 0, List.of(), "");
+    public static RankingInfo of(RestoreRequest request, boolean isFile) {
+      return new RankingInfo(request, isFile, false, 0, List.of(), "");
     }
 
     void encode(ByteWriter writer) {
-      order.encode(writer);
+      request.encode(writer);
       writer.bool(isFile).bool(isWithheld).fixed64(takenMillis).varint(ancestors.size());
       ancestors.forEach(writer::fixed64);
       writer.text(caution);
     }
 
-    static Terms decode(ByteReader reader) throws MalformedException {
-      RestoreOrder order = RestoreOrder.decode(reader);
+    static RankingInfo decode(ByteReader reader) throws MalformedException {
+      RestoreRequest request = RestoreRequest.decode(reader);
       boolean isFile = reader.bool();
       boolean isWithheld = reader.bool();
       long takenMillis = reader.fixed64();
@@ -71,7 +71,7 @@ public record BackupOffer(
       for (int left = reader.count(Long.BYTES); left > 0; left--) {
         ancestors.add(reader.fixed64());
       }
-      return new Terms(order, isFile, isWithheld, takenMillis, ancestors, reader.text());
+      return new RankingInfo(request, isFile, isWithheld, takenMillis, ancestors, reader.text());
     }
   }
 
@@ -84,15 +84,17 @@ public record BackupOffer(
   }
 
   /** It may turn out to be a file, so it ranks as one. */
-  static BackupOffer unchecked(RestoreOrder order) {
-    return notReady(State.CHECKING, "the backup is being verified").under(Terms.of(order, true));
+  static BackupOffer unchecked(RestoreRequest request) {
+    return notReady(State.CHECKING, "the backup is being verified")
+        .withRanking(RankingInfo.of(request, true));
   }
 
-  static BackupOffer withheld(RestoreOrder order, boolean isFile, String why) {
-    return notReady(State.UNUSABLE, why).under(new Terms(order, isFile, true, 0, List.of(), ""));
+  static BackupOffer withheld(RestoreRequest request, boolean isFile, String why) {
+    return notReady(State.UNUSABLE, why)
+        .withRanking(new RankingInfo(request, isFile, true, 0, List.of(), ""));
   }
 
-  public BackupOffer under(Terms given) {
+  public BackupOffer withRanking(RankingInfo given) {
     return new BackupOffer(state, detail, clusterId, revision, Optional.of(given));
   }
 

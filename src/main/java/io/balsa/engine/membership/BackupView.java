@@ -10,5 +10,5 @@ public interface BackupView {
   Optional<BackupOffer> offer();
 
   /** What {@code backup-dir} last had; empty before the first look has ended. */
-  Optional<Archive> archive();
+  Optional<BackupListing> backupListing();
 }

@@ -9,7 +9,7 @@ import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.RosterEntry;
 import io.balsa.raft.message.EntryId;
 import java.util.List;
@@ -21,26 +21,26 @@ import java.util.Set;
  *
  * @param self under the id that it has, or wants
  * @param run drawn by the process, which tells copies of a directory apart
- * @param mayFound whether its settings permit a founding at this time
+ * @param mayBootstrap whether its settings permit a founding at this time
  * @param hasData whether its directory has had a member. Then there is a cluster, and nobody founds
  * @param plan the founding that it agrees to
  * @param backup present if a new cluster must begin with a backup
- * @param order of its settings. A running survivor reads it here, and so needs no restart
+ * @param recovery of its settings. A running survivor reads it here, and so needs no restart
  * @param node the machine that it runs on; empty for none, and from release 0.5.0
  * @param log present while a member with data waits for the outcome of a recovery, and so does not
  *     vote
  */
 public record Candidate(
-    Founding.Founder self,
+    BootstrapPlan.Founder self,
     long run,
     String token,
     int instancesMin,
     int voters,
-    boolean mayFound,
+    boolean mayBootstrap,
     boolean hasData,
-    Optional<Founding> plan,
+    Optional<BootstrapPlan> plan,
     Optional<BackupOffer> backup,
-    Optional<RecoveryOrder> order,
+    Optional<RecoveryRequest> recovery,
     String node,
     Optional<StoredLog> log)
     implements PeerAnswer {
@@ -50,10 +50,10 @@ public record Candidate(
 
   /** A process with these settings. */
   static Candidate of(
-      JoinSettings place, ManagedSettings settings, long id, long run, boolean hasData) {
-    MemberInfo member = new MemberInfo(id, place.name(), place.peerUrls(), List.of());
+      JoinSettings joinSettings, ManagedSettings settings, long id, long run, boolean hasData) {
+    MemberInfo member = new MemberInfo(id, joinSettings.name(), joinSettings.peerUrls(), List.of());
     return new Candidate(
-        new Founding.Founder(
+        new BootstrapPlan.Founder(
             member, new RosterEntry.Profile(settings.zone(), ClusterVersion.LATEST)),
         run,
         settings.token(),
@@ -69,7 +69,7 @@ public record Candidate(
   }
 
   /** The same process with another permission and plan. */
-  Candidate with(boolean permitted, Optional<Founding> agreed) {
+  Candidate with(boolean permitted, Optional<BootstrapPlan> agreed) {
     return new Candidate(
         self,
         run,
@@ -80,28 +80,39 @@ public record Candidate(
         hasData,
         agreed,
         backup,
-        order,
+        recovery,
         node,
         log);
   }
 
-  Candidate offering(Optional<BackupOffer> offer) {
-    return new Candidate(
-        self, run, token, instancesMin, voters, mayFound, hasData, plan, offer, order, node, log);
-  }
-
-  Candidate reporting(StoredLog stored) {
+  Candidate withBackup(Optional<BackupOffer> offer) {
     return new Candidate(
         self,
         run,
         token,
         instancesMin,
         voters,
-        mayFound,
+        mayBootstrap,
+        hasData,
+        plan,
+        offer,
+        recovery,
+        node,
+        log);
+  }
+
+  Candidate withLog(StoredLog stored) {
+    return new Candidate(
+        self,
+        run,
+        token,
+        instancesMin,
+        voters,
+        mayBootstrap,
         hasData,
         plan,
         backup,
-        order,
+        recovery,
         node,
         Optional.of(stored));
   }
@@ -123,7 +134,7 @@ public record Candidate(
                     false,
                     false,
                     stored.last(),
-                    order,
+                    recovery,
                     Optional.of(stored.summary()),
                     Optional.empty())));
   }
@@ -142,7 +153,7 @@ public record Candidate(
   }
 
   /** Whether it must leave its id to this other process, which has the same. */
-  boolean givesWayTo(Candidate other) {
+  boolean yieldsIdTo(Candidate other) {
     return other.id() == id() && other.run < run;
   }
 
@@ -151,15 +162,15 @@ public record Candidate(
     ByteWriter writer = new ByteWriter(256);
     self.encode(writer);
     writer.fixed64(run).text(token).varint(instancesMin).varint(voters);
-    writer.bool(mayFound).bool(hasData).bool(plan.isPresent());
-    plan.ifPresent(founding -> founding.encode(writer));
+    writer.bool(mayBootstrap).bool(hasData).bool(plan.isPresent());
+    plan.ifPresent(bootstrapPlan -> bootstrapPlan.encode(writer));
     writer.bool(backup.isPresent());
     backup.ifPresent(offer -> offer.encode(writer));
-    writer.text(order.map(RecoveryOrder::toString).orElse(""));
-    Optional<BackupOffer.Terms> terms = backup.flatMap(BackupOffer::terms);
-    if (!node.isEmpty() || terms.isPresent() || log.isPresent()) {
-      writer.text(node).bool(terms.isPresent());
-      terms.ifPresent(it -> it.encode(writer));
+    writer.text(recovery.map(RecoveryRequest::toString).orElse(""));
+    Optional<BackupOffer.RankingInfo> ranking = backup.flatMap(BackupOffer::ranking);
+    if (!node.isEmpty() || ranking.isPresent() || log.isPresent()) {
+      writer.text(node).bool(ranking.isPresent());
+      ranking.ifPresent(it -> it.encode(writer));
     }
     log.ifPresent(
         stored ->
@@ -177,19 +188,19 @@ public record Candidate(
     ByteReader reader = new ByteReader(bytes);
     Candidate candidate =
         new Candidate(
-            Founding.Founder.decode(reader),
+            BootstrapPlan.Founder.decode(reader),
             reader.fixed64(),
             reader.text(),
             (int) reader.varint(),
             (int) reader.varint(),
             reader.bool(),
             reader.bool(),
-            reader.bool() ? Optional.of(Founding.decode(reader)) : Optional.empty(),
+            reader.bool() ? Optional.of(BootstrapPlan.decode(reader)) : Optional.empty(),
             reader.bool() ? Optional.of(BackupOffer.decode(reader)) : Optional.empty(),
-            RecoveryOrder.parse(reader.text()),
+            RecoveryRequest.parse(reader.text()),
             reader.remaining() > 0 ? reader.text() : "",
             Optional.empty());
-    if (Changes.isReserved(candidate.id())
+    if (ChangePlanner.isReserved(candidate.id())
         || !Names.isName(candidate.self.member().name())
         || candidate.voters < 1
         || candidate.instancesMin < 1
@@ -197,11 +208,11 @@ public record Candidate(
       throw new MalformedException("candidate: id, name, release or a count is out of range");
     }
     if (reader.remaining() > 0 && reader.bool()) {
-      BackupOffer.Terms terms = BackupOffer.Terms.decode(reader);
-      candidate = candidate.offering(candidate.backup.map(offer -> offer.under(terms)));
+      BackupOffer.RankingInfo ranking = BackupOffer.RankingInfo.decode(reader);
+      candidate = candidate.withBackup(candidate.backup.map(offer -> offer.withRanking(ranking)));
     }
     return reader.remaining() > 0 && reader.bool()
-        ? candidate.reporting(
+        ? candidate.withLog(
             new StoredLog(
                 reader.fixed64(),
                 new EntryId(reader.fixed64(), reader.fixed64()),

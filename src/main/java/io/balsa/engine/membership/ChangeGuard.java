@@ -25,34 +25,37 @@ public final class ChangeGuard {
    * Judges a change.
    *
    * @param isNewLeader whether members may not have had the time to answer this leader
-   * @param asked the context of the change
+   * @param context the context of the change
    * @return null if it may be proposed
    */
-  public static Result.Refused judge(
-      Health health, boolean isNewLeader, ConfChange change, Envelope.Change asked) {
-    if (health.configuration().isJoint()) {
+  public static Result.Refused check(
+      ReplicationHealth replicationHealth,
+      boolean isNewLeader,
+      ConfChange change,
+      Envelope.Change context) {
+    if (replicationHealth.configuration().isJoint()) {
       return new Result.Refused(Refusal.NO_LEADER, JOINT);
     }
-    String name = asked.member().name();
-    TreeSet<Long> before = new TreeSet<>(health.configuration().voters());
+    String name = context.member().name();
+    TreeSet<Long> before = new TreeSet<>(replicationHealth.configuration().voters());
     TreeSet<Long> voters = new TreeSet<>(before);
     boolean removes = false;
     for (Operation operation : change.operations()) {
       long id = operation.member();
-      Health.Member member = health.member(id);
+      ReplicationHealth.Member member = replicationHealth.member(id);
       if (operation.type() == OperationType.ADD_VOTER) {
-        if (!Promotion.hasVacancy(voters.size(), asked.votersMax())) {
-          return new Result.Refused(Refusal.CONFLICT, Promotion.limitReached(asked.votersMax()));
+        if (!Promotion.hasVacancy(voters.size(), context.votersMax())) {
+          return new Result.Refused(Refusal.CONFLICT, Promotion.limitReached(context.votersMax()));
         }
         Result.Refused refusal =
-            health.configuration().learners().contains(id)
-                ? judgePromotion(id, member, isNewLeader)
+            replicationHealth.configuration().learners().contains(id)
+                ? checkPromotion(id, member, isNewLeader)
                 : null;
         if (refusal != null) {
           return refusal;
         }
         voters.add(id);
-      } else if (takesVote(operation)) {
+      } else if (removesVote(operation)) {
         removes = operation.type() == OperationType.REMOVE;
         if (removes && member.responds() && member.replication() == ProgressState.PROBE) {
           // The removed member learns of its removal from the log, so replication to it must work
@@ -70,11 +73,11 @@ public final class ChangeGuard {
     }
     // The second member of a cluster of one cannot be started before it is added.
     boolean addsSecond = before.size() == 1 && voters.containsAll(before);
-    if (voters.equals(before) || asked.force() || addsSecond) {
+    if (voters.equals(before) || context.force() || addsSecond) {
       return null;
     }
-    int quorum = Health.quorum(voters.size());
-    long alive = health.responding(voters);
+    int quorum = ReplicationHealth.quorum(voters.size());
+    long alive = replicationHealth.responding(voters);
     return alive >= quorum
         ? null
         : new Result.Refused(
@@ -85,18 +88,20 @@ public final class ChangeGuard {
   }
 
   /** Whether the change takes the vote of the leader, which should hand leadership over first. */
-  public static boolean deposesLeader(Health health, ConfChange change) {
+  public static boolean deposesLeader(ReplicationHealth replicationHealth, ConfChange change) {
     return change.operations().stream()
-        .anyMatch(operation -> takesVote(operation) && operation.member() == health.leader());
+        .anyMatch(
+            operation ->
+                removesVote(operation) && operation.member() == replicationHealth.leader());
   }
 
-  private static boolean takesVote(Operation operation) {
+  private static boolean removesVote(Operation operation) {
     return operation.type() == OperationType.REMOVE
         || operation.type() == OperationType.ADD_LEARNER;
   }
 
-  private static Result.Refused judgePromotion(
-      long id, Health.Member learner, boolean isNewLeader) {
+  private static Result.Refused checkPromotion(
+      long id, ReplicationHealth.Member learner, boolean isNewLeader) {
     if (isNewLeader && learner.replication() == ProgressState.PROBE) {
       return stillProbing(id); // Its silence and its lag mean nothing yet.
     }
@@ -104,12 +109,12 @@ public final class ChangeGuard {
       return new Result.Refused(
           Refusal.CONFLICT, Text.format("learner %x does not respond: start it first", id));
     }
-    if (learner.lagEntries() > Health.LAG_ENTRIES_MAX) {
+    if (learner.lagEntries() > ReplicationHealth.LAG_ENTRIES_MAX) {
       return new Result.Refused(
           Refusal.CONFLICT,
           Text.format(
               "learner %x is %d entries behind, at most %d are allowed",
-              id, learner.lagEntries(), Health.LAG_ENTRIES_MAX));
+              id, learner.lagEntries(), ReplicationHealth.LAG_ENTRIES_MAX));
     }
     if (learner.replication() != ProgressState.REPLICATE) {
       return stillProbing(id); // It has just begun to answer.

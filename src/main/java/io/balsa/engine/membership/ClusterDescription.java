@@ -16,7 +16,7 @@ import java.util.Set;
  * @param members all members, usually with {@code memberId}
  * @param learners ids of the members that do not vote; empty from releases up to 0.2.0
  * @param removed ids of removed members, which are never used again
- * @param met ids of members whose data directory is known to have existed; empty from releases up
+ * @param seen ids of members whose data directory is known to have existed; empty from releases up
  *     to 0.4.0
  * @param pulse of the member that answered
  */
@@ -26,14 +26,14 @@ public record ClusterDescription(
     List<MemberInfo> members,
     Set<Long> learners,
     Set<Long> removed,
-    Set<Long> met,
+    Set<Long> seen,
     PeerInput.Pulse pulse)
     implements PeerAnswer {
   public ClusterDescription {
     members = List.copyOf(members);
     learners = Set.copyOf(learners);
     removed = Set.copyOf(removed);
-    met = Set.copyOf(met);
+    seen = Set.copyOf(seen);
   }
 
   /** From a member in manual mode. */
@@ -43,12 +43,12 @@ public record ClusterDescription(
       List<MemberInfo> members,
       Set<Long> learners,
       Set<Long> removed,
-      Set<Long> met) {
-    this(clusterId, memberId, members, learners, removed, met, PeerInput.Pulse.NONE);
+      Set<Long> seen) {
+    this(clusterId, memberId, members, learners, removed, seen, PeerInput.Pulse.NONE);
   }
 
   /** False if the member has named another token, and so belongs to another team's cluster. */
-  boolean mayBe(String token) {
+  boolean mayHaveToken(String token) {
     return pulse.token().isEmpty() || pulse.token().equals(token);
   }
 
@@ -58,7 +58,7 @@ public record ClusterDescription(
    *
    * @param members of the other cluster
    */
-  boolean succeeds(String token, long otherId, Collection<Long> members) {
+  boolean wasRecoveredFrom(String token, long otherId, Collection<Long> members) {
     return pulse.token().equals(token)
         && clusterId != otherId
         && members.stream().anyMatch(removed::contains);
@@ -99,7 +99,7 @@ public record ClusterDescription(
 
   /** Whether a process has run as this member, so that no empty directory may take its id. */
   boolean hasRun(long id) {
-    return met.contains(id) || member(id).filter(MemberInfo::hasStarted).isPresent();
+    return seen.contains(id) || member(id).filter(MemberInfo::hasStarted).isPresent();
   }
 
   Optional<MemberInfo> member(long id) {
@@ -111,7 +111,7 @@ public record ClusterDescription(
   }
 
   /** The members, for a transport whose own log does not have them yet. */
-  public PeerInput.Members introduction() {
+  public PeerInput.Members toMemberList() {
     return new PeerInput.Members(members, learners, removed);
   }
 

@@ -30,13 +30,14 @@ final class DiscoveredJoining implements Joining {
   private final JoinSettings settings;
   private final long nonce;
   private final Set<Long> declined;
-  private final Survey survey;
+  private final ProbeTracker probes;
   private final Deque<String> sponsors = new ArrayDeque<>(); // Not yet asked to add this process.
   private List<String> grantedAt = List.of(); // URLs, in the last round of grants.
-  private List<Sight.Peer> described = List.of(); // Asked last; they may be out of sight by now.
-  private PeerQuestion asked; // Null before the first round, and while discovery is down.
+  private List<DiscoveryResult.Peer> described =
+      List.of(); // Asked last; they may be out of sight by now.
+  private PeerQuestion lastQuestion; // Null before the first round, and while discovery is down.
   private JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
-  private boolean mayFound; // Until it is known that the cluster exists.
+  private boolean mayBootstrap; // Until it is known that the cluster exists.
   private Claim claim; // Null while it seeks no grants.
 
   /**
@@ -50,42 +51,42 @@ final class DiscoveredJoining implements Joining {
     this.settings = settings;
     this.nonce = nonce;
     this.declined = Set.copyOf(declined);
-    this.survey = new Survey(settings);
-    this.mayFound = settings.founder(settings.name()).isPresent();
+    this.probes = new ProbeTracker(settings);
+    this.mayBootstrap = settings.founder(settings.name()).isPresent();
   }
 
   @Override
-  public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
-    survey.take(answers, nowNanos);
-    List<Sight.Peer> others = sight.others(settings);
-    if (asked instanceof JoinRequest) {
+  public JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
+    probes.recordRound(answers, nowNanos);
+    List<DiscoveryResult.Peer> others = discovered.others(settings);
+    if (lastQuestion instanceof JoinRequest) {
       return afterGrants(others);
     }
-    if (asked instanceof PeerQuestion.Enroll) {
+    if (lastQuestion instanceof PeerQuestion.Enroll) {
       return afterEnrolment(answers, others);
     }
-    Optional<JoinStep> blind = survey.withoutDiscovery(sight, "is empty", granting);
+    Optional<JoinStep> blind = probes.withoutDiscovery(discovered, "is empty", granting);
     if (blind.isPresent()) {
-      asked = null;
+      lastQuestion = null;
       return blind.get();
     }
-    return asked == null ? describe(0, others, "") : afterDescriptions(others);
+    return lastQuestion == null ? describe(0, others, "") : afterDescriptions(others);
   }
 
-  private JoinStep afterDescriptions(List<Sight.Peer> others) {
-    List<ClusterDescription> all = survey.answers(ClusterDescription.class);
+  private JoinStep afterDescriptions(List<DiscoveryResult.Peer> others) {
+    List<ClusterDescription> all = probes.answers(ClusterDescription.class);
     List<ClusterDescription> ours = all.stream().filter(this::isOurs).toList();
-    if (mayFound) {
+    if (mayBootstrap) {
       long self = settings.founder(settings.name()).orElseThrow().id();
       // A founder that comes late joins like any member: other founders may be gone by now.
-      mayFound =
+      mayBootstrap =
           ours.stream()
               .noneMatch(
                   cluster ->
                       cluster.removed().contains(self)
                           || ClusterDescription.hasHistory(cluster.members()));
-      if (mayFound) {
-        return found(self, all, others);
+      if (mayBootstrap) {
+        return bootstrap(self, all, others);
       }
     }
     if (ours.isEmpty()) {
@@ -102,9 +103,9 @@ final class DiscoveredJoining implements Joining {
   }
 
   /** Whether it is the cluster of the founders, or was recovered or restored in its place. */
-  private boolean isOurs(ClusterDescription found) {
-    return found.clusterId() == settings.clusterId()
-        || settings.founderIds().stream().anyMatch(found.removed()::contains);
+  private boolean isOurs(ClusterDescription bootstrap) {
+    return bootstrap.clusterId() == settings.clusterId()
+        || settings.founderIds().stream().anyMatch(bootstrap.removed()::contains);
   }
 
   // ---- Founding
@@ -113,7 +114,8 @@ final class DiscoveredJoining implements Joining {
    * Only founders are asked for grants. If none of them has its data, as when the only one lost its
    * volume, members that joined later still know the cluster.
    */
-  private JoinStep found(long self, List<ClusterDescription> all, List<Sight.Peer> others) {
+  private JoinStep bootstrap(
+      long self, List<ClusterDescription> all, List<DiscoveryResult.Peer> others) {
     for (ClusterDescription cluster : all) {
       if (isOurs(cluster) && cluster.hasRun(self)) {
         return ranBefore(self);
@@ -132,7 +134,7 @@ final class DiscoveredJoining implements Joining {
       }
     }
     if (declined.contains(self) || declined.contains(settings.clusterId())) {
-      return survey.declinedEarlier(self);
+      return probes.declinedEarlier(self);
     }
     if (claim == null) {
       List<Long> rest = settings.founderIds().stream().filter(id -> id != self).toList();
@@ -146,16 +148,16 @@ final class DiscoveredJoining implements Joining {
             .filter(peer -> peer.name().equals(settings.name()))
             .anyMatch(
                 peer ->
-                    survey.isEmpty(peer.peerUrls())
+                    probes.isEmpty(peer.peerUrls())
                         && Collections.disjoint(peer.peerUrls(), grantedAt));
     if (!claim.tally().isEnough() || hasNamesake) {
       return seekGrants(
           others.stream().filter(peer -> settings.founder(peer.name()).isPresent()).toList());
     }
     // The grants of founders that are all empty say nothing about members that joined later.
-    for (Sight.Peer peer : Stream.concat(described.stream(), others.stream()).toList()) {
+    for (DiscoveryResult.Peer peer : Stream.concat(described.stream(), others.stream()).toList()) {
       Optional<PeerAnswer.None> doubt =
-          survey.doubt(peer.peerUrls()).filter(none -> none.cause() != Cause.UNTRUSTED);
+          probes.doubt(peer.peerUrls()).filter(none -> none.cause() != Cause.UNTRUSTED);
       if (doubt.isPresent()
           && (settings.founder(peer.name()).isEmpty() || peer.name().equals(settings.name()))) {
         String line = "waiting for member=%s, which may have data reason=\"%s\"";
@@ -167,7 +169,7 @@ final class DiscoveredJoining implements Joining {
 
   // ---- Joining
 
-  private JoinStep join(List<ClusterDescription> ours, List<Sight.Peer> others) {
+  private JoinStep join(List<ClusterDescription> ours, List<DiscoveryResult.Peer> others) {
     for (ClusterDescription cluster : ours) {
       long id = cluster.member(settings.name()).map(MemberInfo::id).orElse(0L);
       // The member that answers may be behind, and list a predecessor with the same name.
@@ -178,7 +180,7 @@ final class DiscoveredJoining implements Joining {
         return ranBefore(id);
       }
       if (declined.contains(id)) {
-        return survey.declinedEarlier(id);
+        return probes.declinedEarlier(id);
       }
       Set<Long> ids =
           cluster.members().stream()
@@ -196,7 +198,7 @@ final class DiscoveredJoining implements Joining {
     claim = null;
     granting = JoinGrants.Callee.NOBODY;
     sponsors.clear();
-    sponsors.addAll(survey.urlsOf(ours));
+    sponsors.addAll(probes.urlsOf(ours));
     return enroll(
         new PeerQuestion.Enroll(
             ours.get(0).clusterId(), settings.name(), settings.peerUrls(), 0, false, false),
@@ -204,47 +206,48 @@ final class DiscoveredJoining implements Joining {
   }
 
   private JoinStep enroll(PeerQuestion question, String line) {
-    return ask(0, question, List.of(sponsors.remove()), line);
+    return probe(0, question, List.of(sponsors.remove()), line);
   }
 
   /** Asks one member after another to add this one, until one does. */
-  private JoinStep afterEnrolment(Map<String, PeerAnswer> answers, List<Sight.Peer> others) {
-    String refusal = Survey.refusalOf(answers);
+  private JoinStep afterEnrolment(
+      Map<String, PeerAnswer> answers, List<DiscoveryResult.Peer> others) {
+    String refusal = ProbeTracker.refusalOf(answers);
     if (refusal.isEmpty()) {
       return describe(
           PAUSE_MILLIS, others, "added to the cluster as a learner name=" + settings.name());
     }
     String line = Text.format("not added to the cluster reason=\"%s\"", refusal);
-    return sponsors.isEmpty() ? describe(PAUSE_MILLIS, others, line) : enroll(asked, line);
+    return sponsors.isEmpty() ? describe(PAUSE_MILLIS, others, line) : enroll(lastQuestion, line);
   }
 
   // ---- Grants
 
-  private JoinStep seekGrants(List<Sight.Peer> peers) {
+  private JoinStep seekGrants(List<DiscoveryResult.Peer> peers) {
     Identity identity = claim.identity();
     JoinRequest request =
         new JoinRequest(identity.clusterId(), identity.memberId(), identity.name(), nonce);
-    return ask(0, request, urlsOf(peers), "");
+    return probe(0, request, urlsOf(peers), "");
   }
 
-  private JoinStep afterGrants(List<Sight.Peer> others) {
+  private JoinStep afterGrants(List<DiscoveryResult.Peer> others) {
     JoinTally tally = claim.tally();
-    List<JoinAnswer> answers = survey.answers(JoinAnswer.class);
+    List<JoinAnswer> answers = probes.answers(JoinAnswer.class);
     answers.forEach(tally::take);
     grantedAt =
-        survey.urlsOf(
+        probes.urlsOf(
             answers.stream().filter(each -> each.verdict() == JoinAnswer.Verdict.GRANTED).toList());
     if (tally.refusal().isPresent()) {
       return refused(tally.refusal().get(), 0);
     }
     if (tally.isRemoved()) { // So the cluster exists, and this process may be added again.
-      mayFound = false;
+      mayBootstrap = false;
       claim = null;
       granting = JoinGrants.Callee.NOBODY;
       return describe(PAUSE_MILLIS, others, "");
     }
     if (tally.isEnough()) {
-      return mayFound
+      return mayBootstrap
           ? describe(grantedAt.size() == answers.size() ? 0 : PAUSE_MILLIS, others, "")
           : new JoinStep.Admitted(claim.identity(), claim.cluster());
     }
@@ -266,14 +269,14 @@ final class DiscoveredJoining implements Joining {
 
   // ---- Steps
 
-  private JoinStep describe(long pauseMillis, List<Sight.Peer> peers, String line) {
+  private JoinStep describe(long pauseMillis, List<DiscoveryResult.Peer> peers, String line) {
     described = peers;
-    return ask(pauseMillis, Survey.DESCRIBE, urlsOf(peers), line);
+    return probe(pauseMillis, ProbeTracker.DESCRIBE, urlsOf(peers), line);
   }
 
-  private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
-    asked = question;
-    return survey.ask(pauseMillis, question, urls, granting, line);
+  private JoinStep probe(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
+    lastQuestion = question;
+    return probes.probe(pauseMillis, question, urls, granting, line);
   }
 
   private JoinStep ranBefore(long id) {
@@ -288,11 +291,11 @@ final class DiscoveredJoining implements Joining {
         declinedId);
   }
 
-  static List<String> urlsOf(List<Sight.Peer> peers) {
+  static List<String> urlsOf(List<DiscoveryResult.Peer> peers) {
     return peers.stream().flatMap(peer -> peer.peerUrls().stream()).toList();
   }
 
-  private static List<String> names(List<Sight.Peer> peers) {
-    return peers.stream().map(Sight.Peer::name).distinct().sorted().toList();
+  private static List<String> names(List<DiscoveryResult.Peer> peers) {
+    return peers.stream().map(DiscoveryResult.Peer::name).distinct().sorted().toList();
   }
 }

@@ -14,7 +14,7 @@ final class ForeignClusters {
 
   private final Map<Reply.Foreign, Long> seenNanos = new LinkedHashMap<>();
 
-  void seen(Greeting process, long nowNanos) {
+  void seen(PeerIdentity process, long nowNanos) {
     String name =
         Names.isName(process.name()) ? process.name() : Long.toHexString(process.member());
     seen(new Reply.Foreign(process.clusterId(), name), nowNanos);

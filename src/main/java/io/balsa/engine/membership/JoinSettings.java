@@ -37,7 +37,7 @@ public record JoinSettings(
   }
 
   /** Whether the member with this id writes the first snapshot itself. */
-  public boolean founds(long member) {
+  public boolean bootstraps(long member) {
     return isNew && founderIds().contains(member);
   }
 

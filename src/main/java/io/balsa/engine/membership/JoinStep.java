@@ -1,6 +1,6 @@
 package io.balsa.engine.membership;
 
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.storage.Identity;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public sealed interface JoinStep {
    * @param conflict why the member must not start until an operator has chosen a cluster, or empty.
    *     The caller stores it
    */
-  record Ask(
+  record ProbeRound(
       long pauseMillis,
       PeerQuestion question,
       List<String> urls,
@@ -30,20 +30,20 @@ public sealed interface JoinStep {
       boolean needsOperator,
       String conflict)
       implements JoinStep {
-    Ask showing(Candidate self) {
+    ProbeRound withCandidate(Candidate self) {
       return with(Optional.of(self), needsOperator, conflict);
     }
 
-    Ask warningIf(boolean condition) {
+    ProbeRound warningIf(boolean condition) {
       return with(candidate, condition, conflict);
     }
 
-    Ask withConflict(String reason) {
+    ProbeRound withConflict(String reason) {
       return with(candidate, /* isWarning= */ true, reason);
     }
 
-    private Ask with(Optional<Candidate> self, boolean isWarning, String reason) {
-      return new Ask(
+    private ProbeRound with(Optional<Candidate> self, boolean isWarning, String reason) {
+      return new ProbeRound(
           pauseMillis,
           question,
           urls,
@@ -70,7 +70,7 @@ public sealed interface JoinStep {
    *
    * @param clusterVersion of that cluster, which the instances in sight know
    */
-  record Recover(RecoveryOrder order, int clusterVersion) implements JoinStep {}
+  record Recover(RecoveryRequest request, int clusterVersion) implements JoinStep {}
 
   /**
    * The member's cluster was recovered or restored without it. It stops, and joins that one as a

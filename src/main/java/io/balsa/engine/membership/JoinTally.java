@@ -39,7 +39,7 @@ public final class JoinTally {
    * @param removed whose answers do not count: they may wait to found a cluster that was recovered
    */
   public static JoinTally ofJoiner(Collection<Long> otherVoters, Set<Long> removed) {
-    return new JoinTally(otherVoters, Health.quorum(otherVoters.size()), removed);
+    return new JoinTally(otherVoters, ReplicationHealth.quorum(otherVoters.size()), removed);
   }
 
   /**

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * How a process finds its place in a cluster, in rounds of questions. The caller begins with no
- * answers, and follows the steps until one is not an {@link JoinStep.Ask}.
+ * answers, and follows the steps until one is not an {@link JoinStep.ProbeRound}.
  *
  * <p>While a process without data waits, it must answer on its peer port that it has none.
  * Otherwise two such processes would each take the other for a slow member.
@@ -18,7 +18,8 @@ public interface Joining {
   String DECLINED_FILE = "declined";
 
   /**
-   * The file in the folder {@code member} that keeps {@link JoinStep.Ask#conflict} across restarts.
+   * The file in the folder {@code member} that keeps {@link JoinStep.ProbeRound#conflict} across
+   * restarts.
    */
   String CONFLICT_FILE = "conflict";
 
@@ -36,7 +37,7 @@ public interface Joining {
 
   /** For a member that was admitted, but whose log does not list the members yet. */
   static Joining ofAdmitted(JoinSettings settings, Identity identity) {
-    return new Introduction(settings, identity);
+    return new MemberListFetcher(settings, identity);
   }
 
   /**
@@ -48,13 +49,13 @@ public interface Joining {
    * @param backups is asked only while no cluster is in sight
    */
   static Joining ofManaged(
-      JoinSettings place,
+      JoinSettings joinSettings,
       ManagedSettings settings,
-      Newcomer newcomer,
+      JoinReason joinReason,
       RandomGenerator random,
       LongSupplier clockMillis,
       BackupView backups) {
-    return new ManagedJoining(place, settings, newcomer, random, clockMillis, backups);
+    return new ManagedJoining(joinSettings, settings, joinReason, random, clockMillis, backups);
   }
 
   /**
@@ -62,19 +63,20 @@ public interface Joining {
    * transport does, so the caller answers on the peer port. It ends with {@link JoinStep.Admitted},
    * mostly at once, or with {@link JoinStep.Outdated} or {@link JoinStep.Replaced}.
    */
-  static Joining ofReturning(
-      JoinSettings place,
+  static Joining ofRestart(
+      JoinSettings joinSettings,
       ManagedSettings settings,
       Identity identity,
-      Holdings holdings,
+      StartupLogState logState,
       RandomGenerator random) {
-    return new Returning(place, settings, identity, holdings, random);
+    return new RestartCheck(joinSettings, settings, identity, logState, random);
   }
 
   /**
-   * Whether the next step depends on its {@link Sight}. If not, the caller can spare the lookup.
+   * Whether the next step depends on its {@link DiscoveryResult}. If not, the caller can spare the
+   * lookup.
    */
-  default boolean needsSight(long nowNanos) {
+  default boolean needsDiscovery(long nowNanos) {
     return true;
   }
 
@@ -83,5 +85,5 @@ public interface Joining {
    *
    * @param answers to the last step, by URL and in its order
    */
-  JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos);
+  JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos);
 }

@@ -31,13 +31,18 @@ public final class LastVoters {
       return true;
     }
     LongPredicate stays =
-        id -> id != self && roster.seat(id).map(seat -> seat.stage() == Stage.STAYING).orElse(true);
+        id ->
+            id != self
+                && roster
+                    .registration(id)
+                    .map(registration -> registration.stage() == Stage.STAYING)
+                    .orElse(true);
     ConfState configuration = membership.confState();
     return !hasQuorum(configuration.voters(), stays)
         || (configuration.isJoint() && !hasQuorum(configuration.votersOutgoing(), stays));
   }
 
   private static boolean hasQuorum(List<Long> voters, LongPredicate counts) {
-    return voters.stream().filter(counts::test).count() >= Health.quorum(voters.size());
+    return voters.stream().filter(counts::test).count() >= ReplicationHealth.quorum(voters.size());
   }
 }

@@ -1,7 +1,7 @@
 package io.balsa.engine.membership;
 
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.ReplicaInput;
 import java.util.Collection;
 import java.util.List;
@@ -12,17 +12,17 @@ import java.util.stream.Stream;
 
 /**
  * What a running managed member does while no member in sight has a leader. It tells a person how
- * to recover, carries out a {@link RecoveryOrder} that names it, and follows a {@link Successor}. A
- * cluster with a leader follows none.
+ * to recover, carries out a {@link RecoveryRequest} that names it, and follows a {@link
+ * SuccessorCluster}. A cluster with a leader follows none.
  */
 final class LostQuorum {
   private final ManagedSettings settings;
   private final BackupView backups;
   private final LongSupplier clockMillis;
   private final Consumer<ReplicaInput> replica;
-  private final Lasting leaderless = new Lasting();
-  private final Lasting ordered = new Lasting();
-  private final Lasting doubted = new Lasting();
+  private final ConditionTimer leaderless = new ConditionTimer();
+  private final ConditionTimer requested = new ConditionTimer();
+  private final ConditionTimer doubted = new ConditionTimer();
   private String advice = "";
   private boolean hasSuccessor;
 
@@ -42,7 +42,7 @@ final class LostQuorum {
 
   /** Ends a round in which a member had a leader. */
   void sawLeader() {
-    Stream.of(leaderless, ordered, doubted).forEach(lasting -> lasting.note(false, 0));
+    Stream.of(leaderless, requested, doubted).forEach(timer -> timer.update(false, 0));
     hasSuccessor = false;
     advise("");
   }
@@ -50,27 +50,27 @@ final class LostQuorum {
   /**
    * Ends any other round. Returns a step if the member must stop.
    *
-   * @param survey has the answers of the seeds
+   * @param probes has the answers of the seeds
    * @param answers of all that were asked
    */
   Optional<JoinStep> next(
       ClusterDescription self,
-      Survey survey,
+      ProbeTracker probes,
       Collection<PeerAnswer> answers,
-      Sight sight,
+      DiscoveryResult discovered,
       long nowNanos) {
-    leaderless.note(true, nowNanos);
-    List<ClusterDescription> ofSeeds = survey.answers(ClusterDescription.class);
-    Optional<Successor> successor = successor(self, ofSeeds);
-    hasSuccessor = successor.isPresent();
+    leaderless.update(true, nowNanos);
+    List<ClusterDescription> ofSeeds = probes.answers(ClusterDescription.class);
+    Optional<SuccessorCluster> successorCluster = successorCluster(self, ofSeeds);
+    hasSuccessor = successorCluster.isPresent();
     if (hasSuccessor) {
-      ordered.note(false, nowNanos);
-      advise(successor.get().advice());
+      requested.update(false, nowNanos);
+      advise(successorCluster.get().advice());
       // Lost voters that return must not get the time to elect a leader of their own.
-      return successor
+      return successorCluster
           .filter(
               it ->
-                  it.verdict() == Successor.Verdict.FOLLOW
+                  it.verdict() == SuccessorCluster.Verdict.FOLLOW
                       && (isLost() || !self.pulse().hadLeader()))
           .map(it -> new JoinStep.Replaced(it.cluster().clusterId()));
     }
@@ -79,34 +79,38 @@ final class LostQuorum {
             self.clusterId(),
             Stream.concat(Stream.of(self), ofSeeds.stream()).toList(),
             Stream.concat(Stream.of(self), answers.stream()).toList());
-    List<RecoveryOrder> orders = orders(survey);
-    Optional<Archive> archive =
-        backups.archive(); // So that the listing is ready when advice is due.
-    advise(isLost() ? survivors.advice(orders, archive, clockMillis.getAsLong()) : "");
-    Optional<RecoveryOrder> own = survivors.choose(orders).filter(Survivors.orderFor(self)::equals);
-    ordered.note(own.isPresent(), nowNanos);
-    doubted.note(own.isPresent() && (survey.mayHideData() || !sight.failure().isEmpty()), nowNanos);
+    List<RecoveryRequest> recoveryRequests = recoveryRequests(probes);
+    Optional<BackupListing> backupListing =
+        backups.backupListing(); // So that the listing is ready when advice is due.
+    advise(
+        isLost() ? survivors.advice(recoveryRequests, backupListing, clockMillis.getAsLong()) : "");
+    Optional<RecoveryRequest> own =
+        survivors.choose(recoveryRequests).filter(Survivors.requestFor(self)::equals);
+    requested.update(own.isPresent(), nowNanos);
+    doubted.update(
+        own.isPresent() && (probes.mayHideData() || !discovered.failure().isEmpty()), nowNanos);
     // An instance that hangs may have a longer log, but must not prevent the recovery for ever.
     boolean isInDoubt = doubted.isTrue() && !doubted.hasLasted(settings.voterTimeoutMillis());
-    return ordered.hasLasted(settings.steadyMillis()) && !isInDoubt
-        ? own.map(order -> new JoinStep.Recover(order, survivors.commonVersion()))
+    return requested.hasLasted(settings.steadyMillis()) && !isInDoubt
+        ? own.map(request -> new JoinStep.Recover(request, survivors.commonVersion()))
         : Optional.empty();
   }
 
-  private Optional<Successor> successor(ClusterDescription self, List<ClusterDescription> answers) {
+  private Optional<SuccessorCluster> successorCluster(
+      ClusterDescription self, List<ClusterDescription> answers) {
     List<Long> members = self.members().stream().map(MemberInfo::id).toList();
     return self.pulse()
         .log()
         .map(
             log ->
-                new Successor.Predecessor(
+                new SuccessorCluster.Predecessor(
                     settings, self.clusterId(), members, log, self.pulse().service()))
-        .flatMap(own -> Successor.find(own, answers));
+        .flatMap(own -> SuccessorCluster.find(own, answers));
   }
 
   /** Whether the member may be about to recover its cluster, or to give way to another. */
   boolean isDeciding() {
-    return hasSuccessor || ordered.isTrue();
+    return hasSuccessor || requested.isTrue();
   }
 
   /** For the log: with users and without a quorum, nobody can log in to read the status. */
@@ -122,8 +126,8 @@ final class LostQuorum {
   }
 
   /** Of all instances in sight. New ones may have an order that the survivors' settings lack. */
-  private List<RecoveryOrder> orders(Survey survey) {
-    return Stream.concat(settings.recovery().stream(), survey.recoveryOrders().stream()).toList();
+  private List<RecoveryRequest> recoveryRequests(ProbeTracker probes) {
+    return Stream.concat(settings.recovery().stream(), probes.recoveryRequests().stream()).toList();
   }
 
   private void advise(String now) {

@@ -19,122 +19,127 @@ import java.util.stream.Stream;
  * cluster that it finds. It is admitted once a member lists that id, so a majority has committed
  * it.
  *
- * <p>Without a cluster in sight, empty processes found one. Each computes the same {@link Founding}
- * from the same answers, stores it and shows it. A process founds after a round in which it and all
- * others showed the same one. Two processes that see each other cannot found different clusters:
- * each would have begun its last round after the other.
+ * <p>Without a cluster in sight, empty processes found one. Each computes the same {@link
+ * BootstrapPlan} from the same answers, stores it and shows it. A process founds after a round in
+ * which it and all others showed the same one. Two processes that see each other cannot found
+ * different clusters: each would have begun its last round after the other.
  */
 final class ManagedJoining implements Joining {
   static final String NOT_MANAGED =
       "the cluster does not manage its members yet: restart all its voters with membership=managed";
   static final long PAUSE_MILLIS = 300;
-  private static final String NO_SEAT =
+  private static final String CLUSTER_FULL_ADVICE =
       "; run further instances as clients, which need only the seeds and the cluster secret";
   // For instances that start together, and for name servers that list them one after another.
   private static final long SETTLE_NANOS = 3_000_000_000L;
   // Longer than instances take to start, and DNS to list them.
   private static final int OVERDUE_VOTER_TIMEOUTS = 2;
 
-  private final JoinSettings place;
+  private final JoinSettings joinSettings;
   private final ManagedSettings settings;
-  private final Newcomer newcomer;
+  private final JoinReason joinReason;
   private final Optional<Identity> former;
   private final RandomGenerator random;
   private final LongSupplier clockMillis;
   private final BackupView backups;
-  private final Survey survey;
+  private final ProbeTracker probes;
   private final Referrals referrals;
   private final SeedAnomalies anomalies = new SeedAnomalies();
-  private final Lasting clusterless = new Lasting();
-  private final Lasting waiting = new Lasting();
-  private final Lasting leaderless = new Lasting();
+  private final ConditionTimer clusterless = new ConditionTimer();
+  private final ConditionTimer waiting = new ConditionTimer();
+  private final ConditionTimer leaderless = new ConditionTimer();
   private List<String> referred = List.of(); // Asked beside the seeds, while none has a leader.
   private long referringCluster;
   private List<String> seeds = List.of(); // Those of the last round of descriptions.
   private Candidate self;
-  private PeerQuestion asked; // Null before the first round.
+  private PeerQuestion lastQuestion; // Null before the first round.
   private String trouble = ""; // Of discovery, when the round began.
   private Map<String, Long> seen = Map.of(); // The run at each URL.
   private long seenSinceNanos;
   private Optional<BackupOffer> offer = Optional.empty();
   private int enrolments;
-  private final SeedRounds rounds;
+  private final ProbeThrottle rounds;
   private boolean wasSample; // Whether the last round left out some seeds for their number.
   private ClusterDescription chosen; // The cluster of the last enrolment; null before the first.
 
   ManagedJoining(
-      JoinSettings place,
+      JoinSettings joinSettings,
       ManagedSettings settings,
-      Newcomer newcomer,
+      JoinReason joinReason,
       RandomGenerator random,
       LongSupplier clockMillis,
       BackupView backups) {
-    this.place = place;
+    this.joinSettings = joinSettings;
     this.settings = settings;
-    this.newcomer = newcomer;
+    this.joinReason = joinReason;
     this.random = random;
     this.backups = backups;
     this.clockMillis = clockMillis;
-    this.survey = new Survey(place);
-    this.referrals = new Referrals(place);
+    this.probes = new ProbeTracker(joinSettings);
+    this.referrals = new Referrals(joinSettings);
     this.former =
-        newcomer instanceof Newcomer.Damaged damaged ? damaged.former() : Optional.empty();
+        joinReason instanceof JoinReason.Damaged damaged ? damaged.former() : Optional.empty();
     Optional<Candidate> kept =
-        newcomer instanceof Newcomer.Empty empty ? empty.kept() : Optional.empty();
-    long id = kept.map(Candidate::id).orElseGet(this::drawId);
+        joinReason instanceof JoinReason.Empty empty ? empty.kept() : Optional.empty();
+    long id = kept.map(Candidate::id).orElseGet(this::randomId);
     this.self =
-        Candidate.of(place, settings, id, random.nextLong(), !(newcomer instanceof Newcomer.Empty))
+        Candidate.of(
+                joinSettings,
+                settings,
+                id,
+                random.nextLong(),
+                !(joinReason instanceof JoinReason.Empty))
             .with(false, kept.flatMap(Candidate::plan));
-    this.rounds = new SeedRounds(id);
+    this.rounds = new ProbeThrottle(id);
   }
 
-  private long drawId() {
-    return Changes.idOf(random.nextLong());
+  private long randomId() {
+    return ChangePlanner.idOf(random.nextLong());
   }
 
   private void takeNewId() {
-    self = Candidate.of(place, settings, drawId(), self.run(), self.hasData());
+    self = Candidate.of(joinSettings, settings, randomId(), self.run(), self.hasData());
   }
 
   @Override
-  public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
-    waiting.note(true, nowNanos);
+  public JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
+    waiting.update(true, nowNanos);
     if (settings.isAlone()) {
       return alone();
     }
-    if (asked == null) {
-      return describe(0, sight, "");
+    if (lastQuestion == null) {
+      return describe(0, discovered, "");
     }
-    if (asked instanceof PeerQuestion.Enroll) {
-      return afterEnrolment(answers, sight, nowNanos);
+    if (lastQuestion instanceof PeerQuestion.Enroll) {
+      return afterEnrolment(answers, discovered, nowNanos);
     }
     Map<String, PeerAnswer> usable = new LinkedHashMap<>(answers);
     usable
         .entrySet()
         .removeIf(each -> !seeds.contains(each.getKey()) && !isSponsor(each.getValue()));
-    survey.take(usable, nowNanos);
+    probes.recordRound(usable, nowNanos);
     List<ClusterDescription> clusters =
-        survey.answers(ClusterDescription.class).stream()
-            .filter(cluster -> cluster.mayBe(settings.token()))
+        probes.answers(ClusterDescription.class).stream()
+            .filter(cluster -> cluster.mayHaveToken(settings.token()))
             .toList();
     if (!wasSample) {
       rounds.postponeFull(nowNanos);
     } else if (!isChosenAlive(clusters)) {
-      return describe(0, sight, ""); // Any other decision needs the answers of all.
+      return describe(0, discovered, ""); // Any other decision needs the answers of all.
     }
     refer(clusters);
-    if (survey.answers(Candidate.class).stream().anyMatch(self::givesWayTo)) {
+    if (probes.answers(Candidate.class).stream().anyMatch(self::yieldsIdTo)) {
       takeNewId();
-      return describe(0, sight, "");
+      return describe(0, discovered, "");
     }
-    clusterless.note(clusters.isEmpty(), nowNanos);
-    leaderless.note(
+    clusterless.update(clusters.isEmpty(), nowNanos);
+    leaderless.update(
         !clusters.isEmpty() && clusters.stream().noneMatch(each -> each.pulse().isLed()), nowNanos);
     if (clusters.isEmpty()) {
-      return found(usable, sight, nowNanos);
+      return bootstrap(usable, discovered, nowNanos);
     }
     seen = Map.of();
-    return join(clusters, answers.values(), sight);
+    return join(clusters, answers.values(), discovered);
   }
 
   private JoinStep alone() {
@@ -142,9 +147,9 @@ final class ManagedJoining implements Joining {
       return new JoinStep.Refused(
           Text.format(
               "data directory %s is damaged, and without seeds no member can supply its data",
-              place.dataDir()));
+              joinSettings.dataDir()));
     }
-    lookAtBackup();
+    updateBackupOffer();
     RestoreChoice choice = RestoreChoice.among(List.of(self), clockMillis.getAsLong());
     if (choice.obstacle().isPresent()) {
       BackupOffer lacking = self.backup().orElseThrow();
@@ -152,45 +157,48 @@ final class ManagedJoining implements Joining {
       boolean isBucket = BucketUrl.parse(settings.restore().orElseThrow().path()).isPresent();
       return lacking.state() == BackupOffer.State.CHECKING
               || (isBucket && lacking.state() == BackupOffer.State.UNUSABLE)
-              || lacking.terms().orElseThrow().isWithheld()
-          ? ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), choice.obstacle().get())
+              || lacking.ranking().orElseThrow().isWithheld()
+          ? probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, List.of(), choice.obstacle().get())
           : new JoinStep.Refused(choice.obstacle().get());
     }
     Optional<String> doubt =
         choice.holder().isPresent()
             ? Optional.empty()
-            : FoundingObstacles.withoutSeeds(settings, backups, clockMillis.getAsLong());
+            : BootstrapObstacles.withoutSeeds(settings, backups, clockMillis.getAsLong());
     if (doubt.isPresent()) {
-      return ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), doubt.get());
+      return probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, List.of(), doubt.get());
     }
     if (!settings.mistakes().isEmpty()) {
       return refuseMistakes();
     }
-    Founding plan = planOf(List.of(self));
+    BootstrapPlan plan = planOf(List.of(self));
     if (self.plan().equals(Optional.of(plan))) {
-      return founded(plan, List.of(self));
+      return executePlan(plan, List.of(self));
     }
     self = self.with(true, Optional.of(plan));
-    return ask(0, Survey.DESCRIBE, List.of(), ""); // So that the plan is stored.
+    return probe(0, ProbeTracker.DESCRIBE, List.of(), ""); // So that the plan is stored.
   }
 
   // ---- Joining
 
   /** Looks whether the cluster lists this process. The member that was asked knows that first. */
-  private JoinStep afterEnrolment(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
-    String refusal = Survey.refusalOf(answers);
-    boolean isFull = chosen.members().size() >= Changes.MEMBERS_MAX;
+  private JoinStep afterEnrolment(
+      Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
+    String refusal = ProbeTracker.refusalOf(answers);
+    boolean isFull = chosen.members().size() >= ChangePlanner.MEMBERS_MAX;
     String line =
-        refusal.isEmpty() ? "" : "waiting to be admitted: " + refusal + (isFull ? NO_SEAT : "");
-    List<String> all = urlsOf(sight);
+        refusal.isEmpty()
+            ? ""
+            : "waiting to be admitted: " + refusal + (isFull ? CLUSTER_FULL_ADVICE : "");
+    List<String> all = urlsOf(discovered);
     if (rounds.isFullDue(all, nowNanos)) {
-      return describe(refusal.isEmpty() ? 0 : PAUSE_MILLIS, sight, line);
+      return describe(refusal.isEmpty() ? 0 : PAUSE_MILLIS, discovered, line);
     }
     seeds = rounds.sample(all);
     wasSample = true;
-    return ask(
+    return probe(
         refusal.isEmpty() ? 0 : rounds.samplePauseMillis(PAUSE_MILLIS),
-        Survey.DESCRIBE,
+        ProbeTracker.DESCRIBE,
         Stream.concat(answers.keySet().stream(), seeds.stream()).toList(),
         line);
   }
@@ -213,7 +221,7 @@ final class ManagedJoining implements Joining {
     Optional<ClusterDescription> newest =
         Referrals.newest(clusters.stream().filter(this::mayJoin).toList());
     List<String> sponsors =
-        survey.urlsOf(
+        probes.urlsOf(
             clusters.stream().filter(each -> mayJoin(each) && each.pulse().isLed()).toList());
     referringCluster = newest.map(ClusterDescription::clusterId).orElse(0L);
     referred =
@@ -222,13 +230,14 @@ final class ManagedJoining implements Joining {
             : sponsors.stream().filter(url -> !seeds.contains(url)).toList();
   }
 
-  private JoinStep join(List<ClusterDescription> all, Collection<PeerAnswer> answers, Sight sight) {
+  private JoinStep join(
+      List<ClusterDescription> all, Collection<PeerAnswer> answers, DiscoveryResult discovered) {
     List<ClusterDescription> clusters = all.stream().filter(this::mayJoin).toList();
     if (clusters.isEmpty()) {
       return describe(
           rounds.fullPauseMillis(seeds, PAUSE_MILLIS),
-          sight,
-          newcomer instanceof Newcomer.Replaced replaced
+          discovered,
+          joinReason instanceof JoinReason.Replaced replaced
               ? Text.format(
                   "waiting for a member of cluster %x, which has taken over", replaced.successor())
               : Text.format(
@@ -242,52 +251,53 @@ final class ManagedJoining implements Joining {
       return new JoinStep.Refused(
           Text.format(
               "%s was removed from its cluster: to join as a new member, empty data directory %s",
-              former.get(), place.dataDir()));
+              former.get(), joinSettings.dataDir()));
     }
     long id = self.id();
     if (clusters.stream()
         .anyMatch(cluster -> cluster.hasRun(id) || cluster.removed().contains(id))) {
       takeNewId(); // The directory is a copy from before the founding.
-      return describe(0, sight, "");
+      return describe(0, discovered, "");
     }
     for (ClusterDescription cluster : clusters) {
       if (cluster.member(id).isPresent()) {
         return admitted(cluster.clusterId(), Optional.of(cluster));
       }
     }
-    List<ClusterDescription> living =
+    List<ClusterDescription> withLeader =
         clusters.stream().filter(cluster -> cluster.pulse().isLed()).toList();
     // Members of release 0.5.0 may show another ID for the same cluster.
     Map<Long, String> ids = new TreeMap<>();
-    living.forEach(cluster -> ids.put(cluster.clusterId(), Long.toHexString(cluster.shownId())));
+    withLeader.forEach(
+        cluster -> ids.put(cluster.clusterId(), Long.toHexString(cluster.shownId())));
     if (ids.size() != 1) {
       return describe(
           rounds.fullPauseMillis(seeds, PAUSE_MILLIS),
-          sight,
+          discovered,
           ids.isEmpty()
-              ? whyNotLiving(clusters, answers)
+              ? explainMissingLeader(clusters, answers)
               : Text.format(
                   "waiting, because the clusters %s both answer: choose one, stop all instances of the other, and keep their data directories; if you choose the older cluster, %s",
                   String.join(" and ", ids.values()), ClusterChoice.TOKEN_STEPS));
     }
-    List<String> sponsors = survey.urlsOf(living);
-    chosen = Referrals.newest(living).orElseThrow();
-    return ask(
+    List<String> sponsors = probes.urlsOf(withLeader);
+    chosen = Referrals.newest(withLeader).orElseThrow();
+    return probe(
         0,
         new PeerQuestion.Enroll(
-            living.get(0).clusterId(),
-            place.name(),
-            place.peerUrls(),
+            withLeader.get(0).clusterId(),
+            joinSettings.name(),
+            joinSettings.peerUrls(),
             id,
-            newcomer instanceof Newcomer.Damaged,
-            newcomer instanceof Newcomer.Damaged damaged && damaged.hasVoted()),
+            joinReason instanceof JoinReason.Damaged,
+            joinReason instanceof JoinReason.Damaged damaged && damaged.hasVoted()),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "");
   }
 
   /** A directory with data belongs to its cluster, or to one that has taken over from that. */
   private boolean mayJoin(ClusterDescription cluster) {
-    if (newcomer instanceof Newcomer.Replaced replaced) {
+    if (joinReason instanceof JoinReason.Replaced replaced) {
       return cluster.clusterId() == replaced.successor()
           || descendsFrom(cluster, replaced.successor());
     }
@@ -296,7 +306,8 @@ final class ManagedJoining implements Joining {
             own ->
                 cluster.clusterId() == own.clusterId()
                     || descendsFrom(cluster, own.clusterId())
-                    || cluster.succeeds(settings.token(), own.clusterId(), List.of(own.memberId())))
+                    || cluster.wasRecoveredFrom(
+                        settings.token(), own.clusterId(), List.of(own.memberId())))
         .orElse(true);
   }
 
@@ -304,14 +315,15 @@ final class ManagedJoining implements Joining {
     return !cluster.linksFrom(settings.token(), ancestor).isEmpty();
   }
 
-  private String whyNotLiving(List<ClusterDescription> clusters, Collection<PeerAnswer> answers) {
+  private String explainMissingLeader(
+      List<ClusterDescription> clusters, Collection<PeerAnswer> answers) {
     ClusterDescription first = clusters.get(0);
     if (clusters.stream().allMatch(cluster -> cluster.pulse().token().isEmpty())) {
       return Text.format("waiting for cluster %x: %s", first.shownId(), NOT_MANAGED);
     }
     String fact = Text.format("waiting for cluster %x to have a leader", first.shownId());
-    Optional<Archive> archive =
-        backups.archive(); // So that the listing is ready when advice is due.
+    Optional<BackupListing> backupListing =
+        backups.backupListing(); // So that the listing is ready when advice is due.
     // A restart of all instances takes less.
     return !leaderless.hasLasted(settings.voterTimeoutMillis())
         ? fact
@@ -319,7 +331,8 @@ final class ManagedJoining implements Joining {
             "%s: %s%s",
             fact,
             Survivors.among(first.clusterId(), clusters, answers)
-                .advice(settings.recovery().stream().toList(), archive, clockMillis.getAsLong()),
+                .advice(
+                    settings.recovery().stream().toList(), backupListing, clockMillis.getAsLong()),
             settings.restores(clockMillis.getAsLong())
                 ? "; restore-from applies only when all instances are empty"
                 : "");
@@ -327,8 +340,9 @@ final class ManagedJoining implements Joining {
 
   // ---- Founding
 
-  private JoinStep found(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
-    lookAtBackup();
+  private JoinStep bootstrap(
+      Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
+    updateBackupOffer();
     Map<String, Long> runs = new TreeMap<>();
     Map<Long, Candidate> candidates = new TreeMap<>(); // A process may have several addresses.
     answers.forEach(
@@ -338,15 +352,15 @@ final class ManagedJoining implements Joining {
             candidates.put(candidate.run(), candidate);
           }
         });
-    anomalies.take(answers, runs, nowNanos);
-    FoundingObstacles obstacles =
-        new FoundingObstacles(
+    anomalies.recordRound(answers, runs, nowNanos);
+    BootstrapObstacles obstacles =
+        new BootstrapObstacles(
             self,
             answers,
             List.copyOf(candidates.values()),
             trouble,
             anomalies,
-            backups.archive().orElse(Archive.NONE),
+            backups.backupListing().orElse(BackupListing.NONE),
             clockMillis.getAsLong(),
             clusterless.hasLasted(OVERDUE_VOTER_TIMEOUTS * settings.voterTimeoutMillis()));
     Optional<String> obstacle = obstacles.find();
@@ -355,7 +369,7 @@ final class ManagedJoining implements Joining {
       seenSinceNanos = nowNanos;
       return describe(
           PAUSE_MILLIS,
-          sight,
+          discovered,
           obstacle
               .or(
                   () ->
@@ -365,29 +379,29 @@ final class ManagedJoining implements Joining {
               .orElse(""));
     }
     boolean isSettled = nowNanos - seenSinceNanos >= SETTLE_NANOS;
-    Optional<Founding> plan = Optional.of(planOf(candidates.values()));
+    Optional<BootstrapPlan> plan = Optional.of(planOf(candidates.values()));
     long clusterId = plan.get().clusterId();
     // Beside another instance's restore it only joins, and so lets a rollout correct the mistake.
-    boolean founds = !plan.get().restores() || plan.get().includes(identity(clusterId));
-    if (isSettled && founds && !settings.mistakes().isEmpty()) {
+    boolean bootstraps = !plan.get().restores() || plan.get().includes(identity(clusterId));
+    if (isSettled && bootstraps && !settings.mistakes().isEmpty()) {
       return refuseMistakes();
     }
     boolean isAgreed =
         isSettled
             && self.plan().equals(plan)
             && candidates.values().stream().allMatch(each -> each.plan().equals(plan))
-            && Set.copyOf(urlsOf(sight)).equals(answers.keySet());
+            && Set.copyOf(urlsOf(discovered)).equals(answers.keySet());
     // Its own answer shows the backup as it was a round ago.
     boolean isCurrent = candidates.get(self.run()).backup().equals(self.backup());
     if (isAgreed && isCurrent && plan.get().includes(identity(clusterId))) {
-      return founded(plan.get(), candidates.values());
+      return executePlan(plan.get(), candidates.values());
     }
     if (isSettled) {
-      self = self.with(self.mayFound(), plan);
+      self = self.with(self.mayBootstrap(), plan);
     }
     return describe(
         PAUSE_MILLIS,
-        sight,
+        discovered,
         Text.format(
             "waiting for %d instances to agree on %s a cluster%s",
             candidates.size(),
@@ -401,21 +415,21 @@ final class ManagedJoining implements Joining {
     return new JoinStep.Refused(String.join("; ", settings.mistakes()));
   }
 
-  private void lookAtBackup() {
+  private void updateBackupOffer() {
     if (!self.hasData() && settings.restore().isPresent()) {
       offer = backups.offer();
     }
     refresh();
   }
 
-  private Founding planOf(Collection<Candidate> candidates) {
+  private BootstrapPlan planOf(Collection<Candidate> candidates) {
     return RestoreChoice.among(candidates, clockMillis.getAsLong())
         .holder()
-        .map(Founding::restoredBy)
-        .orElseGet(() -> Founding.of(candidates));
+        .map(BootstrapPlan::restoredBy)
+        .orElseGet(() -> BootstrapPlan.of(candidates));
   }
 
-  private JoinStep founded(Founding plan, Collection<Candidate> candidates) {
+  private JoinStep executePlan(BootstrapPlan plan, Collection<Candidate> candidates) {
     return plan.restores()
         ? new JoinStep.Restore(
             identity(plan.clusterId()),
@@ -426,20 +440,20 @@ final class ManagedJoining implements Joining {
 
   // ---- Steps
 
-  private JoinStep describe(long pauseMillis, Sight sight, String line) {
-    trouble = sight.failure();
-    seeds = urlsOf(sight);
+  private JoinStep describe(long pauseMillis, DiscoveryResult discovered, String line) {
+    trouble = discovered.failure();
+    seeds = urlsOf(discovered);
     wasSample = false;
     List<String> urls = Stream.concat(seeds.stream(), referred.stream()).toList();
-    return ask(pauseMillis, Survey.DESCRIBE, urls, line);
+    return probe(pauseMillis, ProbeTracker.DESCRIBE, urls, line);
   }
 
-  private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
-    asked = question;
+  private JoinStep probe(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
+    lastQuestion = question;
     refresh();
-    return survey
-        .ask(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line)
-        .showing(self)
+    return probes
+        .probe(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line)
+        .withCandidate(self)
         .warningIf(
             leaderless.hasLasted(settings.voterTimeoutMillis())
                 || waiting.hasLasted(OVERDUE_VOTER_TIMEOUTS * settings.voterTimeoutMillis()));
@@ -447,15 +461,15 @@ final class ManagedJoining implements Joining {
 
   private void refresh() {
     self =
-        self.with(settings.mayFound(clockMillis.getAsLong()), self.plan())
-            .offering(
+        self.with(settings.mayBootstrap(clockMillis.getAsLong()), self.plan())
+            .withBackup(
                 settings
                     .restore()
-                    .map(order -> offer.orElseGet(() -> BackupOffer.unchecked(order))));
+                    .map(request -> offer.orElseGet(() -> BackupOffer.unchecked(request))));
   }
 
-  private static List<String> urlsOf(Sight sight) {
-    return DiscoveredJoining.urlsOf(sight.peers());
+  private static List<String> urlsOf(DiscoveryResult discovered) {
+    return DiscoveredJoining.urlsOf(discovered.peers());
   }
 
   private JoinStep admitted(long clusterId, Optional<ClusterDescription> cluster) {
@@ -463,6 +477,6 @@ final class ManagedJoining implements Joining {
   }
 
   private Identity identity(long clusterId) {
-    return new Identity(clusterId, self.id(), place.name());
+    return new Identity(clusterId, self.id(), joinSettings.name());
   }
 }

@@ -1,7 +1,7 @@
 package io.balsa.engine.membership;
 
-import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RestoreRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param voters the target number of voters
  * @param zone its failure domain; empty for none
  * @param node the machine that it runs on, a failure domain within the zone; empty for none
- * @param foundsUntilMillis the time of day until which it may found a cluster; {@link
- *     #FOUNDS_NEVER} or {@link #FOUNDS_ALWAYS}
+ * @param bootstrapUntilMillis the time of day until which it may found a cluster; {@link
+ *     #BOOTSTRAP_NEVER} or {@link #BOOTSTRAP_ALWAYS}
  * @param isAlone whether it has no way to find peers, and so founds without asking
  * @param voterTimeoutMillis a voter that is silent or does not work for so long loses its vote to a
  *     learner
@@ -31,19 +31,19 @@ public record ManagedSettings(
     int voters,
     String zone,
     String node,
-    long foundsUntilMillis,
+    long bootstrapUntilMillis,
     boolean isAlone,
     long voterTimeoutMillis,
     long upgradeDelayMillis,
-    Optional<RestoreOrder> restore,
-    Optional<RecoveryOrder> recovery,
+    Optional<RestoreRequest> restore,
+    Optional<RecoveryRequest> recovery,
     boolean hasSecret,
     List<String> mistakes) {
   /** Without a permission to found. */
-  public static final long FOUNDS_NEVER = RestoreOrder.UNDATED;
+  public static final long BOOTSTRAP_NEVER = RestoreRequest.UNDATED;
 
   /** The team would rather start empty after a total loss than wait for a person. */
-  public static final long FOUNDS_ALWAYS = RestoreOrder.ALWAYS;
+  public static final long BOOTSTRAP_ALWAYS = RestoreRequest.ALWAYS;
 
   /** The longest that a stopping member waits for the others to take over. */
   public static final long HANDOVER_MILLIS_MAX = 10_000;
@@ -58,7 +58,7 @@ public record ManagedSettings(
       int instancesMin,
       int voters,
       String zone,
-      long foundsUntilMillis,
+      long bootstrapUntilMillis,
       boolean isAlone,
       long voterTimeoutMillis,
       long upgradeDelayMillis) {
@@ -68,7 +68,7 @@ public record ManagedSettings(
         voters,
         zone,
         "",
-        foundsUntilMillis,
+        bootstrapUntilMillis,
         isAlone,
         voterTimeoutMillis,
         upgradeDelayMillis,
@@ -80,18 +80,18 @@ public record ManagedSettings(
 
   /** Whether a cluster that is founded at this time of day begins with a backup. */
   public boolean restores(long clockMillis) {
-    return restore.filter(order -> !order.isExpired(clockMillis)).isPresent();
+    return restore.filter(request -> !request.isExpired(clockMillis)).isPresent();
   }
 
   /** Whether it permits a founding at this time of day. */
-  boolean mayFound(long clockMillis) {
-    return clockMillis < foundsUntilMillis
-        || restore.filter(order -> order.permitsFounding(clockMillis)).isPresent();
+  boolean mayBootstrap(long clockMillis) {
+    return clockMillis < bootstrapUntilMillis
+        || restore.filter(request -> request.permitsBootstrap(clockMillis)).isPresent();
   }
 
   /** Whether it may found an empty cluster after a total loss. */
-  public boolean foundsAlways() {
-    return foundsUntilMillis == FOUNDS_ALWAYS;
+  public boolean bootstrapsAlways() {
+    return bootstrapUntilMillis == BOOTSTRAP_ALWAYS;
   }
 
   /** The fewest voters that announced stops may leave. */

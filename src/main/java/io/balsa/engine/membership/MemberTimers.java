@@ -47,7 +47,7 @@ final class MemberTimers {
    * @param gapMillisMax a longer time since the last one was a pause of this process, and proves
    *     nothing about others
    */
-  void observe(Steward.Situation now, long nowNanos, long gapMillisMax) {
+  void observe(MembershipController.Situation now, long nowNanos, long gapMillisMax) {
     if (hasBegun) {
       watchedNanos += Math.min(nowNanos - lastNanos, gapMillisMax * NANOS_PER_MILLI);
     }
@@ -69,8 +69,8 @@ final class MemberTimers {
         });
   }
 
-  private boolean holds(State state, long id, Steward.Situation now) {
-    Health.Member member = now.health().member(id);
+  private boolean holds(State state, long id, MembershipController.Situation now) {
+    ReplicationHealth.Member member = now.replicationHealth().member(id);
     Impairment impairment = now.impairment(id);
     return switch (state) {
       case SILENT -> !member.responds();

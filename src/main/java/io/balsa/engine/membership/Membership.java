@@ -66,7 +66,7 @@ public final class Membership {
   /** Whether the cluster manages its own members: all voters run, or last ran, in that mode. */
   public boolean isManaged() {
     return !confState.voters().isEmpty()
-        && confState.voters().stream().allMatch(voter -> roster.seat(voter).isPresent());
+        && confState.voters().stream().allMatch(voter -> roster.registration(voter).isPresent());
   }
 
   /** The members without the absent learners of a managed cluster. */
@@ -136,7 +136,7 @@ public final class Membership {
    *
    * @return null if it may take effect
    */
-  public Reply.Refused judge(ConfChange change, Envelope.Change context) {
+  public Reply.Refused check(ConfChange change, Envelope.Change context) {
     boolean hasBasis = context.basis() != Envelope.Change.ANY_BASIS;
     if (hasBasis && context.basis() != fingerprint()) {
       return new Reply.Refused(
@@ -148,11 +148,11 @@ public final class Membership {
       Reply.Refused refusal =
           switch (operation.type()) {
             // Without a basis it is of an earlier cluster version, which had no demotion.
-            case ADD_LEARNER -> hasBasis && isVoter(id) ? null : judgeNew(id, context);
+            case ADD_LEARNER -> hasBasis && isVoter(id) ? null : checkNew(id, context);
             case ADD_VOTER ->
-                confState.learners().contains(id) || isVoter(id) ? null : judgeNew(id, context);
-            case REMOVE -> judgeKnown(id);
-            case UPDATE -> judgeUpdate(id, about);
+                confState.learners().contains(id) || isVoter(id) ? null : checkNew(id, context);
+            case REMOVE -> checkKnown(id);
+            case UPDATE -> checkUpdate(id, about);
           };
       if (refusal != null) {
         return refusal;
@@ -164,23 +164,23 @@ public final class Membership {
     return null;
   }
 
-  private Reply.Refused judgeKnown(long id) {
+  private Reply.Refused checkKnown(long id) {
     return members.containsKey(id)
         ? null
         : new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has id " + Long.toHexString(id));
   }
 
-  private Reply.Refused judgeUpdate(long id, MemberInfo about) {
-    Reply.Refused refusal = judgeKnown(id);
+  private Reply.Refused checkUpdate(long id, MemberInfo about) {
+    Reply.Refused refusal = checkKnown(id);
     if (refusal != null) {
       return refusal;
     }
     return about.id() != id
         ? new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id)
-        : judgeUrls(about);
+        : checkUrls(about);
   }
 
-  private Reply.Refused judgeNew(long id, Envelope.Change context) {
+  private Reply.Refused checkNew(long id, Envelope.Change context) {
     MemberInfo about = context.member();
     if (members.containsKey(id) || removed.contains(id)) {
       return new Reply.Refused(
@@ -190,7 +190,7 @@ public final class Membership {
       return new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id);
     }
     if (context.step().isPresent()) { // In a managed cluster, names and addresses are labels.
-      return members.size() < Changes.MEMBERS_MAX ? null : Changes.tooMany();
+      return members.size() < ChangePlanner.MEMBERS_MAX ? null : ChangePlanner.tooMany();
     }
     for (MemberInfo member : members.values()) {
       if (!about.name().isEmpty() && member.name().equals(about.name())) {
@@ -200,10 +200,10 @@ public final class Membership {
                 "name is taken by member %s: %s", Long.toHexString(member.id()), about.name()));
       }
     }
-    return judgeUrls(about);
+    return checkUrls(about);
   }
 
-  private Reply.Refused judgeUrls(MemberInfo about) {
+  private Reply.Refused checkUrls(MemberInfo about) {
     for (MemberInfo member : members.values()) {
       for (String url : about.peerUrls()) {
         if (member.id() != about.id() && member.peerUrls().contains(url)) {
@@ -219,14 +219,14 @@ public final class Membership {
   }
 
   /**
-   * Takes a change that {@link #judge} let pass.
+   * Takes a change that {@link #check} let pass.
    *
    * @param context null for the end of a joint configuration
    */
-  public void take(ConfChange change, Envelope.Change context) {
+  public void apply(ConfChange change, Envelope.Change context) {
     MemberInfo about = context == null ? null : context.member();
     Optional<RosterEntry.Step> step = context == null ? Optional.empty() : context.step();
-    step.ifPresent(roster::took);
+    step.ifPresent(roster::recordStep);
     confState =
         Configurations.after(confState, change)
             .orElseThrow(() -> new InvariantException("change cannot take effect: " + change));
@@ -254,7 +254,7 @@ public final class Membership {
   }
 
   /** Takes an entry of the member {@code origin}; false if it is stale, and has no effect. */
-  public boolean take(long origin, RosterEntry entry) {
+  public boolean apply(long origin, RosterEntry entry) {
     if (entry instanceof RosterEntry.Mark mark) {
       if (mark.basis() != fingerprint() || !members.keySet().containsAll(mark.members())) {
         return false;
@@ -263,7 +263,7 @@ public final class Membership {
     } else if (!members.containsKey(origin)) {
       return false;
     } else if (entry instanceof RosterEntry.Presence presence) {
-      roster.present(origin, presence);
+      roster.register(origin, presence);
     } else {
       roster.forget(origin);
     }
@@ -299,7 +299,10 @@ public final class Membership {
         lacksClientPort,
         isDemoted || confState.learners().contains(member.id()),
         stateOf(member.id()),
-        roster.seat(member.id()).map(seat -> seat.profile().zone()).orElse(""));
+        roster
+            .registration(member.id())
+            .map(registration -> registration.profile().zone())
+            .orElse(""));
   }
 
   private Reply.MemberState stateOf(long member) {
@@ -307,10 +310,10 @@ public final class Membership {
       return Reply.MemberState.ABSENT;
     }
     return roster
-        .seat(member)
+        .registration(member)
         .map(
-            seat ->
-                switch (seat.stage()) {
+            registration ->
+                switch (registration.stage()) {
                   case STAYING -> Reply.MemberState.ACTIVE;
                   case LEAVING -> Reply.MemberState.STOPPING;
                   case DISMISSED -> Reply.MemberState.STOPPED;

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
  * </ul>
  *
  * <p>The caller shows it each greeting before it passes on any message of that stream. It sends
- * {@link #provenance} to all peers when that has changed, before any further message. One thread,
- * unless stated.
+ * {@link #directoryHistory} to all peers when that has changed, before any further message. One
+ * thread, unless stated.
  */
 public final class PeerGate {
   /** How long a {@link Rival} has to answer. A member that returns after a crash waits for it. */
@@ -65,14 +65,14 @@ public final class PeerGate {
     ANSWERS
   }
 
-  private final Standing self;
-  private final Acquaintances known;
+  private final StartupIdentity self;
+  private final KnownDirectories known;
   private final Consumer<DiskInput> disk;
-  private final Reception reception;
+  private final JoinHandler joinHandler;
   private final ForeignClusters foreign = new ForeignClusters();
   private Set<Long> removed = Set.of();
   private Set<Long> listed = Set.of();
-  private Provenance provenance;
+  private DirectoryHistory directoryHistory;
   private boolean isDisqualified;
   private volatile boolean wasCalled;
 
@@ -82,27 +82,27 @@ public final class PeerGate {
    * @param disk takes inputs in order with the log's, so that what a peer has told is durable
    *     before any of its entries
    */
-  public PeerGate(Standing self, Acquaintances known, Consumer<DiskInput> disk) {
+  public PeerGate(StartupIdentity self, KnownDirectories known, Consumer<DiskInput> disk) {
     this.self = self;
     this.known = known;
     this.disk = disk;
-    this.reception = new Reception(self, known);
-    this.provenance = known.provenance(self.hasHistory());
+    this.joinHandler = new JoinHandler(self, known);
+    this.directoryHistory = known.history(self.hasHistory());
   }
 
   /** For the questions of processes that are not members. */
-  public Reception reception() {
-    return reception;
+  public JoinHandler joinHandler() {
+    return joinHandler;
   }
 
   /** What this member tells of itself. */
-  public Provenance provenance() {
-    return provenance;
+  public DirectoryHistory directoryHistory() {
+    return directoryHistory;
   }
 
   /** The members have changed, or were read from the log. */
   public void members(PeerInput.Members now) {
-    reception.members(now);
+    joinHandler.members(now);
     removed = now.removed();
     // A managed cluster also forgets members without listing them as removed.
     Set<Long> gone = new TreeSet<>(listed);
@@ -110,8 +110,9 @@ public final class PeerGate {
     gone.removeAll(listed);
     gone.addAll(removed);
     known.forget(gone);
-    provenance =
-        known.provenance(provenance.hasHistory() || ClusterDescription.hasHistory(now.members()));
+    directoryHistory =
+        known.history(
+            directoryHistory.hasHistory() || ClusterDescription.hasHistory(now.members()));
   }
 
   /** Whether the log has removed this member. */
@@ -138,7 +139,8 @@ public final class PeerGate {
   void sawForeign(ClusterDescription cluster, long nowNanos) {
     String name = cluster.member(cluster.memberId()).map(MemberInfo::name).orElse("");
     foreign.seen(
-        new Greeting(cluster.clusterId(), cluster.memberId(), name, Provenance.UNKNOWN), nowNanos);
+        new PeerIdentity(cluster.clusterId(), cluster.memberId(), name, DirectoryHistory.UNKNOWN),
+        nowNanos);
   }
 
   /** A process at a peer's address has ruled {@link Verdict#REPLACED}, without telling its name. */
@@ -150,12 +152,12 @@ public final class PeerGate {
    * Whether a caller is judged even if it has called another member. No such caller is heard. One
    * that was removed may reach only the successors of the members that it knows.
    */
-  public boolean isOutsider(Greeting caller) {
+  public boolean isOutsider(PeerIdentity caller) {
     return caller.clusterId() != self.clusterId() || isRemoved(caller.member());
   }
 
   /** Judges a process that calls this member, or tells of itself again. */
-  public Ruling called(Greeting caller, Rival rival, long nowNanos) {
+  public Ruling checkCaller(PeerIdentity caller, Rival rival, long nowNanos) {
     long member = caller.member();
     if (caller.clusterId() != self.clusterId()) {
       foreign.seen(caller, nowNanos);
@@ -176,15 +178,15 @@ public final class PeerGate {
     }
     // The history comes first: what one has removed may be a member of the other.
     Optional<Ruling> refusal =
-        judgeDirectory(caller, nowNanos)
-            .or(() -> isRemoved(member) ? Optional.of(removal(member)) : judgeRun(caller, rival));
+        checkDirectory(caller, nowNanos)
+            .or(() -> isRemoved(member) ? Optional.of(removal(member)) : checkRun(caller, rival));
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    if (known.meet(member, caller.provenance())) {
+    if (known.recordPeer(member, caller.directoryHistory())) {
       foreign.joined(caller.name());
-      provenance = known.provenance(provenance.hasHistory());
-      if (provenance.isKnown()) {
+      directoryHistory = known.history(directoryHistory.hasHistory());
+      if (directoryHistory.isKnown()) {
         disk.accept(new DiskInput.KeepAcquaintances(known.lines()));
       }
     }
@@ -192,20 +194,22 @@ public final class PeerGate {
     return new Ruling(Verdict.HEARD, "");
   }
 
-  private Optional<Ruling> judgeDirectory(Greeting caller, long nowNanos) {
-    Provenance its = caller.provenance();
-    boolean mayHaveFounded = its.hasHistory() && known.isFounder(caller.member());
-    if (its.isKnown() && known.contradicts(caller.member(), its.directory()) && !mayHaveFounded) {
+  private Optional<Ruling> checkDirectory(PeerIdentity caller, long nowNanos) {
+    DirectoryHistory peerHistory = caller.directoryHistory();
+    boolean mayHaveBootstrapped = peerHistory.hasHistory() && known.isFounder(caller.member());
+    if (peerHistory.isKnown()
+        && known.contradicts(caller.member(), peerHistory.directory())
+        && !mayHaveBootstrapped) {
       return disqualification(
           caller,
           "has been running before, on another data directory: the current directory lacks"
               + " its log");
     }
-    if (!isOfOtherFounding(caller)) {
+    if (!isFromOtherBootstrap(caller)) {
       return Optional.empty();
     }
     foreign.seen(caller, nowNanos);
-    giveWayTo(caller);
+    yieldTo(caller);
     return Optional.of(
         ruling(
             Verdict.REFUSED,
@@ -216,21 +220,21 @@ public final class PeerGate {
             self.memberId()));
   }
 
-  private boolean isOfOtherFounding(Greeting peer) {
-    Provenance its = peer.provenance();
-    return (its.isKnown()
+  private boolean isFromOtherBootstrap(PeerIdentity peer) {
+    DirectoryHistory peerHistory = peer.directoryHistory();
+    return (peerHistory.isKnown()
             && known.isFounder(peer.member())
-            && known.contradicts(peer.member(), its.directory()))
-        || its.founders().entrySet().stream()
+            && known.contradicts(peer.member(), peerHistory.directory()))
+        || peerHistory.founders().entrySet().stream()
             .anyMatch(founder -> known.contradicts(founder.getKey(), founder.getValue()));
   }
 
-  private Optional<Ruling> judgeRun(Greeting caller, Rival rival) {
-    Provenance its = caller.provenance();
-    if (its.isKnown()
+  private Optional<Ruling> checkRun(PeerIdentity caller, Rival rival) {
+    DirectoryHistory peerHistory = caller.directoryHistory();
+    if (peerHistory.isKnown()
         && known
-            .met(caller.member())
-            .filter(last -> !its.continues(last.start(), last.run()))
+            .lastSeen(caller.member())
+            .filter(last -> !peerHistory.continues(last.start(), last.run()))
             .isPresent()) {
       return disqualification(
           caller, "has been running on newer data: its data directory is an old copy");
@@ -251,7 +255,7 @@ public final class PeerGate {
     return ruling(Verdict.REMOVED, "removed from the cluster: member %x", member);
   }
 
-  private static Optional<Ruling> disqualification(Greeting caller, String why) {
+  private static Optional<Ruling> disqualification(PeerIdentity caller, String why) {
     return Optional.of(
         ruling(Verdict.DISQUALIFIED, "member %s (%x) %s", caller.name(), caller.member(), why));
   }
@@ -265,22 +269,24 @@ public final class PeerGate {
    *
    * @return false if it belongs to another cluster or history
    */
-  public boolean answered(Greeting callee, long nowNanos) {
+  public boolean checkCallee(PeerIdentity callee, long nowNanos) {
     boolean isOtherCluster = callee.clusterId() != self.clusterId();
-    if (!isOtherCluster && !isOfOtherFounding(callee)) {
+    if (!isOtherCluster && !isFromOtherBootstrap(callee)) {
       return true;
     }
     foreign.seen(callee, nowNanos);
     // The cluster that a restored one replaces may still be stopping.
     if (!isOtherCluster || !self.isRestored()) {
-      giveWayTo(callee);
+      yieldTo(callee);
     }
     return false;
   }
 
   /** A founder that has served nobody yet does not begin a second history beside a living one. */
-  private void giveWayTo(Greeting peer) {
-    if (self.isFounder() && !provenance.hasHistory() && peer.provenance().hasHistory()) {
+  private void yieldTo(PeerIdentity peer) {
+    if (self.isFounder()
+        && !directoryHistory.hasHistory()
+        && peer.directoryHistory().hasHistory()) {
       disqualify(
           Text.format(
               "this member began to found a cluster, but its peer %s has the data of cluster %x, which was founded earlier",

@@ -36,7 +36,7 @@ public final class Promotion {
    * @param leaderVersion the highest cluster version that the leader is known to have
    * @return empty while it lets other learners go first
    */
-  public Optional<Decision> decide(
+  public Optional<ChangeDecision> decide(
       Membership membership, int clusterVersion, int leaderVersion, long term, long nowNanos) {
     int votersMax = options.votersMax;
     long basis = Envelope.Change.ANY_BASIS;
@@ -61,13 +61,13 @@ public final class Promotion {
     }
     MemberInfo self = membership.members().get(options.self.id());
     return Optional.of(
-        new Decision.Propose(
+        new ChangeDecision.Propose(
             ConfChange.of(ConfChange.OperationType.ADD_VOTER, self.id()),
             new Envelope.Change(self, false, votersMax, basis)));
   }
 
-  private static Optional<Decision> refuse(String reason) {
-    return Optional.of(new Decision.Refuse(Refusal.CONFLICT, reason));
+  private static Optional<ChangeDecision> refuse(String reason) {
+    return Optional.of(new ChangeDecision.Refuse(Refusal.CONFLICT, reason));
   }
 
   /** Whether another voter fits; a limit of 0 is none. */

@@ -81,12 +81,12 @@ public final class Redundancy {
         silent.add(new Silent(id, name, !voters.contains(id), sinceMillis(id, surroundings)));
       }
     }
-    LongPredicate isHeard = id -> silent.stream().noneMatch(each -> each.member() == id);
-    LongPredicate works = isHeard.and(id -> assessment.of(id).works());
+    LongPredicate responds = id -> silent.stream().noneMatch(each -> each.member() == id);
+    LongPredicate works = responds.and(id -> assessment.of(id).works());
     // A quorum that needs a full disk refuses puts, and one that needs a lagging voter is slow. But
     // it still serves, and must not be taken for lost.
     LongPredicate commits =
-        isHeard.and(
+        responds.and(
             id ->
                 assessment.of(id) != Impairment.DISK_HUNG
                     && assessment.of(id) != Impairment.SILENT);
@@ -108,7 +108,7 @@ public final class Redundancy {
           && !(id == self && impairment == Impairment.DISK_FULL)) {
         isVoterImpaired |= membership.isVoter(id);
         String role = membership.isVoter(id) ? "voter" : "learner";
-        faults.add(Text.format("%s %s %s", role, membership.label(id), faultAndCure(impairment)));
+        faults.add(Text.format("%s %s %s", role, membership.label(id), faultAndAdvice(impairment)));
       }
     }
     if (isVoterImpaired && membership.isManaged()) {
@@ -119,7 +119,7 @@ public final class Redundancy {
         : Optional.of(new Warning(Warning.MEMBER_IMPAIRED, String.join("; ", faults)));
   }
 
-  private static String faultAndCure(Impairment fault) {
+  private static String faultAndAdvice(Impairment fault) {
     return switch (fault) {
       case DISK_FULL -> "has a full disk: free space on it, or enlarge it";
       case DISK_HUNG -> // Also when the log waits for space.
@@ -166,8 +166,8 @@ public final class Redundancy {
             .map(Progress::recentActive)
             .findFirst();
     // A member that is newer than the last look has no link yet. It counts once there is evidence.
-    boolean isHeard = isConnected.or(() -> isActive).orElse(false) && isActive.orElse(true);
-    return member != self && !isHeard;
+    boolean responds = isConnected.or(() -> isActive).orElse(false) && isActive.orElse(true);
+    return member != self && !responds;
   }
 
   private long sinceMillis(long member, Surroundings surroundings) {
@@ -192,7 +192,8 @@ public final class Redundancy {
   }
 
   private static int spareVoters(List<Long> voters, LongPredicate counts) {
-    return (int) voters.stream().filter(counts::test).count() - Health.quorum(voters.size());
+    return (int) voters.stream().filter(counts::test).count()
+        - ReplicationHealth.quorum(voters.size());
   }
 
   private static String describe(Silent voter) {

@@ -16,10 +16,10 @@ final class Referrals {
   private static final int LEARNERS_PER_ROUND = 2;
 
   private final List<String> ownUrls;
-  private int turn;
+  private int nextLearner;
 
-  Referrals(JoinSettings place) {
-    this.ownUrls = place.peerUrls();
+  Referrals(JoinSettings joinSettings) {
+    this.ownUrls = joinSettings.peerUrls();
   }
 
   /** The description to trust most: that of a member with a leader, then the most recent one. */
@@ -39,18 +39,18 @@ final class Referrals {
     List<String> urls = new ArrayList<>();
     List<List<String>> learners = new ArrayList<>();
     for (MemberInfo member : cluster.members()) {
-      List<String> unasked =
+      List<String> unprobed =
           member.peerUrls().stream()
               .filter(url -> !seeds.contains(url) && !ownUrls.contains(url))
               .toList();
       if (!cluster.learners().contains(member.id())) {
-        urls.addAll(unasked);
-      } else if (!unasked.isEmpty() && !cluster.pulse().isLed()) {
-        learners.add(unasked);
+        urls.addAll(unprobed);
+      } else if (!unprobed.isEmpty() && !cluster.pulse().isLed()) {
+        learners.add(unprobed);
       }
     }
     for (int i = 0; i < Math.min(LEARNERS_PER_ROUND, learners.size()); i++) {
-      urls.addAll(learners.get(Math.floorMod(turn++, learners.size())));
+      urls.addAll(learners.get(Math.floorMod(nextLearner++, learners.size())));
     }
     return urls;
   }

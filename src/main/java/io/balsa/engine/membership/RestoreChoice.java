@@ -2,9 +2,9 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
+import io.balsa.engine.membership.BackupOffer.RankingInfo;
 import io.balsa.engine.membership.BackupOffer.State;
-import io.balsa.engine.membership.BackupOffer.Terms;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,20 +37,20 @@ record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
     }
     // An instance of release 0.5.0 takes all orders for one, and must come to the same plan.
     if (candidates.stream().anyMatch(each -> each.release() < ClusterVersion.LINEAGE)
-        || offering.stream().anyMatch(each -> offer(each).terms().isEmpty())) {
-      return ofOneOrder(offering);
+        || offering.stream().anyMatch(each -> offer(each).ranking().isEmpty())) {
+      return ofOneRequest(offering);
     }
     Comparator<Candidate> byRank =
-        Comparator.<Candidate>comparingLong(each -> dateRank(terms(each).order(), clockMillis))
-            .thenComparing(each -> terms(each).isFile());
+        Comparator.<Candidate>comparingLong(each -> dateRank(ranking(each).request(), clockMillis))
+            .thenComparing(each -> ranking(each).isFile());
     Candidate best = Collections.max(offering, byRank);
     return ofOneRank(offering.stream().filter(each -> byRank.compare(each, best) == 0).toList());
   }
 
   /** A date that has not passed is a newer decision than a standing {@code always}. */
-  private static long dateRank(RestoreOrder order, long clockMillis) {
-    long until = order.untilMillis();
-    return order.isAlways() ? 0 : clockMillis < until ? until : until - Long.MAX_VALUE;
+  private static long dateRank(RestoreRequest request, long clockMillis) {
+    long until = request.untilMillis();
+    return request.isAlways() ? 0 : clockMillis < until ? until : until - Long.MAX_VALUE;
   }
 
   private static RestoreChoice ofOneRank(List<Candidate> top) {
@@ -61,8 +61,8 @@ record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
     }
     List<RestoreChoice> choices =
         top.stream()
-            .map(one -> top.stream().filter(other -> haveOneOrder(one, other)).toList())
-            .map(RestoreChoice::ofOneOrder)
+            .map(one -> top.stream().filter(other -> haveSameRequest(one, other)).toList())
+            .map(RestoreChoice::ofOneRequest)
             .toList();
     List<Candidate> holders = choices.stream().flatMap(each -> each.holder().stream()).toList();
     if (holders.isEmpty()) {
@@ -71,17 +71,17 @@ record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
     Candidate latest =
         Collections.max(
             holders,
-            Comparator.<Candidate>comparingLong(each -> terms(each).takenMillis())
+            Comparator.<Candidate>comparingLong(each -> ranking(each).takenMillis())
                 .thenComparing(BY_REVISION));
     return bestOfCluster(holders, offer(latest).clusterId());
   }
 
-  private static boolean haveOneOrder(Candidate one, Candidate other) {
-    return terms(one).order().isSame(terms(other).order());
+  private static boolean haveSameRequest(Candidate one, Candidate other) {
+    return ranking(one).request().isSame(ranking(other).request());
   }
 
   /** Each instance may have other files at the same path. Only one needs the backup. */
-  private static RestoreChoice ofOneOrder(List<Candidate> offering) {
+  private static RestoreChoice ofOneRequest(List<Candidate> offering) {
     List<Candidate> ready = offering.stream().filter(each -> offer(each).isReady()).toList();
     Optional<Candidate> lacking =
         offering.stream()
@@ -100,7 +100,7 @@ record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
 
   private static boolean includes(BackupOffer one, BackupOffer other) {
     return one.clusterId() == other.clusterId()
-        || one.terms().filter(it -> it.ancestors().contains(other.clusterId())).isPresent();
+        || one.ranking().filter(it -> it.ancestors().contains(other.clusterId())).isPresent();
   }
 
   private static RestoreChoice bestOfCluster(List<Candidate> ready, long clusterId) {
@@ -133,7 +133,7 @@ record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
     return candidate.backup().orElseThrow();
   }
 
-  private static Terms terms(Candidate candidate) {
-    return offer(candidate).terms().orElseThrow();
+  private static RankingInfo ranking(Candidate candidate) {
+    return offer(candidate).ranking().orElseThrow();
   }
 }

@@ -41,9 +41,9 @@ public final class Roster {
   }
 
   /** A member that runs, or last ran, in managed mode. */
-  public record Seat(Profile profile, Stage stage) {}
+  public record MemberRegistration(Profile profile, Stage stage) {}
 
-  private final SortedMap<Long, Seat> seats = new TreeMap<>();
+  private final SortedMap<Long, MemberRegistration> registrations = new TreeMap<>();
   private final SortedMap<Long, Long> absentSinceMillis = new TreeMap<>(); // Only learners.
   private final Set<Long> absent = Collections.unmodifiableSet(absentSinceMillis.keySet());
   private final Deque<Step> steps = new ArrayDeque<>();
@@ -53,13 +53,13 @@ public final class Roster {
   private long upgradeMillis;
 
   /** Empty for a member in manual mode, or one that has not caught up yet. */
-  public Optional<Seat> seat(long member) {
-    return Optional.ofNullable(seats.get(member));
+  public Optional<MemberRegistration> registration(long member) {
+    return Optional.ofNullable(registrations.get(member));
   }
 
   /** Whether the member has a seat, at this stage. */
   public boolean isAt(Stage stage, long member) {
-    return seats.containsKey(member) && seats.get(member).stage() == stage;
+    return registrations.containsKey(member) && registrations.get(member).stage() == stage;
   }
 
   /** The learners that were found silent, and have not returned. They hold nothing back. */
@@ -88,16 +88,18 @@ public final class Roster {
 
   /** The lowest release of the members that are not absent; 0 without any. */
   int commonRelease() {
-    return seats.entrySet().stream()
+    return registrations.entrySet().stream()
         .filter(each -> !absentSinceMillis.containsKey(each.getKey()))
         .mapToInt(each -> each.getValue().profile().release())
         .min()
         .orElse(0);
   }
 
-  void present(long member, RosterEntry.Presence presence) {
+  void register(long member, RosterEntry.Presence presence) {
     Stage leaving = isAt(Stage.DISMISSED, member) ? Stage.DISMISSED : Stage.LEAVING;
-    seats.put(member, new Seat(presence.profile(), presence.isLeaving() ? leaving : Stage.STAYING));
+    registrations.put(
+        member,
+        new MemberRegistration(presence.profile(), presence.isLeaving() ? leaving : Stage.STAYING));
     absentSinceMillis.remove(member);
     if (presence.profile().release() < upgradeVersion) { // A rollback.
       upgradeVersion = 0;
@@ -105,7 +107,7 @@ public final class Roster {
   }
 
   void forget(long member) {
-    seats.remove(member);
+    registrations.remove(member);
     absentSinceMillis.remove(member);
   }
 
@@ -119,17 +121,19 @@ public final class Roster {
       if (step.kind() == Kind.ABSENT) {
         absentSinceMillis.put(member, step.clockMillis());
       } else if (step.kind() == Kind.DISMISS) {
-        seats.computeIfPresent(member, (id, seat) -> new Seat(seat.profile(), Stage.DISMISSED));
+        registrations.computeIfPresent(
+            member,
+            (id, registration) -> new MemberRegistration(registration.profile(), Stage.DISMISSED));
       }
     }
     if (step.kind() == Kind.UPGRADE) {
       upgradeVersion = commonRelease();
       upgradeMillis = step.clockMillis();
     }
-    took(step);
+    recordStep(step);
   }
 
-  void took(Step step) {
+  void recordStep(Step step) {
     stepCounts.merge(step.kind(), 1L, Long::sum);
     steps.add(step);
     if (steps.size() > STEPS_MAX) {
@@ -139,7 +143,8 @@ public final class Roster {
 
   /** Writes what the leader's decisions depend on; nothing in a cluster without managed members. */
   void fingerprint(ByteWriter writer) {
-    seats.forEach((member, seat) -> writer.fixed64(member).u8(STAGES.indexOf(seat.stage())));
+    registrations.forEach(
+        (member, registration) -> writer.fixed64(member).u8(STAGES.indexOf(registration.stage())));
     absentSinceMillis.keySet().forEach(writer::fixed64);
     if (upgradeVersion != 0) {
       writer.varint(upgradeVersion);
@@ -147,10 +152,12 @@ public final class Roster {
   }
 
   public void encode(ByteWriter writer) {
-    writer.varint(seats.size());
-    seats.forEach(
-        (member, seat) ->
-            seat.profile().encode(writer.fixed64(member).u8(STAGES.indexOf(seat.stage()))));
+    writer.varint(registrations.size());
+    registrations.forEach(
+        (member, registration) ->
+            registration
+                .profile()
+                .encode(writer.fixed64(member).u8(STAGES.indexOf(registration.stage()))));
     writer.varint(absentSinceMillis.size());
     absentSinceMillis.forEach((member, since) -> writer.fixed64(member).fixed64(since));
     writer.varint(steps.size());
@@ -168,7 +175,7 @@ public final class Roster {
       if (stage >= STAGES.size()) {
         throw new MalformedException("roster: unknown stage: " + stage);
       }
-      seats.put(member, new Seat(Profile.decode(reader), STAGES.get(stage)));
+      registrations.put(member, new MemberRegistration(Profile.decode(reader), STAGES.get(stage)));
     }
     for (int left = reader.count(2 * Long.BYTES); left > 0; left--) {
       absentSinceMillis.put(reader.fixed64(), reader.fixed64());

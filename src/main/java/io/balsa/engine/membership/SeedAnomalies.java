@@ -29,7 +29,7 @@ final class SeedAnomalies {
    *
    * @param runs of the processes that have answered, by URL
    */
-  void take(Map<String, PeerAnswer> answers, Map<String, Long> runs, long nowNanos) {
+  void recordRound(Map<String, PeerAnswer> answers, Map<String, Long> runs, long nowNanos) {
     absent.values().removeIf(absence -> nowNanos - absence.sinceNanos() > MEMORY_NANOS);
     sharedUrl = nowNanos - sharedNanos > MEMORY_NANOS ? "" : sharedUrl;
     returns = nowNanos - returnedNanos > MEMORY_NANOS ? 0 : returns;

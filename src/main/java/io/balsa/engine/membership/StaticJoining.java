@@ -25,13 +25,13 @@ final class StaticJoining implements Joining {
 
   private final JoinSettings settings;
   private final Set<Long> declined;
-  private final Survey survey;
+  private final ProbeTracker probes;
   private final List<String> urls;
 
   StaticJoining(JoinSettings settings, Set<Long> declined) {
     this.settings = settings;
     this.declined = Set.copyOf(declined);
-    this.survey = new Survey(settings);
+    this.probes = new ProbeTracker(settings);
     this.urls = urlsOf(settings);
   }
 
@@ -40,28 +40,28 @@ final class StaticJoining implements Joining {
   }
 
   @Override
-  public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
-    survey.take(answers, nowNanos);
+  public JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
+    probes.recordRound(answers, nowNanos);
     if (answers.isEmpty() && !urls.isEmpty()) {
-      return ask(0, "");
+      return probe(0, "");
     }
-    List<ClusterDescription> clusters = survey.answers(ClusterDescription.class);
-    return settings.isNew() ? found(clusters) : join(clusters);
+    List<ClusterDescription> clusters = probes.answers(ClusterDescription.class);
+    return settings.isNew() ? bootstrap(clusters) : join(clusters);
   }
 
-  private JoinStep found(List<ClusterDescription> clusters) {
+  private JoinStep bootstrap(List<ClusterDescription> clusters) {
     long id = settings.founder(settings.name()).orElseThrow().id();
     for (ClusterDescription cluster : clusters) {
       // A recovered cluster has another id, and has removed the members of the old one.
       if (cluster.clusterId() != settings.clusterId() && !cluster.removed().contains(id)) {
-        return beside(cluster);
+        return refuseSecondCluster(cluster);
       }
       if (cluster.member(id).isEmpty() || cluster.hasRun(id)) {
-        return emptied(id, cluster.member(id).isEmpty());
+        return refuseEmptiedDirectory(id, cluster.member(id).isEmpty());
       }
     }
     if (declined.contains(id) || declined.contains(settings.clusterId())) {
-      return survey.declinedEarlier(id);
+      return probes.declinedEarlier(id);
     }
     Identity identity = new Identity(settings.clusterId(), id, settings.name());
     return afterAllAnswers(new JoinStep.Admitted(identity, Optional.empty()));
@@ -69,7 +69,7 @@ final class StaticJoining implements Joining {
 
   private JoinStep join(List<ClusterDescription> clusters) {
     if (clusters.isEmpty()) {
-      return withoutCluster(survey, urls);
+      return withoutCluster(probes, urls);
     }
     for (ClusterDescription cluster : clusters) {
       long id = self(cluster).map(MemberInfo::id).orElse(0L);
@@ -78,10 +78,10 @@ final class StaticJoining implements Joining {
         continue;
       }
       if (clusters.stream().anyMatch(each -> each.hasRun(id))) {
-        return emptied(id, false);
+        return refuseEmptiedDirectory(id, false);
       }
       if (declined.contains(id)) {
-        return survey.declinedEarlier(id);
+        return probes.declinedEarlier(id);
       }
       Identity identity = new Identity(cluster.clusterId(), id, settings.name());
       JoinStep admitted = new JoinStep.Admitted(identity, Optional.of(cluster));
@@ -95,29 +95,29 @@ final class StaticJoining implements Joining {
   }
 
   /** Waits for any member of the cluster, for some time. */
-  static JoinStep withoutCluster(Survey survey, List<String> urls) {
+  static JoinStep withoutCluster(ProbeTracker probes, List<String> urls) {
     if (urls.isEmpty()) {
       return new JoinStep.Refused("a member that joins needs the peer URL of another member");
     }
-    if (survey.elapsedNanos() >= JOIN_NANOS_MAX) {
+    if (probes.elapsedNanos() >= JOIN_NANOS_MAX) {
       return new JoinStep.Refused("no member of the cluster responds at " + urls);
     }
     String line = "waiting for a member of the cluster to respond urls=" + urls;
-    return survey.ask(PAUSE_MILLIS, Survey.DESCRIBE, urls, JoinGrants.Callee.NOBODY, line);
+    return probes.probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, urls, JoinGrants.Callee.NOBODY, line);
   }
 
   /** Takes the step only if no peer is left that might know better. */
   private JoinStep afterAllAnswers(JoinStep step) {
     JoinStep next = step;
     for (Map.Entry<String, List<String>> peer : settings.listedPeers().entrySet()) {
-      PeerAnswer.None doubt = survey.doubt(peer.getValue()).orElse(null);
+      PeerAnswer.None doubt = probes.doubt(peer.getValue()).orElse(null);
       if (doubt == null) {
         continue;
       }
       boolean isRunning = doubt.cause() == Cause.SLOW || doubt.cause() == Cause.UNTRUSTED;
       boolean staysUntrusted =
-          doubt.cause() == Cause.UNTRUSTED && peer.getValue().stream().allMatch(survey::isRepeated);
-      if (staysUntrusted || survey.elapsedNanos() >= SLOW_NANOS_MAX) {
+          doubt.cause() == Cause.UNTRUSTED && peer.getValue().stream().allMatch(probes::isRepeated);
+      if (staysUntrusted || probes.elapsedNanos() >= SLOW_NANOS_MAX) {
         return new JoinStep.Refused(
             Text.format(
                 "data directory %s is empty, and %s, which may have the cluster's data, cannot be asked: repair or stop that process (%s)",
@@ -125,16 +125,17 @@ final class StaticJoining implements Joining {
       }
       if (isRunning) {
         String line = "waiting for founder=%s, which may have data reason=\"%s\"";
-        next = ask(QUICK_PAUSE_MILLIS, Text.format(line, peer.getKey(), doubt.detail()));
+        next = probe(QUICK_PAUSE_MILLIS, Text.format(line, peer.getKey(), doubt.detail()));
       } else if (next.equals(step)) {
-        next = ask(QUICK_PAUSE_MILLIS, "");
+        next = probe(QUICK_PAUSE_MILLIS, "");
       }
     }
     return next;
   }
 
-  private JoinStep ask(long pauseMillis, String waitingFor) {
-    return survey.ask(pauseMillis, Survey.DESCRIBE, urls, JoinGrants.Callee.NOBODY, waitingFor);
+  private JoinStep probe(long pauseMillis, String waitingFor) {
+    return probes.probe(
+        pauseMillis, ProbeTracker.DESCRIBE, urls, JoinGrants.Callee.NOBODY, waitingFor);
   }
 
   private Optional<MemberInfo> self(ClusterDescription cluster) {
@@ -148,7 +149,7 @@ final class StaticJoining implements Joining {
                     .findFirst());
   }
 
-  private JoinStep beside(ClusterDescription cluster) {
+  private JoinStep refuseSecondCluster(ClusterDescription cluster) {
     String peer =
         cluster
             .member(cluster.memberId())
@@ -174,7 +175,7 @@ final class StaticJoining implements Joining {
         ClusterDescription.hasHistory(cluster.members()) ? settings.clusterId() : 0);
   }
 
-  private JoinStep emptied(long id, boolean removed) {
+  private JoinStep refuseEmptiedDirectory(long id, boolean removed) {
     return new JoinStep.Refused(
         Text.format(
             "data directory %s is empty, but member %s (%x) %s, and start it with initial-cluster-state=existing",

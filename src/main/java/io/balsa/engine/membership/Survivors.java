@@ -4,8 +4,8 @@ import io.balsa.data.Names;
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.raft.message.EntryId;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnswer> answers) {
   /** For a member that was admitted, but has got no data. */
-  static final String WAY_BACK =
+  static final String UNDO_JOIN_ADVICE =
       "stop this instance, and move the folder member out of its data directory; if the data"
           + " directory has a folder member.replaced, that folder may be the last copy: rename it"
           + " to member";
@@ -55,29 +55,30 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
   }
 
   /** The one of these orders that may be carried out now. */
-  Optional<RecoveryOrder> choose(List<RecoveryOrder> orders) {
+  Optional<RecoveryRequest> choose(List<RecoveryRequest> requests) {
     if (obstacle().isPresent()) {
       return Optional.empty();
     }
     ClusterDescription best = Collections.max(members, BY_LOG);
     return members.stream()
-        .filter(member -> BY_LOG.compare(member, best) == 0 && orders.contains(orderFor(member)))
+        .filter(
+            member -> BY_LOG.compare(member, best) == 0 && requests.contains(requestFor(member)))
         .max(BEST_LAST)
-        .map(Survivors::orderFor);
+        .map(Survivors::requestFor);
   }
 
   /**
    * Says what an operator can do.
    *
-   * @param orders the values of {@code recover} that are already set
+   * @param requests the values of {@code recover} that are already set
    * @param backups the contents of {@code backup-dir}; empty until it has responded
    */
-  String advice(List<RecoveryOrder> orders, Optional<Archive> backups, long clockMillis) {
+  String advice(List<RecoveryRequest> requests, Optional<BackupListing> backups, long clockMillis) {
     Optional<String> obstacle = obstacle();
     if (obstacle.isPresent()) {
       return obstacle.get();
     }
-    Optional<RecoveryOrder> chosen = choose(orders);
+    Optional<RecoveryRequest> chosen = choose(requests);
     if (chosen.isPresent()) {
       return Text.format("member %x is about to recover the cluster", chosen.get().survivor());
     }
@@ -85,10 +86,11 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
     if (best.pulse().last().equals(EntryId.ZERO)) {
       return Text.format(
           "%s; no reachable instance has any of their data. If they are lost for good, on %s: %s",
-          START_VOTERS, name(best), WAY_BACK);
+          START_VOTERS, name(best), UNDO_JOIN_ADVICE);
     }
-    Optional<Archive.Saved> newer =
-        backups.flatMap(archive -> archive.newerThan(best.shownId(), best.pulse().last().index()));
+    Optional<BackupListing.ListedBackup> newer =
+        backups.flatMap(
+            backupListing -> backupListing.newerThan(best.shownId(), best.pulse().last().index()));
     if (newer.isPresent()) {
       // The alternative is not spelt recover=VALUE, because scripts search the log for that form.
       return Text.format(
@@ -98,16 +100,16 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
           name(best),
           best.pulse().last().index(),
           newer.get().path(),
-          RestoreOrder.tomorrow(clockMillis),
-          orderFor(best));
+          RestoreRequest.tomorrow(clockMillis),
+          requestFor(best));
     }
-    String unread = backups.map(Archive::failure).orElse("backup-dir has not responded yet");
+    String unread = backups.map(BackupListing::failure).orElse("backup-dir has not responded yet");
     return Text.format(
         "%s; if they are lost for good, give all instances recover=%s, which continues with the data of %s, and can lose the last acknowledged writes%s%s",
         startVoters(best),
-        orderFor(best),
+        requestFor(best),
         name(best),
-        orders.stream().anyMatch(order -> order.clusterId() == clusterId)
+        requests.stream().anyMatch(request -> request.clusterId() == clusterId)
             ? "; the recover setting does not match the most up-to-date log among the reachable"
                 + " members"
             : "",
@@ -183,7 +185,7 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
 
   private boolean mayWin(ClusterDescription member, List<Long> voters, int unknown) {
     long votes = voters.stream().filter(voter -> mayVoteFor(member, voter)).count();
-    return !voters.isEmpty() && votes + unknown >= Health.quorum(voters.size());
+    return !voters.isEmpty() && votes + unknown >= ReplicationHealth.quorum(voters.size());
   }
 
   private boolean mayVoteFor(ClusterDescription member, long voter) {
@@ -211,8 +213,8 @@ record Survivors(long clusterId, List<ClusterDescription> members, List<PeerAnsw
     return isAnyOld ? ClusterVersion.MANAGED : ClusterVersion.LATEST;
   }
 
-  static RecoveryOrder orderFor(ClusterDescription member) {
-    return new RecoveryOrder(member.clusterId(), member.memberId(), member.pulse().last());
+  static RecoveryRequest requestFor(ClusterDescription member) {
+    return new RecoveryRequest(member.clusterId(), member.memberId(), member.pulse().last());
   }
 
   private String name(ClusterDescription member) {

@@ -64,15 +64,15 @@ public final class TlsTransition {
   }
 
   private final long self;
-  private final boolean hearsPlainText;
-  private Map<Long, Long> heardNanos = Map.of(); // Or when the member was first listed.
+  private final boolean acceptsPlainText;
+  private Map<Long, Long> connectedNanos = Map.of(); // Or when the member was first listed.
   private boolean isClear;
   private long clearSinceNanos;
 
   /** For a member that is not sealed yet. */
   public TlsTransition(long self, Stage stage) {
     this.self = self;
-    this.hearsPlainText = stage == Stage.MIXED;
+    this.acceptsPlainText = stage == Stage.MIXED;
   }
 
   /**
@@ -80,24 +80,24 @@ public final class TlsTransition {
    *
    * @param callers by member ID, including those that the log does not list yet
    */
-  public Progress look(PeerInput.Members members, Map<Long, Caller> callers, long nowNanos) {
+  public Progress check(PeerInput.Members members, Map<Long, Caller> callers, long nowNanos) {
     List<String> missing = new ArrayList<>();
-    Map<Long, Long> heard = new TreeMap<>();
+    Map<Long, Long> connected = new TreeMap<>();
     for (MemberInfo member : members.members()) {
       long id = member.id();
-      boolean isHeard = id == self || callers.containsKey(id);
-      heard.put(id, isHeard ? nowNanos : heardNanos.getOrDefault(id, nowNanos));
-      if (!isHeard && !isExcused(members, id, nowNanos - heard.get(id))) {
+      boolean isConnected = id == self || callers.containsKey(id);
+      connected.put(id, isConnected ? nowNanos : connectedNanos.getOrDefault(id, nowNanos));
+      if (!isConnected && !isExcused(members, id, nowNanos - connected.get(id))) {
         missing.add(member.name().isEmpty() ? Long.toHexString(id) : member.name());
       }
     }
-    heardNanos = heard;
+    connectedNanos = connected;
     callers.values().stream()
         .filter(caller -> !caller.hasSecret())
         .forEach(caller -> missing.add(caller.name()));
     missing.sort(null);
     boolean wasClear = isClear;
-    isClear = missing.isEmpty() && heard.containsKey(self);
+    isClear = missing.isEmpty() && connected.containsKey(self);
     if (!wasClear) {
       clearSinceNanos = nowNanos;
     }
@@ -106,7 +106,7 @@ public final class TlsTransition {
 
   /** To a member that refuses plain text, a learner without the secret only seems silent. */
   private boolean isExcused(PeerInput.Members members, long id, long silentNanos) {
-    return hearsPlainText
+    return acceptsPlainText
         && members.learners().contains(id)
         && (members.absent().contains(id) || silentNanos >= LEARNER_SILENCE_NANOS);
   }

@@ -11,23 +11,23 @@
  * <tr><td>in managed mode: which backup to restore</td><td>each empty process; then all of them</td>
  * <td>{@link io.balsa.engine.membership.BackupSelection}, {@link io.balsa.engine.membership.RestoreChoice}</td></tr>
  * <tr><td>add a process that asks; which process gets an id</td><td>any member</td>
- * <td>{@link io.balsa.engine.membership.Reception}, {@link io.balsa.engine.membership.JoinGrants}
+ * <td>{@link io.balsa.engine.membership.JoinHandler}, {@link io.balsa.engine.membership.JoinGrants}
  * </td></tr>
  * <tr><td>hear a process, or disqualify it</td><td>each of its peers</td>
  * <td>{@link io.balsa.engine.membership.PeerGate}</td></tr>
  * <tr><td>propose a change</td><td>the member that was asked; a learner for itself</td>
- * <td>{@link io.balsa.engine.membership.Changes}, {@link io.balsa.engine.membership.Promotion}
+ * <td>{@link io.balsa.engine.membership.ChangePlanner}, {@link io.balsa.engine.membership.Promotion}
  * </td></tr>
  * <tr><td>in managed mode: swap, promote, dismiss or forget</td><td>the leader</td>
- * <td>{@link io.balsa.engine.membership.Steward}, by the {@link io.balsa.engine.membership.Roster}
+ * <td>{@link io.balsa.engine.membership.MembershipController}, by the {@link io.balsa.engine.membership.Roster}
  * </td></tr>
  * <tr><td>in managed mode: find the cluster again, or recover it</td>
  * <td>a member without a leader</td>
- * <td>{@link io.balsa.engine.membership.Lookout}</td></tr>
+ * <td>{@link io.balsa.engine.membership.PeerProber}</td></tr>
  * <tr><td>in managed mode: follow a restored or recovered cluster, or wait</td>
  * <td>a member that returns, or has no leader</td>
- * <td>{@link io.balsa.engine.membership.Successor}</td></tr>
- * <tr><td>let it into the log, by the members' {@link io.balsa.engine.membership.Health}</td>
+ * <td>{@link io.balsa.engine.membership.SuccessorCluster}</td></tr>
+ * <tr><td>let it into the log, by the members' {@link io.balsa.engine.membership.ReplicationHealth}</td>
  * <td>the leader</td><td>{@link io.balsa.engine.membership.ChangeGuard}</td></tr>
  * <tr><td>let it take effect</td><td>every member, when it applies the entry</td>
  * <td>{@link io.balsa.engine.membership.Membership}</td></tr>

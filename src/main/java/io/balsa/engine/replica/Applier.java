@@ -8,7 +8,7 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.RosterEntry;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.membership.Membership;
-import io.balsa.engine.replica.machine.MachineDesk;
+import io.balsa.engine.replica.machine.MachineHandler;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
@@ -59,7 +59,7 @@ final class Applier implements StateMachine.Listener {
   private final Tokens tokens;
   private final StateReader reader;
   private final AnswerQueue unanswered;
-  private final MachineDesk machines;
+  private final MachineHandler machines;
   private final Notices notices;
 
   /** Takes the notices of members as they are applied. */

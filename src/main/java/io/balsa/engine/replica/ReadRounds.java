@@ -33,12 +33,12 @@ final class ReadRounds implements ReplicaPart {
     this.reads = new Reads<>(firstContext);
   }
 
-  void add(ClientRequest asked) {
+  void add(ClientRequest clientRequest) {
     if (reads.size() >= state.options().readsMax) {
       String detail = Text.format("%d reads are waiting, which is the limit", reads.size());
-      answers.refuse(asked, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
+      answers.refuse(clientRequest, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else {
-      reads.add(asked);
+      reads.add(clientRequest);
     }
   }
 

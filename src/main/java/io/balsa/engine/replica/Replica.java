@@ -12,7 +12,7 @@ import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.cluster.ClusterDuties;
-import io.balsa.engine.replica.cluster.ManagedDuties;
+import io.balsa.engine.replica.cluster.ManagedMembershipDriver;
 import io.balsa.engine.replica.cluster.Publication;
 import io.balsa.engine.replica.cluster.SelfPromotion;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -59,7 +59,7 @@ public final class Replica {
   private final Publication publication;
   private final SelfPromotion promotion;
 
-  private final ManagedDuties managed;
+  private final ManagedMembershipDriver managed;
   private final long usualTickNanos;
   private boolean diverged;
   private boolean sweeping;
@@ -93,10 +93,10 @@ public final class Replica {
             state, cluster, recovery, firstNumber, random, this::installed, this::isApplying);
     this.requests = new RequestHandler(parts);
     this.applier = new Applier(parts, this::noticed);
-    this.managed = new ManagedDuties(state, this::proposeOwn);
+    this.managed = new ManagedMembershipDriver(state, this::proposeOwn);
     this.usualTickNanos =
         TimeUnit.MILLISECONDS.toNanos(options.electionMillis) / USUAL_ELECTION_TICKS;
-    managed.tellPulse();
+    managed.publishPulse();
     followVerdict();
   }
 
@@ -173,7 +173,7 @@ public final class Replica {
    * count as time without a leader, or as time for which a watcher has read nothing.
    */
   private void wake() {
-    if (state.nextTick().hasRested(usualTickNanos, state.nowNanos())) {
+    if (state.nextTick().wasIdleLongerThan(usualTickNanos, state.nowNanos())) {
       tick();
     }
     state.nextTick().soon();

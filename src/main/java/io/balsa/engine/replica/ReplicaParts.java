@@ -7,7 +7,7 @@ import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.cluster.LeaderContact;
 import io.balsa.engine.replica.lock.LockWaits;
-import io.balsa.engine.replica.machine.MachineDesk;
+import io.balsa.engine.replica.machine.MachineHandler;
 import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -55,12 +55,12 @@ final class ReplicaParts implements ReplicaPart {
   final StateReader reader;
   final Tokens tokens;
   final Admission admission;
-  final MachineDesk machines;
+  final MachineHandler machines;
   final StateFiles files;
   final Hashes hashes;
   final Backups backups;
-  final ReadDesk reads;
-  final TransferDesk transfers;
+  final ReadHandler reads;
+  final LeaderTransferHandler transfers;
   final StatusReport status;
 
   private final ReplicaPart[] all; // An array: each turn walks it, and must not allocate.
@@ -100,22 +100,22 @@ final class ReplicaParts implements ReplicaPart {
     this.tokens = new Tokens(state);
     this.admission = new Admission(state, cluster, quota, index, proposals, keptBytes, random);
     this.machines =
-        new MachineDesk(
+        new MachineHandler(
             state, answers, slow, admission, index, reader, proposals, random, this::serves);
     this.files = new StateFiles(state, values, installed);
     this.hashes = new Hashes(answers);
     this.backups = new Backups(state, index, firstNumber);
-    this.reads = new ReadDesk(state, answers, slow, reader, unanswered, backups, checks);
-    this.transfers = new TransferDesk(state, answers, reader);
+    this.reads = new ReadHandler(state, answers, slow, reader, unanswered, backups, checks);
+    this.transfers = new LeaderTransferHandler(state, answers, reader);
     this.status =
         new StatusReport(
             state, proposals, answers, memory, backups, watches, lockWaits, machines, quota, index,
             checks, history, values);
-    this.all = inOrder(isApplying);
+    this.all = inNotificationOrder(isApplying);
   }
 
   /** The parts in the order in which they learn of an event. */
-  private ReplicaPart[] inOrder(BooleanSupplier isApplying) {
+  private ReplicaPart[] inNotificationOrder(BooleanSupplier isApplying) {
     return new ReplicaPart[] {
       checks,
       duties,

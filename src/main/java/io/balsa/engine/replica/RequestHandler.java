@@ -3,7 +3,7 @@ package io.balsa.engine.replica;
 import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.cluster.HashChecks;
-import io.balsa.engine.replica.machine.MachineDesk;
+import io.balsa.engine.replica.machine.MachineHandler;
 import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Client;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -27,7 +27,7 @@ import java.util.Optional;
 
 /**
  * Takes client requests: identifies the user, waits for a read index where the {@link
- * RequestPolicy} demands one, and passes the request on to its {@link Routes route}.
+ * RequestPolicy} demands one, and passes the request on to its {@link RequestRouter route}.
  */
 final class RequestHandler {
   static final String STOPPING = "the member is stopping";
@@ -41,9 +41,9 @@ final class RequestHandler {
   private final Tokens tokens;
   private final WatchDesk watches;
   private final ReadRounds rounds;
-  private final ReadDesk reads;
-  private final MachineDesk machines;
-  private final Routes routes;
+  private final ReadHandler reads;
+  private final MachineHandler machines;
+  private final RequestRouter requestRouter;
 
   RequestHandler(ReplicaParts parts) {
     this.state = parts.state;
@@ -54,7 +54,7 @@ final class RequestHandler {
     this.rounds = parts.rounds;
     this.reads = parts.reads;
     this.machines = parts.machines;
-    this.routes = new Routes(parts);
+    this.requestRouter = new RequestRouter(parts);
   }
 
   /** Takes a call; refuses it if the member is stopping. */
@@ -172,8 +172,9 @@ final class RequestHandler {
       case READ ->
           !(asked.request() instanceof Request.WatchOpen watch) || watches.needsReadIndex(watch);
       // If it would be refused: the permission or the machine may have been committed meanwhile.
-      case WRITE -> policy.check(state.auth(), asked.by()) != null || machines.findsNone(asked);
-      case ROOT_WRITE -> state.auth().isEnabled() || machines.findsNone(asked);
+      case WRITE ->
+          policy.check(state.auth(), asked.by()) != null || machines.targetsUnknownMachine(asked);
+      case ROOT_WRITE -> state.auth().isEnabled() || machines.targetsUnknownMachine(asked);
       case MEMBER_WRITE -> true;
     };
   }
@@ -210,7 +211,7 @@ final class RequestHandler {
   }
 
   private void route(ClientRequest asked) {
-    Reply reply = asked.request().deliverTo(routes, asked);
+    Reply reply = asked.request().deliverTo(requestRouter, asked);
     if (reply != null) {
       answers.answer(asked.caller(), reply);
     }

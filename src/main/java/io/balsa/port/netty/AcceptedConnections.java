@@ -34,7 +34,8 @@ final class AcceptedConnections {
     return new PortServer(
         internal,
         new OrderlyServer(
-            new Bootstraps(internal, server -> acceptor.configure((ServerBootstrap) server)),
+            new BootstrapInterceptor(
+                internal, server -> acceptor.configure((ServerBootstrap) server)),
             options,
             acceptor.listening,
             () -> acceptor.listening.forEach(port -> port.config().setAutoRead(true))));
@@ -52,8 +53,8 @@ final class AcceptedConnections {
     EventLoop loop = internal.getOrCreateContext().nettyEventLoop();
     Acceptor acceptor = new Acceptor(accept, HeapSockets.appliesTo(vertx));
     ServerBootstrap[] built = new ServerBootstrap[1];
-    Bootstraps bootstraps =
-        new Bootstraps(
+    BootstrapInterceptor bootstrapInterceptor =
+        new BootstrapInterceptor(
             internal,
             server -> {
               built[0] = (ServerBootstrap) server;
@@ -63,18 +64,22 @@ final class AcceptedConnections {
     Runnable offer =
         () -> {
           ServerBootstrapConfig config = built[0].config();
-          SecretClients.Taker taker =
-              new SecretClients.Taker(
+          SecretClients.TargetServer targetServer =
+              new SecretClients.TargetServer(
                   loop,
                   new PacedTasks(loop),
                   config.childOptions(),
                   acceptor::admit,
                   config.childHandler());
-          clients.add(taker);
-          acceptor.listening.get(0).closeFuture().addListener(closed -> clients.remove(taker));
+          clients.add(targetServer);
+          acceptor
+              .listening
+              .get(0)
+              .closeFuture()
+              .addListener(closed -> clients.remove(targetServer));
         };
     return new PortServer(
-        internal, new OrderlyServer(bootstraps, options, acceptor.listening, offer));
+        internal, new OrderlyServer(bootstrapInterceptor, options, acceptor.listening, offer));
   }
 
   /** Runs before the handler of Netty that assigns a new connection to an event loop. */

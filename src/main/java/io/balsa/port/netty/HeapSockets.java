@@ -53,7 +53,7 @@ public final class HeapSockets {
   public static HttpClientBuilder clientBuilder(Vertx vertx) {
     return appliesTo(vertx)
         ? new HttpClientBuilderInternal(
-            new Bootstraps(
+            new BootstrapInterceptor(
                 (VertxInternal) vertx, client -> client.option(ChannelOption.ALLOCATOR, HEAP)))
         : vertx.httpClientBuilder();
   }

@@ -32,8 +32,8 @@ public final class SecretClients {
   private static final int HANDSHAKES_WAITING_MAX = 16;
   private static final AttributeKey<Boolean> PROVED = AttributeKey.valueOf("balsa.secret");
 
-  private final List<Taker> takers = new CopyOnWriteArrayList<>();
-  private final AtomicInteger turn = new AtomicInteger();
+  private final List<TargetServer> targets = new CopyOnWriteArrayList<>();
+  private final AtomicInteger nextIndex = new AtomicInteger();
 
   /**
    * A server without a port, on one event loop.
@@ -42,7 +42,7 @@ public final class SecretClients {
    * @param accept whether a connection may stay
    * @param initializer gives a connection to Vert.x
    */
-  record Taker(
+  record TargetServer(
       EventLoop loop,
       PacedTasks handshakes,
       Map<ChannelOption<?>, Object> options,
@@ -59,12 +59,12 @@ public final class SecretClients {
     channel.attr(PROVED).set(true);
   }
 
-  void add(Taker taker) {
-    takers.add(taker);
+  void add(TargetServer target) {
+    targets.add(target);
   }
 
-  void remove(Taker taker) {
-    takers.remove(taker);
+  void remove(TargetServer target) {
+    targets.remove(target);
   }
 
   /**
@@ -74,13 +74,13 @@ public final class SecretClients {
    * @param secure adds the {@link SslHandler} to the new pipeline
    */
   void take(Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
-    List<Taker> now = List.copyOf(takers);
+    List<TargetServer> now = List.copyOf(targets);
     if (now.isEmpty()) {
       hello.release();
       channel.close();
       return;
     }
-    Taker taker = now.get(Math.floorMod(turn.getAndIncrement(), now.size()));
+    TargetServer target = now.get(Math.floorMod(nextIndex.getAndIncrement(), now.size()));
     channel.config().setAutoRead(false);
     while (channel.pipeline().last() != null) {
       channel.pipeline().removeLast();
@@ -89,13 +89,13 @@ public final class SecretClients {
         .deregister()
         .addListener(
             left ->
-                taker
+                target
                     .loop()
                     .register(channel)
                     .addListener(
                         arrived -> {
-                          if (arrived.isSuccess() && takers.contains(taker)) {
-                            serve(taker, channel, hello, secure);
+                          if (arrived.isSuccess() && targets.contains(target)) {
+                            serve(target, channel, hello, secure);
                           } else {
                             hello.release();
                             channel.close();
@@ -104,27 +104,27 @@ public final class SecretClients {
   }
 
   private void serve(
-      Taker taker, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
-    channel.config().setOptions(taker.options());
+      TargetServer target, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
+    channel.config().setOptions(target.options());
     if (!channel.isActive()
-        || taker.handshakes().size() >= HANDSHAKES_WAITING_MAX
-        || !taker.accept().test(channel)) {
+        || target.handshakes().size() >= HANDSHAKES_WAITING_MAX
+        || !target.accept().test(channel)) {
       hello.release();
       channel.close();
       return;
     }
-    taker.handshakes().add(() -> shakeHands(taker, channel, hello, secure));
+    target.handshakes().add(() -> startHandshake(target, channel, hello, secure));
   }
 
-  private void shakeHands(
-      Taker taker, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
-    if (!channel.isActive() || !takers.contains(taker)) {
+  private void startHandshake(
+      TargetServer target, Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {
+    if (!channel.isActive() || !targets.contains(target)) {
       hello.release();
       channel.close();
       return;
     }
     secure.accept(channel.pipeline());
-    channel.pipeline().addLast(taker.initializer());
+    channel.pipeline().addLast(target.initializer());
     channel.pipeline().fireChannelRead(hello).fireChannelReadComplete();
     channel.config().setAutoRead(true);
   }

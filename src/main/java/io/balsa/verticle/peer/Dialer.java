@@ -239,7 +239,7 @@ final class Dialer {
     SSLSession session = connection.sslSession();
     if (session == null && guard != null) {
       Http2Channel channel = Http2Channel.ofDialled(connection);
-      guard.holdPlainText(channel::abort, channel.closed());
+      guard.trackPlainText(channel::abort, channel.closed());
     }
     boolean isVouchedFor = session == null && guard == null && areUrlsOfMembers;
     Optional<String> stranger =
@@ -254,14 +254,14 @@ final class Dialer {
   /** Adds to the headers of a call what the callee should know of this member. */
   void introduce(MultiMap headers) {
     if (guard != null) {
-      guard.tell(headers);
+      guard.addSealHeader(headers);
     }
   }
 
   /** Takes the same from the headers of an answer. */
   void answered(HttpClientConnection connection, MultiMap headers) {
     if (guard != null) {
-      guard.hear(connection.sslSession(), headers);
+      guard.readSealHeader(connection.sslSession(), headers);
     }
   }
 

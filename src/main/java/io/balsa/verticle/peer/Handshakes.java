@@ -1,10 +1,10 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.PeerInput;
+import io.balsa.engine.membership.DirectoryHistory;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.PeerGate.Rival;
 import io.balsa.engine.membership.PeerGate.Ruling;
-import io.balsa.engine.membership.Provenance;
 import io.balsa.net.ForeignText;
 import io.balsa.wire.Frame;
 import io.balsa.wire.Wire;
@@ -40,14 +40,14 @@ final class Handshakes {
         member,
         options.peerUrls(),
         true,
-        gate.provenance(),
+        gate.directoryHistory(),
         listenAddress);
   }
 
   void members(PeerInput.Members members) {
-    Provenance before = gate.provenance();
+    DirectoryHistory before = gate.directoryHistory();
     gate.members(members);
-    announceIfNot(before);
+    announceIfChanged(before);
   }
 
   /**
@@ -64,7 +64,7 @@ final class Handshakes {
 
   /** Whether a caller is judged even if its hello does not match. */
   boolean isOutsider(Frame.Hello caller) {
-    return caller.version() == Wire.VERSION && gate.isOutsider(caller.greeting());
+    return caller.version() == Wire.VERSION && gate.isOutsider(caller.peerIdentity());
   }
 
   /**
@@ -73,31 +73,33 @@ final class Handshakes {
    * @param open the member's message stream; null for none
    * @return complete at once unless that stream is of another process
    */
-  Future<Ruling> called(Frame.Hello caller, InboundStream open) {
-    boolean hasRival = open != null && open.peer().provenance().isOtherRunThan(caller.provenance());
-    Ruling ruling = called(caller, hasRival ? Rival.UNASKED : Rival.NONE);
+  Future<Ruling> checkCaller(Frame.Hello caller, InboundStream open) {
+    boolean hasRival =
+        open != null && open.peer().directoryHistory().isOtherRunThan(caller.directoryHistory());
+    Ruling ruling = checkCaller(caller, hasRival ? Rival.UNASKED : Rival.NONE);
     return ruling.verdict() == PeerGate.Verdict.ASK_RIVAL
         ? open.answers(PeerGate.RIVAL_MILLIS)
-            .map(answers -> called(caller, answers ? Rival.ANSWERS : Rival.NONE))
+            .map(answers -> checkCaller(caller, answers ? Rival.ANSWERS : Rival.NONE))
         : Future.succeededFuture(ruling);
   }
 
-  private Ruling called(Frame.Hello caller, Rival rival) {
-    Provenance before = gate.provenance();
-    Ruling ruling = gate.called(caller.greeting(), rival, System.nanoTime());
-    announceIfNot(before);
+  private Ruling checkCaller(Frame.Hello caller, Rival rival) {
+    DirectoryHistory before = gate.directoryHistory();
+    Ruling ruling = gate.checkCaller(caller.peerIdentity(), rival, System.nanoTime());
+    announceIfChanged(before);
     return ruling;
   }
 
-  private void announceIfNot(Provenance before) {
-    if (!gate.provenance().equals(before)) {
+  private void announceIfChanged(DirectoryHistory before) {
+    if (!gate.directoryHistory().equals(before)) {
       changed.run();
     }
   }
 
   /** Whether a process that answers this member's call belongs to the same history. */
-  boolean answered(Frame.Hello callee) {
-    return callee.version() != Wire.VERSION || gate.answered(callee.greeting(), System.nanoTime());
+  boolean checkCallee(Frame.Hello callee) {
+    return callee.version() != Wire.VERSION
+        || gate.checkCallee(callee.peerIdentity(), System.nanoTime());
   }
 
   /** A peer has refused this member for good. */

@@ -222,7 +222,7 @@ final class InboundStream {
       return;
     }
     handshakes
-        .called(hello, messageStreams.apply(hello.from()))
+        .checkCaller(hello, messageStreams.apply(hello.from()))
         .onSuccess(ruling -> judged(hello, ruling));
   }
 
@@ -245,7 +245,7 @@ final class InboundStream {
     if (hello.from() != peer.from() || hello.version() != peer.version()) {
       throw new MalformedException("message stream: a second hello of another member");
     }
-    PeerGate.Ruling ruling = handshakes.called(hello, null).result();
+    PeerGate.Ruling ruling = handshakes.checkCaller(hello, null).result();
     if (ruling.verdict() != Verdict.HEARD) {
       refuse(ruling);
     }

@@ -1,7 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
-import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.membership.DirectoryHistory;
 import io.balsa.net.ForeignText;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.peer.OutboundStream.Cause;
@@ -267,7 +267,7 @@ final class MessageLink implements OutboundStream.Listener {
       boolean hasTraces =
           traces != null && batchBytes + Frame.Batch.TRACES_BYTES_MAX <= options.messageBytesMax();
       Frame.Batch typed = new Frame.Batch(batch, hasTraces ? traces.of(batch) : List.of());
-      Frame.Batch readable = DisguisedSignals.to(stream.peer(), typed);
+      Frame.Batch readable = LegacySignals.to(stream.peer(), typed);
       if (readable.messages().isEmpty()) {
         continue;
       }
@@ -286,7 +286,8 @@ final class MessageLink implements OutboundStream.Listener {
    * @param address its IP address, which name servers and caches may not have yet
    */
   void wake(Frame.Hello caller, String address) {
-    if (counters.connected && !stream.peer().provenance().isOtherRunThan(caller.provenance())) {
+    if (counters.connected
+        && !stream.peer().directoryHistory().isOtherRunThan(caller.directoryHistory())) {
       return;
     }
     boolean hasMoved =
@@ -308,7 +309,7 @@ final class MessageLink implements OutboundStream.Listener {
   void announce() {
     if (stream == null
         || !stream.isOpen()
-        || stream.peer().provenance().equals(Provenance.UNKNOWN)) {
+        || stream.peer().directoryHistory().equals(DirectoryHistory.UNKNOWN)) {
       return;
     }
     Frame.Hello now = handshakes.helloTo(member);
@@ -356,7 +357,7 @@ final class MessageLink implements OutboundStream.Listener {
   @Override
   public boolean accepts(Frame.Hello callee) {
     isAddressReused = handshakes.isAddressReused(callee, member);
-    return handshakes.answered(callee);
+    return handshakes.checkCallee(callee);
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * minute instead. Written by the thread of the transport, read by any.
  */
 final class PeerClocks {
-  private static final long ASK_MILLIS = 60_000;
+  private static final long POLL_MILLIS = 60_000;
 
   /**
    * @param lastMillis by how much the newest ping was ahead
@@ -26,7 +26,7 @@ final class PeerClocks {
   private final LongSupplier clockMillis;
   private final LongFunction<Future<Buffer>> status;
   private final Map<Long, Reading> readings = new ConcurrentHashMap<>();
-  private final Map<Long, Long> askedMillis = new ConcurrentHashMap<>();
+  private final Map<Long, Long> polledMillis = new ConcurrentHashMap<>();
 
   /**
    * @param status asks a member for its status document
@@ -45,7 +45,7 @@ final class PeerClocks {
   void pinged(long member, Buffer payload) {
     long sentMillis = payload.getLong(0);
     if (sentMillis == 0) {
-      askIfDue(member);
+      pollIfDue(member);
       return;
     }
     long ahead = sentMillis - clockMillis.getAsLong();
@@ -55,20 +55,20 @@ final class PeerClocks {
         member, new Reading(ahead, Math.max(ahead, before == null ? 0 : before.lastMillis())));
   }
 
-  private void askIfDue(long member) {
+  private void pollIfDue(long member) {
     long now = clockMillis.getAsLong();
-    Long last = askedMillis.get(member);
-    if (last != null && Math.abs(now - last) < ASK_MILLIS) {
+    Long last = polledMillis.get(member);
+    if (last != null && Math.abs(now - last) < POLL_MILLIS) {
       return;
     }
-    askedMillis.put(member, now);
+    polledMillis.put(member, now);
     status
         .apply(member)
         .map(document -> new JsonObject(document).getLong("clockMillis", 0L))
         .onComplete(
-            told -> {
-              if (told.succeeded() && told.result() > 0) {
-                long ahead = told.result() - clockMillis.getAsLong();
+            reported -> {
+              if (reported.succeeded() && reported.result() > 0) {
+                long ahead = reported.result() - clockMillis.getAsLong();
                 readings.put(member, new Reading(ahead, ahead));
               } else { // It is down, or of a release that does not tell its clock.
                 readings.remove(member);
@@ -85,6 +85,6 @@ final class PeerClocks {
   /** Forgets all other members. */
   void retain(Set<Long> members) {
     readings.keySet().retainAll(members);
-    askedMillis.keySet().retainAll(members);
+    polledMillis.keySet().retainAll(members);
   }
 }

@@ -38,7 +38,7 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
     } else if (question instanceof PeerQuestion.Enroll enroll) {
       asked = enroll(peerUrl, enroll);
     } else {
-      asked = describe(peerUrl, Descriptions::decodeAnswer);
+      asked = describe(peerUrl, ClusterDescriptionCodec::decodeAnswer);
     }
     return asked
         .map(PeerAnswer.class::cast)
@@ -51,7 +51,7 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
 
   /** The members of the cluster of the member at {@code peerUrl}. */
   public Future<ClusterDescription> describe(String peerUrl) {
-    return describe(peerUrl, Descriptions::decode);
+    return describe(peerUrl, ClusterDescriptionCodec::decode);
   }
 
   private <T> Future<T> describe(String peerUrl, PeerCall.Reader<DescribeResponse, T> reader) {

@@ -1,7 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinAnswer;
@@ -104,7 +104,7 @@ public final class PeerPort {
   public static Future<PeerPort> open(
       Vertx vertx,
       PeerOptions options,
-      Optional<KeptGrants> grants,
+      Optional<JoinGrantStore> grants,
       Supplier<JoinGrants.Callee> callee,
       Supplier<Optional<Candidate>> candidate) {
     PeerPort port = new PeerPort(vertx, options);
@@ -114,7 +114,7 @@ public final class PeerPort {
             candidate
                 .get()
                 .ifPresentOrElse(
-                    self -> end(response, Descriptions.encode(self)),
+                    self -> end(response, ClusterDescriptionCodec.encode(self)),
                     () -> end(response, GrpcStatus.FAILED_PRECONDITION, "no data yet")));
     grants.ifPresent(kept -> port.grant(kept, callee, () -> null));
     return port.listen().map(port);
@@ -126,7 +126,9 @@ public final class PeerPort {
    * @param cluster returns null while the members are unknown
    */
   void grant(
-      KeptGrants grants, Supplier<JoinGrants.Callee> self, Supplier<ClusterDescription> cluster) {
+      JoinGrantStore grants,
+      Supplier<JoinGrants.Callee> self,
+      Supplier<ClusterDescription> cluster) {
     answer(
         PeerMethods.ENTER,
         (asked, response) -> {
@@ -153,8 +155,8 @@ public final class PeerPort {
         .secret()
         .ifPresent(
             guard -> {
-              guard.hear(session, request.headers());
-              guard.tell(request.response().headers());
+              guard.readSealHeader(session, request.headers());
+              guard.addSealHeader(request.response().headers());
             });
     String encoding = request.getHeader(GrpcHeaderNames.GRPC_ENCODING);
     if (encoding == null || encoding.equals("identity")) {
@@ -261,7 +263,7 @@ public final class PeerPort {
     return Future.join(servers.stream().map(server -> server.shutdown(grace)).toList())
         .<Void>mapEmpty()
         .eventually(
-            () -> options.secret().map(SecretGuard::kept).orElseGet(Future::succeededFuture));
+            () -> options.secret().map(SecretGuard::sealStored).orElseGet(Future::succeededFuture));
   }
 
   /** A frame holds one large message or a batch, and its overhead. */

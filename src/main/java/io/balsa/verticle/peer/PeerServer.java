@@ -7,10 +7,10 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.data.Version;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
+import io.balsa.engine.membership.JoinHandler;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.PeerQuestion;
-import io.balsa.engine.membership.Reception;
 import io.balsa.engine.membership.TlsTransition;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -52,7 +52,7 @@ final class PeerServer {
   private final PeerOptions options;
   private final PeerPort port;
   private final PeerGate gate;
-  private final Reception reception;
+  private final JoinHandler joinHandler;
   private final Supplier<ReplicaClient> replicaClient;
   private final SnapshotDisk disk;
   private final ValueLoans loans;
@@ -77,14 +77,14 @@ final class PeerServer {
       Addresses addresses,
       PeerGate gate,
       Handshakes handshakes,
-      Optional<KeptGrants> grants,
+      Optional<JoinGrantStore> grants,
       SnapshotDisk disk,
       Consumer<Frame.Batch> raft,
       LongFunction<Counters> counters,
       Consumer<InboundStream> heardOf) {
     this.options = options;
     this.gate = gate;
-    this.reception = gate.reception();
+    this.joinHandler = gate.joinHandler();
     this.disk = disk;
     this.loans = new ValueLoans(vertx, options, addresses);
     this.raft = raft;
@@ -109,7 +109,7 @@ final class PeerServer {
     port.answer(PeerMethods.STATUS, this::status);
     port.answer(PeerMethods.VALUES, this::values);
     grants.ifPresent(
-        kept -> port.grant(kept, reception::callee, () -> reception.describe().orElse(null)));
+        kept -> port.grant(kept, joinHandler::callee, () -> joinHandler.describe().orElse(null)));
   }
 
   Future<?> listen() {
@@ -149,10 +149,10 @@ final class PeerServer {
   }
 
   private void describe(GrpcServerResponse<DescribeRequest, DescribeResponse> response) {
-    reception
+    joinHandler
         .describe()
         .ifPresentOrElse(
-            cluster -> PeerPort.end(response, Descriptions.encode(cluster)),
+            cluster -> PeerPort.end(response, ClusterDescriptionCodec.encode(cluster)),
             () -> PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet"));
   }
 
@@ -164,7 +164,7 @@ final class PeerServer {
     }
     Consumer<String> answer =
         refusal -> PeerPort.end(response, EnrollResponse.newBuilder().setRefusal(refusal).build());
-    reception
+    joinHandler
         .enroll(
             new PeerQuestion.Enroll(
                 asked.getClusterId(),
@@ -175,9 +175,9 @@ final class PeerServer {
                 asked.getHasVoted()),
             add ->
                 replica()
-                    .call(add, Reception.ENROLL_MILLIS)
+                    .call(add, JoinHandler.ENROLL_MILLIS)
                     .otherwise(failure -> new Reply.Refused(Refusal.STOPPING, "stopping"))
-                    .onSuccess(reply -> answer.accept(reception.enrolled(reply).refusal())))
+                    .onSuccess(reply -> answer.accept(joinHandler.enrolled(reply).refusal())))
         .ifPresent(answer);
   }
 
@@ -270,7 +270,7 @@ final class PeerServer {
       Counters of = counters.apply(stream.peer().from());
       of.messagesReceived.addAndGet(batch.messages().size());
       of.bytesReceived.addAndGet(bytes);
-      raft.accept(DisguisedSignals.from(stream.peer(), batch));
+      raft.accept(LegacySignals.from(stream.peer(), batch));
     }
 
     @Override

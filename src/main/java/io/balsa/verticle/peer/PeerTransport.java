@@ -10,7 +10,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.protocol.Problem;
 import io.balsa.raft.message.Message;
@@ -51,7 +51,7 @@ public final class PeerTransport {
   private final Dialer dialer;
   private final SnapshotDisk disk;
   private final PeerServer server;
-  private final Optional<TransitionWatch> transition;
+  private final Optional<TlsTransitionMonitor> transition;
   private final Map<Long, MessageLink> links = new TreeMap<>();
   private final Map<Long, SnapshotSender> senders = new ConcurrentHashMap<>(); // For stats.
   private final Map<Long, Counters> counters = new ConcurrentHashMap<>();
@@ -82,7 +82,7 @@ public final class PeerTransport {
       PeerOptions options,
       Addresses addresses,
       PeerGate gate,
-      Optional<KeptGrants> grants,
+      Optional<JoinGrantStore> grants,
       Traces traces) {
     this.traces = traces;
     this.vertx = vertx;
@@ -111,7 +111,7 @@ public final class PeerTransport {
             .secret()
             .map(
                 guard ->
-                    new TransitionWatch(
+                    new TlsTransitionMonitor(
                         vertx, options.memberId(), guard, server::callers, this::tellSeal));
   }
 
@@ -161,7 +161,7 @@ public final class PeerTransport {
 
   /** Ends all streams. */
   public Future<?> close() {
-    transition.ifPresent(TransitionWatch::close);
+    transition.ifPresent(TlsTransitionMonitor::close);
     links.values().forEach(MessageLink::close);
     senders.values().forEach(SnapshotSender::cancel);
     return Future.join(server.close(CLOSE_GRACE_MILLIS), dialer.close(CLOSE_GRACE_MILLIS));
@@ -180,7 +180,7 @@ public final class PeerTransport {
       callersFirst = members.callersFirst(options.isManaged());
       members(members.members());
     } else if (input instanceof PeerInput.Pulse pulse) {
-      gate.reception().pulse(pulse);
+      gate.joinHandler().pulse(pulse);
     } else if (input instanceof PeerInput.Sighted found) {
       sighted = found.peerUrls();
       sighted.forEach((member, urls) -> visitor(member).ifPresent(link -> link.sighted(urls)));
@@ -393,7 +393,7 @@ public final class PeerTransport {
   /** The lookout of a managed member finds that out too, and the member then rejoins. */
   private void replaced(long cluster) {
     gate.wasReplacedBy(cluster, System.nanoTime());
-    if (!gate.reception().isManaged()) {
+    if (!gate.joinHandler().isManaged()) {
       raft(new RaftInput.Replaced(cluster));
     }
   }

@@ -37,8 +37,8 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   private final SecretClients clients = new SecretClients();
   private final Warnings warnings = new Warnings(LOG); // Guarded by this, as the next three.
   private final Set<Runnable> plainConnections = new HashSet<>();
-  private Supplier<Future<?>> keepSeal = Future::succeededFuture;
-  private Future<?> kept = Future.succeededFuture();
+  private Supplier<Future<?>> storeSeal = Future::succeededFuture;
+  private Future<?> sealStored = Future.succeededFuture();
   private volatile Stage stage = Stage.STRICT;
   private volatile List<String> missing = List.of();
 
@@ -62,11 +62,11 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   /**
    * Sets the stage of the data directory, before the port opens.
    *
-   * @param keep stores the seal in that directory
+   * @param store stores the seal in that directory
    */
-  public synchronized void begin(Stage start, Supplier<Future<?>> keep) {
+  public synchronized void begin(Stage start, Supplier<Future<?>> store) {
     stage = stage == Stage.SEALED ? stage : start;
-    keepSeal = keep;
+    storeSeal = store;
   }
 
   public Stage stage() {
@@ -94,18 +94,18 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
       }
       stage = Stage.SEALED;
       open = new ArrayList<>(plainConnections);
-      kept = keepSeal.get();
+      sealStored = storeSeal.get();
     }
     open.forEach(Runnable::run);
   }
 
   /** Completes when no write to the data directory is under way. */
-  synchronized Future<?> kept() {
-    return kept;
+  synchronized Future<?> sealStored() {
+    return sealStored;
   }
 
   /** Adds this member's seal to the headers of a call or an answer. */
-  void tell(MultiMap headers) {
+  void addSealHeader(MultiMap headers) {
     if (stage == Stage.SEALED) {
       headers.set(SEALED_HEADER, "true");
     }
@@ -116,7 +116,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
    *
    * @param session has passed {@link #refusal}; null for plain text
    */
-  void hear(SSLSession session, MultiMap headers) {
+  void readSealHeader(SSLSession session, MultiMap headers) {
     if (session != null && headers.contains(SEALED_HEADER)) {
       seal();
     }
@@ -137,7 +137,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   }
 
   /** Whether plain text is allowed. If so, the seal will {@code close} the connection. */
-  synchronized boolean holdPlainText(Runnable close, Future<Void> closed) {
+  synchronized boolean trackPlainText(Runnable close, Future<Void> closed) {
     if (stage != Stage.MIXED) {
       return false;
     }
@@ -167,7 +167,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
 
   @Override
   public boolean admitsPlainText(String host, Runnable close, Future<Void> closed) {
-    boolean isAdmitted = holdPlainText(close, closed);
+    boolean isAdmitted = trackPlainText(close, closed);
     if (!isAdmitted) {
       warn(host, NO_SECRET);
     }

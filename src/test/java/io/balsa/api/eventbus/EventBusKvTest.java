@@ -5,7 +5,7 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.RawBus.Failure;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -314,7 +314,7 @@ class EventBusKvTest {
       String api =
           await(
               other.deployVerticle(
-                  new EventBusApiVerticle(options, limited.addresses(), new Bookings())));
+                  new EventBusApiVerticle(options, limited.addresses(), new ApiMemoryUsage())));
       RawBus otherBus = new RawBus(other);
       String large = "x".repeat(40_000);
       await(otherBus.request("balsa.kv", "put", json("key", "a", "value", large)));

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Answers;
@@ -59,7 +59,10 @@ class EventBusOutcomesTest {
             });
     EventBusOptions options =
         EventBusOptions.of(false, 1_000, 7_000).withLimits(10, 15_120, 10, 10_000, 100);
-    api = await(vertx.deployVerticle(new EventBusApiVerticle(options, ADDRESSES, new Bookings())));
+    api =
+        await(
+            vertx.deployVerticle(
+                new EventBusApiVerticle(options, ADDRESSES, new ApiMemoryUsage())));
   }
 
   private void answer(String address, Call call) {

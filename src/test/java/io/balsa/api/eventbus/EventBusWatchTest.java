@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.api.eventbus.RawWatch.Event;
 import io.balsa.bus.ReplicaClient;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.TempVertx;
@@ -55,7 +55,7 @@ class EventBusWatchTest {
     api =
         await(
             vertx.deployVerticle(
-                new EventBusApiVerticle(options, member.addresses(), new Bookings())));
+                new EventBusApiVerticle(options, member.addresses(), new ApiMemoryUsage())));
   }
 
   @AfterEach

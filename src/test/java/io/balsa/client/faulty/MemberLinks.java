@@ -7,7 +7,7 @@ import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ public final class MemberLinks {
         LocalLink.open(
             vertx,
             member.addresses(),
-            new Bookings(),
+            new ApiMemoryUsage(),
             REQUEST_TIMEOUT_MILLIS,
             TestMember.SMALL_REQUEST_BYTES_MAX));
   }

@@ -92,7 +92,8 @@ class CalendarTest {
     long first = millis("2030-01-01T00:00Z");
     long last = first + Duration.ofDays(100).toMillis();
 
-    assertThat(calendar.from(first, last + 999)).isEqualTo(new PeriodRange(8_640_001, first, last));
+    assertThat(calendar.periodsBetween(first, last + 999))
+        .isEqualTo(new PeriodRange(8_640_001, first, last));
     assertThat(calls[0]).isLessThan(Timetable.STEPS_MAX + 64);
   }
 

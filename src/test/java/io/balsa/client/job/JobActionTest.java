@@ -43,7 +43,7 @@ class JobActionTest extends StoredJob {
     apply(RUN, "11T09:00");
 
     assertThat(succeed(options, "11T09:00"))
-        .extracting(Agenda.Run::start, Agenda.Run::lastDone, Agenda.Run::attempt)
+        .extracting(JobPlanner.Run::start, JobPlanner.Run::lastDone, JobPlanner.Run::attempt)
         .containsExactly(at("11T00:00"), at("10T00:00"), 1);
   }
 
@@ -56,7 +56,7 @@ class JobActionTest extends StoredJob {
     for (String now : List.of("10T08:00", "10T09:00")) {
       apply(AGAIN, now);
       assertThat(succeed(options, now))
-          .extracting(Agenda.Run::start, Agenda.Run::lastDone)
+          .extracting(JobPlanner.Run::start, JobPlanner.Run::lastDone)
           .containsExactly(at("10T00:00"), at("09T00:00"));
       assertThat(step(options, now)).isEqualTo(waitsUntil("11T00:00"));
     }
@@ -72,7 +72,7 @@ class JobActionTest extends StoredJob {
     assertThat(step(options, "10T09:00")).isEqualTo(waitsUntil("11T00:00"));
     assertThat(info("10T09:00").warnings()).containsOnlyKeys(JobInfo.FAILING);
     assertThat(succeed(options, "11T00:00"))
-        .extracting(Agenda.Run::lastDone, Agenda.Run::missed)
+        .extracting(JobPlanner.Run::lastDone, JobPlanner.Run::missed)
         .containsExactly(at("10T00:00"), PeriodRange.NONE);
   }
 
@@ -104,15 +104,15 @@ class JobActionTest extends StoredJob {
     runTwoDays(options);
     fail(options, "11T00:00");
     apply(new JobAction.Pause(), "11T08:00");
-    assertThat(step(options, "14T08:00")).isInstanceOf(Agenda.Wait.class);
+    assertThat(step(options, "14T08:00")).isInstanceOf(JobPlanner.Wait.class);
     assertThat(info("14T08:00").warnings()).isEmpty();
     assertThatThrownBy(() -> apply(RUN, "14T08:00")).hasMessageContaining("paused");
 
     apply(new JobAction.Resume(), "14T08:00");
 
     assertThat(info("14T08:01").warnings()).doesNotContainKey(JobInfo.OVERDUE);
-    assertThat((Agenda.Run) step(options, "14T08:01"))
-        .extracting(Agenda.Run::start, Agenda.Run::lastDone, Agenda.Run::missed)
+    assertThat((JobPlanner.Run) step(options, "14T08:01"))
+        .extracting(JobPlanner.Run::start, JobPlanner.Run::lastDone, JobPlanner.Run::missed)
         .containsExactly(at("14T00:00"), at("10T00:00"), PeriodRange.NONE);
     apply(new JobAction.Resume(), "16T00:00"); // The job is not paused, so this excuses nothing.
     assertThat(succeed(options, "16T00:00").missed())
@@ -133,7 +133,7 @@ class JobActionTest extends StoredJob {
               whole.substring(0, from)
                   + whole.substring(Math.min(whole.length(), from + random.nextInt(30))));
 
-      assertThat(step(DAILY, "11T00:00")).as(control.text()).isInstanceOf(Agenda.Run.class);
+      assertThat(step(DAILY, "11T00:00")).as(control.text()).isInstanceOf(JobPlanner.Run.class);
       assertThat(info("11T00:00").lastDoneMillis()).isEqualTo(at("10T00:00"));
     }
   }

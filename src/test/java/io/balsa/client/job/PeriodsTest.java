@@ -68,6 +68,7 @@ class PeriodsTest {
   void countsAYearOfMilliseconds() {
     long year = Duration.ofDays(365).toMillis();
 
-    assertThat(Periods.of(1, "UTC").from(1, year)).isEqualTo(new PeriodRange(year, 1, year));
+    assertThat(Periods.of(1, "UTC").periodsBetween(1, year))
+        .isEqualTo(new PeriodRange(year, 1, year));
   }
 }

@@ -55,7 +55,7 @@ class ScheduleChangeTest extends StoredJob {
     runOnTheTenth();
 
     assertThat(step(cron(expression), "10T03:10")).isEqualTo(waitsUntil(next));
-    assertThat(new Agenda(cron(expression), true).correction(state(), at("10T03:10")).next())
+    assertThat(new JobPlanner(cron(expression), true).correction(state(), at("10T03:10")).next())
         .isEqualTo(at(next));
   }
 
@@ -88,7 +88,7 @@ class ScheduleChangeTest extends StoredJob {
       JobOptions options =
           cron("0 0 " + random.nextInt(5) + " 10 * *")
               .setZone(zones.get(random.nextInt(zones.size())));
-      if (step(options, now.toString()) instanceof Agenda.Run run) {
+      if (step(options, now.toString()) instanceof JobPlanner.Run run) {
         periods.add(run.start());
         if (run.attempt() < 4 && random.nextBoolean()) {
           fail(options, now.toString());
@@ -108,7 +108,7 @@ class ScheduleChangeTest extends StoredJob {
   void newTimesWithinTheOldPeriodAreNotMissed() {
     runOnTheTenth();
 
-    Agenda.Run run = succeed(cron("0 0 * * * *"), "10T20:30");
+    JobPlanner.Run run = succeed(cron("0 0 * * * *"), "10T20:30");
 
     assertThat(run.start()).isEqualTo(at("10T20:00"));
     assertThat(run.missed().count()).isZero();

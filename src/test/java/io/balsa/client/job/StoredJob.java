@@ -52,33 +52,34 @@ abstract class StoredJob {
     return new JobState(1, done, record, lock, control);
   }
 
-  Agenda.Step step(JobOptions options, String now) {
-    Agenda agenda = new Agenda(options, isScheduled);
-    if (agenda.step(state(), at(now)) instanceof Agenda.Register) {
-      store(agenda.registered(state(), at(now)));
+  JobPlanner.Step step(JobOptions options, String now) {
+    JobPlanner planner = new JobPlanner(options, isScheduled);
+    if (planner.step(state(), at(now)) instanceof JobPlanner.Register) {
+      store(planner.registered(state(), at(now)));
     }
-    return agenda.step(state(), at(now));
+    return planner.step(state(), at(now));
   }
 
-  Agenda.Run begin(JobOptions options, String now) {
-    Agenda.Step step = step(options, now);
-    assertThat(step).isInstanceOf(Agenda.Run.class);
+  JobPlanner.Run begin(JobOptions options, String now) {
+    JobPlanner.Step step = step(options, now);
+    assertThat(step).isInstanceOf(JobPlanner.Run.class);
     begun =
-        new Agenda(options, isScheduled).begun(state(), (Agenda.Run) step, TOKEN, "web-1", at(now));
+        new JobPlanner(options, isScheduled)
+            .begun(state(), (JobPlanner.Run) step, TOKEN, "web-1", at(now));
     store(begun);
     lock = key("lock/1", "web-1");
-    return (Agenda.Run) step;
+    return (JobPlanner.Run) step;
   }
 
-  Agenda.Run succeed(JobOptions options, String now) {
-    Agenda.Run run = begin(options, now);
+  JobPlanner.Run succeed(JobOptions options, String now) {
+    JobPlanner.Run run = begin(options, now);
     done = key("done", Instant.ofEpochMilli(run.start()).toString());
-    end(new Agenda(options, isScheduled).succeeded(begun, run, 250));
+    end(new JobPlanner(options, isScheduled).succeeded(begun, run, 250));
     return run;
   }
 
-  Agenda.Run fail(JobOptions options, String now) {
-    Agenda.Run run = begin(options, now);
+  JobPlanner.Run fail(JobOptions options, String now) {
+    JobPlanner.Run run = begin(options, now);
     end(begun.failed(250, "no database"));
     return run;
   }
@@ -95,8 +96,8 @@ abstract class StoredJob {
     return info;
   }
 
-  static Agenda.Wait waitsUntil(String time) {
-    return new Agenda.Wait(at(time));
+  static JobPlanner.Wait waitsUntil(String time) {
+    return new JobPlanner.Wait(at(time));
   }
 
   void apply(JobAction action, String now) {

@@ -33,7 +33,7 @@ class ClusterCheckTest {
   }
 
   private long holdMillis(Endpoint target, long millis) {
-    return TimeUnit.NANOSECONDS.toMillis(check.holdNanos(target, at(millis)));
+    return TimeUnit.NANOSECONDS.toMillis(check.delayNanos(target, at(millis)));
   }
 
   @Test
@@ -59,7 +59,7 @@ class ClusterCheckTest {
     ClusterCheck single = new ClusterCheck(List.of(A), false);
 
     assertThat(single.beginRound(at(0))).isFalse();
-    assertThat(single.holdNanos(A, at(0))).isZero();
+    assertThat(single.delayNanos(A, at(0))).isZero();
   }
 
   @Test
@@ -74,7 +74,7 @@ class ClusterCheckTest {
   void theFirstCallWaitsForSlowEndpointsOnlyBrieflyAfterTheFirstId() {
     begin(0);
     check.answered(C, null, at(1));
-    assertThat(check.holdNanos(A, at(400))).isEqualTo(Long.MAX_VALUE);
+    assertThat(check.delayNanos(A, at(400))).isEqualTo(Long.MAX_VALUE);
 
     check.answered(A, "1a", at(500));
 
@@ -95,7 +95,7 @@ class ClusterCheckTest {
   @Test
   void aFailoverWaitsForTheOthersOnlyIfItWouldChangeTheCluster() {
     round(0, "1a", "1a", "1a");
-    check.doubt();
+    check.requestCheck();
     begin(5_000);
 
     assertThat(holdMillis(B, 5_000)).isPositive();
@@ -104,7 +104,7 @@ class ClusterCheckTest {
 
     check.answered(A, null, at(5_002));
     check.answered(C, null, at(5_002));
-    check.doubt();
+    check.requestCheck();
     begin(9_000);
     check.answered(B, "2b", at(9_001));
     assertThat(holdMillis(B, 9_001)).isEqualTo(250);
@@ -113,7 +113,7 @@ class ClusterCheckTest {
   @Test
   void aDoubtDuringARoundIsKeptForTheNextOneASecondLater() {
     begin(0);
-    check.doubt();
+    check.requestCheck();
     assertThat(check.beginRound(at(1_500))).isFalse();
     List.of(A, B, C).forEach(endpoint -> check.answered(endpoint, "1a", at(2_000)));
 
@@ -124,9 +124,9 @@ class ClusterCheckTest {
   @Test
   void aRestoreOfOneMemberAfterTheOtherIsNoMismatch() {
     round(0, "1a", "1a", "1a");
-    check.doubt();
+    check.requestCheck();
     round(1_000, null, "1a", "1a");
-    check.doubt();
+    check.requestCheck();
     begin(2_000);
     check.answered(A, "2b", at(2_000));
 
@@ -145,7 +145,7 @@ class ClusterCheckTest {
       long now = at(second * 1_000);
       if (check.beginRound(now)) {
         seconds.add(second);
-        assertThat(check.holdNanos(A, now)).isZero();
+        assertThat(check.delayNanos(A, now)).isZero();
         check.answered(A, "1a", now);
         check.answered(B, "1a", now);
         check.answered(C, null, now);
@@ -182,8 +182,8 @@ class ClusterCheckTest {
   @Test
   void aFailoverDoesNotCompareTheAddressesOfASeedAgain() {
     compareAddresses(0, "1a", null);
-    ofSeed.saw("1a");
-    ofSeed.doubt();
+    ofSeed.recordClusterId("1a");
+    ofSeed.requestCheck();
 
     assertThat(ofSeed.beginRound(at(60_000))).isFalse();
   }
@@ -191,13 +191,13 @@ class ClusterCheckTest {
   @Test
   void anotherClusterIdComparesTheAddressesOnceMore() {
     compareAddresses(0, "1a", "1a");
-    ofSeed.saw("2b");
+    ofSeed.recordClusterId("2b");
 
     compareAddresses(1_000, null, "2b");
 
     assertThat(ofSeed.mismatch()).isNull();
     assertThat(ofSeed.clusterId()).isEqualTo("2b");
-    ofSeed.saw("2b");
+    ofSeed.recordClusterId("2b");
     assertThat(ofSeed.beginRound(at(60_000))).isFalse();
   }
 
@@ -216,8 +216,8 @@ class ClusterCheckTest {
     ofSeed.resolved(A, List.of(B, C), at(0));
     ofSeed.answered(B, "1a", at(0));
 
-    assertThat(ofSeed.holdNanos(A, at(249))).isPositive();
-    assertThat(ofSeed.holdNanos(A, at(250))).isZero();
+    assertThat(ofSeed.delayNanos(A, at(249))).isPositive();
+    assertThat(ofSeed.delayNanos(A, at(250))).isZero();
   }
 
   @Test

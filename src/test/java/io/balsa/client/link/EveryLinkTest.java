@@ -27,7 +27,7 @@ import io.balsa.client.link.bus.EventBusLink;
 import io.balsa.client.link.http.HttpLink;
 import io.balsa.client.link.http.TestServer;
 import io.balsa.client.link.local.LocalLink;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.kit.TempVertx;
@@ -81,7 +81,7 @@ class EveryLinkTest {
             vertx,
             EventBusOptions.of(false, REQUEST_BYTES_MAX, 7_000),
             server.addresses,
-            new Bookings());
+            new ApiMemoryUsage());
     await(
         Future.future(promise -> vertx.runOnContext(none -> eventBus.start().onComplete(promise))));
     BalsaClientOptions options =
@@ -94,7 +94,7 @@ class EveryLinkTest {
         Way.IN_PROCESS,
         await(
             LocalLink.open(
-                vertx, server.addresses, new Bookings(), TIMEOUT_MILLIS, REQUEST_BYTES_MAX)));
+                vertx, server.addresses, new ApiMemoryUsage(), TIMEOUT_MILLIS, REQUEST_BYTES_MAX)));
   }
 
   @AfterAll

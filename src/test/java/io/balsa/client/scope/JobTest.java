@@ -75,7 +75,7 @@ class JobTest {
 
   @Test
   void aPeriodWhoseRunsHaveFailedIsLoggedCountedAndToldToTheNextRun() {
-    try (LogLines log = LogLines.of(Rounds.class.getPackage())) {
+    try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
       client
           .job("j", 10_000)
           .schedule(
@@ -174,7 +174,7 @@ class JobTest {
   @Test
   void aBrokenCalendarIsReportedOnEveryWayIn() {
     Job job = client.job("j", new JobOptions().setCalendar(time -> time));
-    try (LogLines log = LogLines.of(Rounds.class.getPackage())) {
+    try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
       job.schedule(this::succeed);
       cluster.advance(10_000);
 
@@ -273,7 +273,7 @@ class JobTest {
   void aRunThatNeverNoticesItsTimeoutCounts() {
     Job job = client.job("j", yearly().setTimeoutMillis(1_000));
 
-    try (LogLines log = LogLines.of(Rounds.class.getPackage())) {
+    try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
       assertThat(cluster.await(job.runIfDue(run -> cluster.delay(2_000)))).isTrue();
       assertThat(log.count("WARN", "returned normally after its timeout")).isOne();
     }

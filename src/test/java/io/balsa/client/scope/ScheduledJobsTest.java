@@ -33,7 +33,7 @@ class ScheduledJobsTest {
   private final BalsaClient operator = cluster.client();
   private final Job job = operator.job("j", YEAR);
   private final List<JobRun> runs = new ArrayList<>();
-  private final LogLines log = LogLines.of(Rounds.class.getPackage());
+  private final LogLines log = LogLines.of(RoutineLoop.class.getPackage());
 
   @AfterEach
   void closeLog() {

@@ -134,7 +134,7 @@ class ScopesTest {
 
   @Test
   void aLeaderWhoseWorkThrowsResignsAndComesBackLessAndLessOften() {
-    try (LogLines log = LogLines.of(Rounds.class.getPackage())) {
+    try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
       client.election("e").whileLeading(ME, scope -> bug());
 
       cluster.advance(2 * MINUTE);
@@ -269,7 +269,7 @@ class ScopesTest {
   void aPeriodInTheFutureIsReportedAndCanBeDeleted() {
     Job job = client.job("j", MINUTE);
     cluster.await(other.put("balsa/job/j/done", "2999-01-01T00:00:00Z"));
-    try (LogLines log = LogLines.of(Rounds.class.getPackage())) {
+    try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
       assertThat(cluster.await(job.runIfDue(this::note))).isFalse();
       assertThat(log.count("WARN", "check the clocks", "balsa/job/j/done")).isOne();
     }

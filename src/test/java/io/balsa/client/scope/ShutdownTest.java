@@ -38,7 +38,7 @@ class ShutdownTest {
   private final BalsaClient client = cluster.client(link);
   private final BalsaClient other = cluster.client();
   private final SimVerticle verticle = cluster.verticle();
-  private final LogLines log = LogLines.of(Rounds.class.getPackage());
+  private final LogLines log = LogLines.of(RoutineLoop.class.getPackage());
   private final List<Future<Void>> cancellations = new ArrayList<>();
   private final Promise<Void> work = Promise.promise();
 

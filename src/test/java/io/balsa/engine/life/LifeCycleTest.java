@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.data.InvariantException;
 import io.balsa.engine.life.Failure.Kind;
 import io.balsa.engine.life.LifeCycle.State;
+import io.balsa.engine.membership.JoinReason;
 import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Newcomer;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -45,9 +45,9 @@ class LifeCycleTest {
 
   private void heal() {
     process.complete("open");
-    process.complete("permitHealing", new Newcomer.Damaged(Optional.empty(), false));
+    process.complete("permitHealing", new JoinReason.Damaged(Optional.empty(), false));
     assertThat(process.argumentOf("enroll"))
-        .isEqualTo(new Newcomer.Damaged(Optional.of(MEMBER), false));
+        .isEqualTo(new JoinReason.Damaged(Optional.of(MEMBER), false));
     assertThat(process.takeCalls()).as("before the admission").doesNotContain("setAsideDamaged");
     process.complete("enroll", ADMITTED);
     process.complete("setAsideDamaged");

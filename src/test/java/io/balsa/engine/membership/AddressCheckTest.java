@@ -86,7 +86,7 @@ class AddressCheckTest {
       nowNanos += TimeUnit.SECONDS.toNanos(10);
       ClusterDescription newest =
           atSeed instanceof ClusterDescription cluster ? cluster : answerOf(1, NAME, true);
-      check.take(answers, newest, true, nowNanos);
+      check.recordRound(answers, newest, true, nowNanos);
     }
   }
 

@@ -52,8 +52,8 @@ class ChangeGuardTest {
   private Result.Refused judge(OperationType type, Envelope.Change asked, Long... answering) {
     Status status = new Status(1, 7, 1, 5_000, 5_000, 1, Role.LEADER, 0, members, progress);
     Set<Long> active = Set.of(answering);
-    return ChangeGuard.judge(
-        Health.of(status, active::contains),
+    return ChangeGuard.check(
+        ReplicationHealth.of(status, active::contains),
         isNewLeader,
         ConfChange.of(type, asked.member().id()),
         asked);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.membership.JoinAnswer.Verdict;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
@@ -28,7 +28,7 @@ class JoinGrantsTest {
 
   @Test
   void theFirstNonceHasTheIdForEver() throws Exception {
-    KeptGrants grants = open();
+    JoinGrantStore grants = open();
 
     assertThat(waiting(grants, -3, 7)).isEqualTo(Verdict.GRANTED);
     assertThat(waiting(grants, -3, 8)).isEqualTo(Verdict.REFUSED);
@@ -36,7 +36,7 @@ class JoinGrantsTest {
     assertThat(waiting(grants, 2, 8)).isEqualTo(Verdict.GRANTED);
 
     files.restart(0);
-    KeptGrants later = open();
+    JoinGrantStore later = open();
     assertThat(waiting(later, -3, 8)).isEqualTo(Verdict.REFUSED);
     assertThat(waiting(later, -3, 7)).isEqualTo(Verdict.GRANTED);
     assertThat(running(later, 2, 9, info(2))).isEqualTo(Verdict.REFUSED);
@@ -45,10 +45,11 @@ class JoinGrantsTest {
 
   @Test
   void aRestoredClusterTakesThePlaceOfTheFoundersOnceItKnowsItsMembers() throws Exception {
-    KeptGrants grants = open();
+    JoinGrantStore grants = open();
     JoinRequest founder = new JoinRequest(77, 2, "n2", 7);
-    Reception restored =
-        new Reception(new Standing(88, 5, true, true, true, Set.of(1L, 2L)), new Acquaintances());
+    JoinHandler restored =
+        new JoinHandler(
+            new StartupIdentity(88, 5, true, true, true, Set.of(1L, 2L)), new KnownDirectories());
 
     assertThat(grants.answer(founder, restored.callee(), null).verdict()).isEqualTo(Verdict.LATER);
     ClusterDescription cluster = describe(restored, 5, Set.of(6L));
@@ -59,14 +60,15 @@ class JoinGrantsTest {
     assertThat(describe(restored, 5, Set.of(1L)).removed()).containsExactly(1L);
   }
 
-  private static ClusterDescription describe(Reception reception, long member, Set<Long> removed) {
-    reception.members(new PeerInput.Members(List.of(info(member)), Set.of(), removed));
-    return reception.describe().orElseThrow();
+  private static ClusterDescription describe(
+      JoinHandler joinHandler, long member, Set<Long> removed) {
+    joinHandler.members(new PeerInput.Members(List.of(info(member)), Set.of(), removed));
+    return joinHandler.describe().orElseThrow();
   }
 
   @Test
   void whatCannotBeKeptIsNotPromised() throws Exception {
-    KeptGrants grants = open();
+    JoinGrantStore grants = open();
     files.failCall(3);
 
     assertThatThrownBy(() -> waiting(grants, 2, 7)).isInstanceOf(StorageException.class);
@@ -77,7 +79,7 @@ class JoinGrantsTest {
 
   @Test
   void whoHasBeenRunningDoesNotEnterAgain() throws Exception {
-    KeptGrants grants = open();
+    JoinGrantStore grants = open();
     MemberInfo published = new MemberInfo(2, "n2", List.of("http://h:1"), List.of("http://h:2"));
 
     JoinAnswer answer = grants.answer(request(2, 7), MEMBER, members(published));
@@ -92,7 +94,7 @@ class JoinGrantsTest {
 
   @Test
   void aMemberAnswersFromItsLogAlone() throws Exception {
-    KeptGrants grants = open();
+    JoinGrantStore grants = open();
 
     assertThat(grants.answer(request(2, 7), MEMBER, null).verdict()).isEqualTo(Verdict.LATER);
     assertThat(running(grants, 2, 7, info(5))).isEqualTo(Verdict.LATER);
@@ -133,7 +135,7 @@ class JoinGrantsTest {
 
   @Test
   void ofTwoThatWaitUnderOneNameOneGivesWay() throws Exception {
-    KeptGrants grants = open();
+    JoinGrantStore grants = open();
     long nonce = grants.nonce(new Random(5));
 
     assertThat(waiting(grants, SELF, nonce)).isEqualTo(Verdict.GRANTED);
@@ -166,11 +168,12 @@ class JoinGrantsTest {
     assertThatThrownBy(this::open).hasMessageContaining("unknown line: granted 2");
   }
 
-  private static Verdict waiting(KeptGrants grants, long id, long nonce) throws StorageException {
+  private static Verdict waiting(JoinGrantStore grants, long id, long nonce)
+      throws StorageException {
     return grants.answer(request(id, nonce), FOUNDER, null).verdict();
   }
 
-  private static Verdict running(KeptGrants grants, long id, long nonce, MemberInfo... members)
+  private static Verdict running(JoinGrantStore grants, long id, long nonce, MemberInfo... members)
       throws StorageException {
     return grants.answer(request(id, nonce), MEMBER, members(members)).verdict();
   }
@@ -188,9 +191,9 @@ class JoinGrantsTest {
     return new MemberInfo(id, "n" + id, List.of(), List.of());
   }
 
-  private KeptGrants open() throws StorageException {
+  private JoinGrantStore open() throws StorageException {
     try (DataDir directory = DataDir.open(files, Path.of("/data"))) {
-      return KeptGrants.open(directory);
+      return JoinGrantStore.open(directory);
     }
   }
 

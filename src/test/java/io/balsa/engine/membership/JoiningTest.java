@@ -52,21 +52,25 @@ class JoiningTest {
   /** The last step, or the one after ten minutes. */
   private JoinStep run(JoinSettings settings) {
     Joining joining = Joining.ofEmpty(settings, 7, declined);
-    Sight sight =
-        new Sight(
-            peers.keySet().stream().map(name -> new Sight.Peer(name, List.of(name))).toList(),
+    DiscoveryResult discovered =
+        new DiscoveryResult(
+            peers.keySet().stream()
+                .map(name -> new DiscoveryResult.Peer(name, List.of(name)))
+                .toList(),
             "",
             false);
     nowNanos = 0;
-    JoinStep step = joining.next(Map.of(), sight, nowNanos);
-    while (step instanceof JoinStep.Ask ask && nowNanos < 600 * SECOND) {
+    JoinStep step = joining.next(Map.of(), discovered, nowNanos);
+    while (step instanceof JoinStep.ProbeRound probeRound && nowNanos < 600 * SECOND) {
       Map<String, PeerAnswer> answers = new LinkedHashMap<>();
-      ask.urls().forEach(url -> answers.put(url, peers.getOrDefault(url, none(Cause.ABSENT))));
-      if (ask.question() instanceof JoinRequest) {
+      probeRound
+          .urls()
+          .forEach(url -> answers.put(url, peers.getOrDefault(url, none(Cause.ABSENT))));
+      if (probeRound.question() instanceof JoinRequest) {
         answers.replaceAll((url, any) -> new JoinAnswer(2, JoinAnswer.Verdict.GRANTED, ""));
       }
-      nowNanos += (1 + ask.pauseMillis()) * 1_000_000;
-      step = joining.next(answers, sight, nowNanos);
+      nowNanos += (1 + probeRound.pauseMillis()) * 1_000_000;
+      step = joining.next(answers, discovered, nowNanos);
     }
     return step;
   }
@@ -160,7 +164,8 @@ class JoiningTest {
   @Test
   void theOnlyDiscoveredFounderWaitsForASlowMemberThatJoinedLater() {
     peers.put("n4", none(Cause.SLOW));
-    assertThat(((JoinStep.Ask) discovered()).waitingFor()).startsWith("waiting for member=n4");
+    assertThat(((JoinStep.ProbeRound) discovered()).waitingFor())
+        .startsWith("waiting for member=n4");
 
     peers.put("n4", none(Cause.EMPTY));
     assertThat(discovered()).isInstanceOf(JoinStep.Admitted.class);

@@ -38,7 +38,7 @@ class LastVotersTest {
       char letter = voters.charAt((int) id - 1);
       if (letter != 'M') {
         RosterEntry.Profile profile = new RosterEntry.Profile("", 5);
-        membership.take(id, new RosterEntry.Presence(profile, letter == 'D' || letter == 'L'));
+        membership.apply(id, new RosterEntry.Presence(profile, letter == 'D' || letter == 'L'));
       }
       if (letter == 'D') {
         RosterEntry.Step step = new RosterEntry.Step(RosterEntry.Kind.DISMISS, 0, "");

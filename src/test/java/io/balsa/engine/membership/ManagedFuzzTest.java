@@ -7,8 +7,8 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.Lineage;
 import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RecoveryOrder;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.RosterEntry;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.raft.message.EntryId;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What managed members read from each other. */
 class ManagedFuzzTest {
-  private static final RestoreOrder ORDER = new RestoreOrder("b.db", 86_400_000, true);
+  private static final RestoreRequest ORDER = new RestoreRequest("b.db", 86_400_000, true);
 
   @Test
   void logSummaries() {
@@ -49,7 +49,7 @@ class ManagedFuzzTest {
                   6,
                   7,
                   Optional.of(ORDER).filter(any -> random.nextBoolean()),
-                  Optional.of(new RecoveryOrder(1, 2, new EntryId(3, 4)))
+                  Optional.of(new RecoveryRequest(1, 2, new EntryId(3, 4)))
                       .filter(any -> random.nextBoolean())));
     }
     return lineage;
@@ -85,10 +85,12 @@ class ManagedFuzzTest {
 
   private static Candidate candidate(Random random) {
     MemberInfo member =
-        new MemberInfo(Changes.idOf(random.nextLong()), "n", List.of("http://n:1"), List.of());
-    Founding.Founder self = new Founding.Founder(member, new RosterEntry.Profile("zone", 5));
-    Optional<Founding> plan =
-        Optional.of(new Founding(List.of(self), random.nextBoolean()))
+        new MemberInfo(
+            ChangePlanner.idOf(random.nextLong()), "n", List.of("http://n:1"), List.of());
+    BootstrapPlan.Founder self =
+        new BootstrapPlan.Founder(member, new RosterEntry.Profile("zone", 5));
+    Optional<BootstrapPlan> plan =
+        Optional.of(new BootstrapPlan(List.of(self), random.nextBoolean()))
             .filter(any -> random.nextBoolean());
     return new Candidate(
         self,
@@ -104,10 +106,11 @@ class ManagedFuzzTest {
                 offer ->
                     random.nextBoolean()
                         ? offer
-                        : offer.under(
-                            new BackupOffer.Terms(ORDER, true, false, 5, List.of(1L), "careful")))
+                        : offer.withRanking(
+                            new BackupOffer.RankingInfo(
+                                ORDER, true, false, 5, List.of(1L), "careful")))
             .filter(any -> random.nextBoolean()),
-        Optional.of(new RecoveryOrder(random.nextLong(), 1, new EntryId(2, 3)))
+        Optional.of(new RecoveryRequest(random.nextLong(), 1, new EntryId(2, 3)))
             .filter(any -> random.nextBoolean()),
         random.nextBoolean() ? "node" : "",
         Optional.empty());
@@ -117,7 +120,7 @@ class ManagedFuzzTest {
     Roster roster = new Roster();
     RosterEntry.Kind[] kinds = RosterEntry.Kind.values();
     for (long member = random.nextInt(4); member > 0; member--) {
-      roster.present(
+      roster.register(
           member, new RosterEntry.Presence(new RosterEntry.Profile("", 5), random.nextBoolean()));
       RosterEntry.Step step =
           new RosterEntry.Step(kinds[random.nextInt(kinds.length)], member, "why");

@@ -32,11 +32,12 @@ class PeerGateTest {
     Run(long cluster, long id, boolean hasHistory, List<String> found) throws MalformedException {
       this.cluster = cluster;
       this.id = id;
-      Standing standing = new Standing(cluster, id, id <= 3, hasHistory, false, Set.of());
-      Acquaintances known = Acquaintances.parse(found);
-      known.start(standing, random);
+      StartupIdentity startupIdentity =
+          new StartupIdentity(cluster, id, id <= 3, hasHistory, false, Set.of());
+      KnownDirectories known = KnownDirectories.parse(found);
+      known.start(startupIdentity, random);
       disk = known.lines();
-      gate = new PeerGate(standing, known, this::store);
+      gate = new PeerGate(startupIdentity, known, this::store);
     }
 
     private void store(DiskInput input) {
@@ -51,12 +52,12 @@ class PeerGateTest {
       return new Run(cluster, id, true, disk);
     }
 
-    Greeting greeting() {
-      return new Greeting(cluster, id, "n" + id, gate.provenance());
+    PeerIdentity peerIdentity() {
+      return new PeerIdentity(cluster, id, "n" + id, gate.directoryHistory());
     }
 
     Verdict hears(Run caller) {
-      return gate.called(caller.greeting(), Rival.NONE, 0).verdict();
+      return gate.checkCaller(caller.peerIdentity(), Rival.NONE, 0).verdict();
     }
   }
 
@@ -105,13 +106,15 @@ class PeerGateTest {
     Run one = serving(1);
     Run original = serving(2);
     meet(one, original);
-    Greeting clone = original.restart().greeting();
+    PeerIdentity clone = original.restart().peerIdentity();
 
-    assertThat(one.gate.called(clone, Rival.UNASKED, 0).verdict()).isEqualTo(Verdict.ASK_RIVAL);
-    assertThat(one.gate.called(clone, Rival.ANSWERS, 0).verdict()).isEqualTo(Verdict.DISQUALIFIED);
+    assertThat(one.gate.checkCaller(clone, Rival.UNASKED, 0).verdict())
+        .isEqualTo(Verdict.ASK_RIVAL);
+    assertThat(one.gate.checkCaller(clone, Rival.ANSWERS, 0).verdict())
+        .isEqualTo(Verdict.DISQUALIFIED);
     assertThat(one.hears(original)).isEqualTo(Verdict.HEARD);
 
-    assertThat(one.gate.called(clone, Rival.NONE, 0).verdict()).isEqualTo(Verdict.HEARD);
+    assertThat(one.gate.checkCaller(clone, Rival.NONE, 0).verdict()).isEqualTo(Verdict.HEARD);
     assertThat(one.hears(original)).isEqualTo(Verdict.DISQUALIFIED);
   }
 
@@ -158,7 +161,7 @@ class PeerGateTest {
     old.gate.members(new PeerInput.Members(List.of(), Set.of(), Set.of(2L, 3L)));
 
     assertThat(old.hears(young)).as("not told that it was removed").isEqualTo(Verdict.REFUSED);
-    assertThat(young.gate.answered(old.greeting(), 0)).isFalse();
+    assertThat(young.gate.checkCallee(old.peerIdentity(), 0)).isFalse();
 
     assertThat(old.gate.foreign(30 * SECOND)).containsExactly(new Reply.Foreign(CLUSTER, "n3"));
     assertThat(young.gate.foreign(30 * SECOND)).containsExactly(new Reply.Foreign(CLUSTER, "n1"));
@@ -174,10 +177,10 @@ class PeerGateTest {
     Run living = new Run(0xd, 1, true, List.of());
 
     assertThat(founder.hears(living)).isEqualTo(Verdict.REFUSED);
-    founder.gate.answered(new Run(0xe, 3, false, List.of()).greeting(), 0);
+    founder.gate.checkCallee(new Run(0xe, 3, false, List.of()).peerIdentity(), 0);
     assertThat(founder.disqualified).isNull();
 
-    founder.gate.answered(living.greeting(), 0);
+    founder.gate.checkCallee(living.peerIdentity(), 0);
     assertThat(founder.disqualified).contains("its peer n1 has the data of cluster d");
     assertThat(founder.gate.isDisqualified()).isTrue();
   }
@@ -188,8 +191,8 @@ class PeerGateTest {
     Run two = serving(2);
     meet(one, two);
 
-    Greeting earlier = new Greeting(CLUSTER, 2, "n2", Provenance.UNKNOWN);
-    assertThat(one.gate.called(earlier, Rival.NONE, 0).verdict()).isEqualTo(Verdict.HEARD);
+    PeerIdentity earlier = new PeerIdentity(CLUSTER, 2, "n2", DirectoryHistory.UNKNOWN);
+    assertThat(one.gate.checkCaller(earlier, Rival.NONE, 0).verdict()).isEqualTo(Verdict.HEARD);
     assertThat(one.hears(two.restart())).isEqualTo(Verdict.HEARD);
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RestoreOrder;
+import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.BackupOffer.RankingInfo;
 import io.balsa.engine.membership.BackupOffer.State;
-import io.balsa.engine.membership.BackupOffer.Terms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,14 +20,15 @@ class RestoreChoiceTest {
 
   private final List<Candidate> candidates = new ArrayList<>();
 
-  private static RestoreOrder order(String path, int days) {
-    return new RestoreOrder(path, (101 + days) * DAY, true);
+  private static RestoreRequest order(String path, int days) {
+    return new RestoreRequest(path, (101 + days) * DAY, true);
   }
 
   private void add(int release, BackupOffer offer) {
     long id = candidates.size() + 1L;
     MemberInfo member = new MemberInfo(id, "n" + id, List.of(), List.of());
-    Founding.Founder self = new Founding.Founder(member, new RosterEntry.Profile("", release));
+    BootstrapPlan.Founder self =
+        new BootstrapPlan.Founder(member, new RosterEntry.Profile("", release));
     candidates.add(
         new Candidate(
             self,
@@ -45,17 +46,20 @@ class RestoreChoiceTest {
   }
 
   private void ready(
-      RestoreOrder order, long cluster, long revision, long takenMillis, Long... ancestors) {
-    Terms terms =
-        new Terms(order, order.path().endsWith(".db"), false, takenMillis, List.of(ancestors), "");
-    add(ClusterVersion.LATEST, BackupOffer.ready(order.path(), cluster, revision).under(terms));
+      RestoreRequest order, long cluster, long revision, long takenMillis, Long... ancestors) {
+    RankingInfo rankingInfo =
+        new RankingInfo(
+            order, order.path().endsWith(".db"), false, takenMillis, List.of(ancestors), "");
+    add(
+        ClusterVersion.LATEST,
+        BackupOffer.ready(order.path(), cluster, revision).withRanking(rankingInfo));
   }
 
-  private void lacking(RestoreOrder order, State state) {
+  private void lacking(RestoreRequest order, State state) {
     add(
         ClusterVersion.LATEST,
         BackupOffer.notReady(state, "it is " + state)
-            .under(Terms.of(order, order.path().endsWith(".db"))));
+            .withRanking(RankingInfo.of(order, order.path().endsWith(".db"))));
   }
 
   /** The holder's name, or the obstacle. */
@@ -90,7 +94,7 @@ class RestoreChoiceTest {
 
   @Test
   void aDateDecidesBeforeAlwaysUntilItHasPassed() {
-    ready(new RestoreOrder("a.db", RestoreOrder.ALWAYS, true), 1, 9, 9);
+    ready(new RestoreRequest("a.db", RestoreRequest.ALWAYS, true), 1, 9, 9);
     lacking(order("b.db", -1), State.UNUSABLE);
     assertThat(choice()).isEqualTo("n1");
 

@@ -9,7 +9,7 @@ import io.balsa.engine.Lineage;
 import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.RosterEntry;
 import io.balsa.raft.message.EntryId;
 import java.util.ArrayList;
@@ -61,9 +61,10 @@ class SurvivorsTest {
   }
 
   private void assertRecovers(boolean expected) {
-    List<RecoveryOrder> orders = members.stream().map(Survivors::orderFor).toList();
+    List<RecoveryRequest> orders = members.stream().map(Survivors::requestFor).toList();
     assertThat(survivors().choose(orders).isPresent()).isEqualTo(expected);
-    assertThat(survivors().advice(List.of(), Optional.of(Archive.NONE), 0).contains("recover="))
+    assertThat(
+            survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0).contains("recover="))
         .isEqualTo(expected);
   }
 
@@ -76,7 +77,7 @@ class SurvivorsTest {
     member(2, 5, THREE, List.of());
 
     assertRecovers(false);
-    assertThat(survivors().advice(List.of(), Optional.of(Archive.NONE), 0))
+    assertThat(survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0))
         .contains("an election is under way");
   }
 
@@ -91,7 +92,7 @@ class SurvivorsTest {
     silent(PeerAnswer.Cause.NOT_A_PEER);
 
     assertRecovers(false);
-    assertThat(survivors().advice(List.of(), Optional.of(Archive.NONE), 0))
+    assertThat(survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0))
         .contains("cluster secret", "peer 2", "peer 3");
   }
 
@@ -116,7 +117,7 @@ class SurvivorsTest {
   void aMemberWithoutDataIsToldHowToKeepTheLastCopy() {
     member(2, 0, List.of(), List.of());
 
-    assertThat(survivors().advice(List.of(), Optional.of(Archive.NONE), 0))
+    assertThat(survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0))
         .contains("member.replaced")
         .doesNotContain("empty");
   }
@@ -133,9 +134,11 @@ class SurvivorsTest {
   }
 
   private String adviceBeside(long clusterId, long backupIndex) {
-    Archive.Saved backup =
-        new Archive.Saved("/b/1.db", clusterId, 0, 500, false, BackupLabel.NONE, backupIndex);
-    return survivors().advice(List.of(), Optional.of(new Archive("/b", List.of(backup), "")), 0);
+    BackupListing.ListedBackup backup =
+        new BackupListing.ListedBackup(
+            "/b/1.db", clusterId, 0, 500, false, BackupLabel.NONE, backupIndex);
+    return survivors()
+        .advice(List.of(), Optional.of(new BackupListing("/b", List.of(backup), "")), 0);
   }
 
   @Test
@@ -155,13 +158,14 @@ class SurvivorsTest {
 
     assertThat(survivors().advice(List.of(), Optional.empty(), 0))
         .contains("recover=", "has not responded");
-    assertThat(survivors().advice(List.of(), Optional.of(Archive.unreadable("", "it hangs")), 0))
+    assertThat(
+            survivors().advice(List.of(), Optional.of(BackupListing.unreadable("", "it hangs")), 0))
         .contains("recover=", "it hangs");
   }
 
   private void waiting(long id, long lastIndex) throws MalformedException {
-    Founding.Founder self =
-        new Founding.Founder(
+    BootstrapPlan.Founder self =
+        new BootstrapPlan.Founder(
             new MemberInfo(id, "n" + id, List.of(), List.of()),
             new RosterEntry.Profile("", ClusterVersion.LATEST));
     Candidate.StoredLog log =
@@ -195,7 +199,7 @@ class SurvivorsTest {
 
     waiting(3, 10);
 
-    assertThat(survivors().choose(List.of(Survivors.orderFor(members.get(0))))).isEmpty();
+    assertThat(survivors().choose(List.of(Survivors.requestFor(members.get(0))))).isEmpty();
     assertThat(adviceBeside(7, 10)).contains("recover=7-3-1-10");
   }
 }

@@ -67,48 +67,48 @@ class TlsTransitionTest {
 
   @Test
   void completesWhenAllHaveHadTheSecretForThreeSeconds() {
-    transition.look(threeVoters(), VOTERS, 0);
-    transition.look(threeVoters(), Map.of(2L, SECURE), SECOND);
-    transition.look(threeVoters(), VOTERS, 2 * SECOND);
+    transition.check(threeVoters(), VOTERS, 0);
+    transition.check(threeVoters(), Map.of(2L, SECURE), SECOND);
+    transition.check(threeVoters(), VOTERS, 2 * SECOND);
 
-    assertThat(transition.look(threeVoters(), VOTERS, 4 * SECOND).isComplete()).isFalse();
-    assertThat(transition.look(threeVoters(), VOTERS, 5 * SECOND).isComplete()).isTrue();
+    assertThat(transition.check(threeVoters(), VOTERS, 4 * SECOND).isComplete()).isFalse();
+    assertThat(transition.check(threeVoters(), VOTERS, 5 * SECOND).isComplete()).isTrue();
   }
 
   @Test
   void namesASilentVoterAndAnyCallerInPlainTextForEver() {
     Map<Long, Caller> callers = Map.of(2L, SECURE, 9L, new Caller("unlisted", false));
-    transition.look(threeVoters(), callers, 0);
+    transition.check(threeVoters(), callers, 0);
 
-    assertThat(transition.look(threeVoters(), callers, 1_000_000 * SECOND))
+    assertThat(transition.check(threeVoters(), callers, 1_000_000 * SECOND))
         .isEqualTo(new Progress(List.of("n3", "unlisted"), false));
   }
 
   @Test
   void waitsThirtySecondsForASilentLearnerAndNotForAnAbsentOne() {
     PeerInput.Members members = members(5, Set.of(4L, 5L), Set.of(5L));
-    transition.look(members, VOTERS, 0);
+    transition.check(members, VOTERS, 0);
 
-    assertThat(transition.look(members, VOTERS, 29 * SECOND).missing()).containsExactly("n4");
-    assertThat(transition.look(members, VOTERS, 30 * SECOND).missing()).isEmpty();
+    assertThat(transition.check(members, VOTERS, 29 * SECOND).missing()).containsExactly("n4");
+    assertThat(transition.check(members, VOTERS, 30 * SECOND).missing()).isEmpty();
   }
 
   @Test
   void aStrictMemberTakesNoLearnerForGone() {
     TlsTransition strict = new TlsTransition(1, STRICT);
     PeerInput.Members members = members(4, Set.of(4L), Set.of(4L));
-    strict.look(members, VOTERS, 0);
+    strict.check(members, VOTERS, 0);
 
-    assertThat(strict.look(members, VOTERS, 100 * SECOND).missing()).containsExactly("n4");
+    assertThat(strict.check(members, VOTERS, 100 * SECOND).missing()).containsExactly("n4");
   }
 
   @Test
   void aLogFromBeforeThisMemberJoinedDecidesNothing() {
     TlsTransition newcomer = new TlsTransition(4, MIXED);
     PeerInput.Members old = members(1, Set.of(), Set.of());
-    newcomer.look(old, Map.of(1L, SECURE), 0);
+    newcomer.check(old, Map.of(1L, SECURE), 0);
 
-    assertThat(newcomer.look(old, Map.of(1L, SECURE), 100 * SECOND).isComplete()).isFalse();
+    assertThat(newcomer.check(old, Map.of(1L, SECURE), 100 * SECOND).isComplete()).isFalse();
   }
 
   @Test
@@ -208,7 +208,7 @@ class TlsTransitionTest {
           hearsSeal |= other.stage == SEALED;
         }
       }
-      if (hearsSeal || node.transition.look(members, callers, nowNanos).isComplete()) {
+      if (hearsSeal || node.transition.check(members, callers, nowNanos).isComplete()) {
         node.stage = SEALED;
         node.stored = Optional.of(SEALED);
       }

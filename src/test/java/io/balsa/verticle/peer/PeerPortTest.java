@@ -3,7 +3,7 @@ package io.balsa.verticle.peer;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.membership.JoinGrants;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
@@ -43,7 +43,7 @@ class PeerPortTest {
   @Test
   void whoAsksToEnterMayGoBeforeTheAnswer() throws Exception {
     vertx.exceptionHandler(failures::add);
-    KeptGrants grants = grants();
+    JoinGrantStore grants = grants();
     await(PeerPort.open(vertx, OPTIONS, Optional.of(grants), () -> CALLEE, Optional::empty));
     HttpClientRequest impatient = ask();
     synchronized (grants) { // Nothing is granted meanwhile.
@@ -75,10 +75,10 @@ class PeerPortTest {
     return RawGrpc.frame(message);
   }
 
-  private static KeptGrants grants() throws StorageException {
+  private static JoinGrantStore grants() throws StorageException {
     try (DataDir directory =
         DataDir.open(new SimulatedFileSystem(new Random(1)), Path.of("/data"))) {
-      return KeptGrants.open(directory);
+      return JoinGrantStore.open(directory);
     }
   }
 

@@ -12,9 +12,9 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
-import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.KnownDirectories;
 import io.balsa.engine.membership.PeerGate;
-import io.balsa.engine.membership.Standing;
+import io.balsa.engine.membership.StartupIdentity;
 import io.balsa.net.ListenAddresses;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -74,9 +74,9 @@ public final class TestPeer {
 
   /** Of a member that knows nothing of its directory. */
   public static PeerGate gate(PeerOptions options) {
-    Standing self =
-        new Standing(options.clusterId(), options.memberId(), false, false, false, Set.of());
-    return new PeerGate(self, new Acquaintances(), input -> {});
+    StartupIdentity self =
+        new StartupIdentity(options.clusterId(), options.memberId(), false, false, false, Set.of());
+    return new PeerGate(self, new KnownDirectories(), input -> {});
   }
 
   /** Quick to try again. */

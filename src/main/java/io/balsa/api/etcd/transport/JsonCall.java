@@ -3,7 +3,7 @@ package io.balsa.api.etcd.transport;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.port.EventLoopState;
-import io.balsa.port.Unbuffered;
+import io.balsa.port.UnbufferedResponse;
 import io.balsa.protocol.GrpcCode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
@@ -70,7 +70,7 @@ final class JsonCall extends UnaryCall {
     if (!response.headWritten()) {
       response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, JSON);
       if (route.isStreaming()) {
-        Unbuffered.mark(response);
+        UnbufferedResponse.mark(response);
       }
     }
   }

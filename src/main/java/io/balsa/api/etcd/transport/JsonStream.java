@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Text;
 import io.balsa.port.EventLoopState;
-import io.balsa.port.Unbuffered;
+import io.balsa.port.UnbufferedResponse;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -140,7 +140,9 @@ class JsonStream extends StreamCall {
   @Override
   void head() {
     if (!response.headWritten()) {
-      Unbuffered.mark(response).setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, JsonCall.JSON);
+      UnbufferedResponse.mark(response)
+          .setChunked(true)
+          .putHeader(HttpHeaders.CONTENT_TYPE, JsonCall.JSON);
     }
   }
 

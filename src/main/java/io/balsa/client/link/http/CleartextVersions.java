@@ -29,7 +29,7 @@ final class CleartextVersions {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
   private final Vertx vertx;
-  private final ContextInternal home; // Of its own: that of a caller may end.
+  private final ContextInternal ownContext; // Of its own: that of a caller may end.
   private final int limitMillis;
   private final Map<Endpoint, Future<Boolean>> known = new ConcurrentHashMap<>(); // Or being asked.
   private final NetClient client;
@@ -41,7 +41,7 @@ final class CleartextVersions {
    */
   CleartextVersions(Vertx vertx, int limitMillis) {
     this.vertx = vertx;
-    this.home = ((VertxInternal) vertx).createEventLoopContext();
+    this.ownContext = ((VertxInternal) vertx).createEventLoopContext();
     this.limitMillis = limitMillis;
     // Only to free the socket: the timer decides, so that the request does not wait once more.
     this.client = vertx.createNetClient(new NetClientOptions().setConnectTimeout(2 * limitMillis));
@@ -55,11 +55,11 @@ final class CleartextVersions {
   Future<Boolean> speaksHttp2(Endpoint endpoint, SocketAddress address) {
     Future<Boolean> answer = known.get(endpoint);
     if (answer == null) {
-      Promise<Boolean> asked = Promise.promise();
-      answer = known.putIfAbsent(endpoint, asked.future());
+      Promise<Boolean> probed = Promise.promise();
+      answer = known.putIfAbsent(endpoint, probed.future());
       if (answer == null) {
-        answer = asked.future();
-        home.runOnContext(none -> ask(endpoint, address, asked));
+        answer = probed.future();
+        ownContext.runOnContext(none -> probe(endpoint, address, probed));
       }
     }
     if (answer.succeeded()) {
@@ -78,7 +78,7 @@ final class CleartextVersions {
     }
   }
 
-  private void ask(Endpoint endpoint, SocketAddress address, Promise<Boolean> asked) {
+  private void probe(Endpoint endpoint, SocketAddress address, Promise<Boolean> probed) {
     firstByte(address)
         .onComplete(
             first -> {
@@ -88,12 +88,12 @@ final class CleartextVersions {
               if (isHttp1) {
                 useHttp1(endpoint);
               } else if (first.failed()) {
-                known.remove(endpoint, asked.future());
+                known.remove(endpoint, probed.future());
               }
               if (first.cause() instanceof TimeoutException silence) {
-                asked.fail(silence);
+                probed.fail(silence);
               } else {
-                asked.complete(!isHttp1);
+                probed.complete(!isHttp1);
               }
             });
   }

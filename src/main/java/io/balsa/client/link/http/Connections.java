@@ -1,6 +1,6 @@
 package io.balsa.client.link.http;
 
-import io.balsa.bus.Placement;
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
@@ -123,7 +123,7 @@ final class Connections {
     this.vertx = vertx;
     owner = (ContextInternal) vertx.getOrCreateContext();
     // A connection lives on the event loop of its first call, which the application may block.
-    renewals = Placement.isShared(vertx) ? Traffic.RENEWAL : Traffic.REQUEST;
+    renewals = EventLoopPlacement.isShared(vertx) ? Traffic.RENEWAL : Traffic.REQUEST;
     requestTimeoutMillis = options.getRequestTimeoutMillis();
     connectMillis = ClientLimits.connectMillis(requestTimeoutMillis, base.getConnectTimeout());
     http =
@@ -216,7 +216,7 @@ final class Connections {
         .withConnectHandler(
             connection -> {
               HeapSockets.connected(connection);
-              connection.exceptionHandler(Connections::broke);
+              connection.exceptionHandler(Connections::logFailure);
               opened.handle(connection);
             })
         .build();
@@ -248,7 +248,7 @@ final class Connections {
   }
 
   /** Attempts learn of a failure from their response. Vert.x would log an error without a text. */
-  private static void broke(Throwable failure) {
+  private static void logFailure(Throwable failure) {
     LOG.debug("connection or stream failed reason=\"{}\"", Fault.reason(failure));
   }
 
@@ -298,7 +298,7 @@ final class Connections {
               address ->
                   connect(traffic, endpoint, request.setServer(address))
                       .onFailure(unreachable -> addresses.avoid(address)))
-          .map(connected -> connected.exceptionHandler(Connections::broke))
+          .map(connected -> connected.exceptionHandler(Connections::logFailure))
           .map(connected -> endpoint.tls() && proofs != null ? proofs.addTo(connected) : connected)
           .recover(failure -> Future.failedFuture(explained(endpoint, failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure));

@@ -31,7 +31,7 @@ final class EndpointAddresses {
   private final Lookup lookup;
   private final LongSupplier nanoTime;
   private final Map<Endpoint, Known> known = new ConcurrentHashMap<>();
-  private final AtomicInteger turn = new AtomicInteger(); // A host may have several addresses.
+  private final AtomicInteger nextIndex = new AtomicInteger(); // A host may have several addresses.
 
   // These addresses have failed, the most recent one last. The list is guarded by this.
   private final List<SocketAddress> avoided = new ArrayList<>();
@@ -45,17 +45,17 @@ final class EndpointAddresses {
   Future<SocketAddress> find(Endpoint endpoint, long timeoutMillis) {
     Known last = known.get(endpoint);
     if (last == null) {
-      return look(endpoint, timeoutMillis);
+      return resolve(endpoint, timeoutMillis);
     }
     long now = nanoTime.getAsLong();
     if (now - last.sinceNanos() > KEPT_NANOS
         && known.replace(endpoint, last, new Known(last.address(), now))) {
-      look(endpoint, timeoutMillis); // For the requests that follow.
+      resolve(endpoint, timeoutMillis); // For the requests that follow.
     }
     return Future.succeededFuture(last.address());
   }
 
-  private Future<SocketAddress> look(Endpoint endpoint, long timeoutMillis) {
+  private Future<SocketAddress> resolve(Endpoint endpoint, long timeoutMillis) {
     return lookup
         .find(endpoint.host(), timeoutMillis)
         .map(found -> keep(endpoint, found).address());
@@ -77,7 +77,7 @@ final class EndpointAddresses {
     List<SocketAddress> untried = all.stream().filter(each -> !avoided.contains(each)).toList();
     return untried.isEmpty()
         ? all.stream().min(Comparator.comparingInt(avoided::indexOf)).orElseThrow()
-        : untried.get(Math.floorMod(turn.getAndIncrement(), untried.size()));
+        : untried.get(Math.floorMod(nextIndex.getAndIncrement(), untried.size()));
   }
 
   /** Makes the endpoints at a failed address look their host up again, and try another address. */
@@ -96,7 +96,7 @@ final class EndpointAddresses {
 
   /** Makes the first choice among a host's addresses random, so that clients spread. */
   EndpointAddresses startingAt(int random) {
-    turn.set(random);
+    nextIndex.set(random);
     return this;
   }
 

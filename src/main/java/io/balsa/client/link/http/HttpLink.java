@@ -13,9 +13,9 @@ import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.FailoverLink;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
-import io.balsa.client.link.Inquiry;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
+import io.balsa.client.link.MemberInspector;
 import io.balsa.client.link.Repetition;
 import io.balsa.client.link.http.Connections.Traffic;
 import io.balsa.data.Endpoint;
@@ -45,7 +45,8 @@ import java.util.function.Supplier;
 /**
  * A cluster over the network: its HTTP API at any of several endpoints. Calls about keys and
  * machines travel in {@link Batches}. Every write is sent as a POST, which proxies do not repeat.
- * With seeds, the endpoints are the members' peer ports, and a {@link MemberFollower} adds to them.
+ * With seeds, the endpoints are the members' peer ports, and a {@link MemberListTracker} adds to
+ * them.
  */
 public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;
@@ -57,7 +58,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   final Login login; // Null for nobody in particular.
   private final Batches batches; // Null if each call goes alone, to the current endpoint.
   private final SeedAddresses seedAddresses;
-  private final MemberFollower members; // Null if only the options name endpoints.
+  private final MemberListTracker members; // Null if only the options name endpoints.
 
   /**
    * Connects when it is used.
@@ -122,12 +123,12 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     members = seeds == null || !usesBatches ? null : follow(seeds.seeds());
   }
 
-  private MemberFollower follow(List<Endpoint> seeds) {
+  private MemberListTracker follow(List<Endpoint> seeds) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     endpoints.use(seeds.get(random.nextInt(seeds.size())));
-    return new MemberFollower(
+    return new MemberListTracker(
         endpoints,
-        this::askMembers,
+        this::fetchMembers,
         all -> {
           connections.retain(seedAddresses.addTo(all));
           batches.retain(all);
@@ -136,16 +137,16 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
         random.nextInt());
   }
 
-  private Future<JsonObject> askMembers(Endpoint endpoint) {
+  private Future<JsonObject> fetchMembers(Endpoint endpoint) {
     LinkCall<Membership> call = LinkCalls.members();
     JsonObject document = call.remote().document().get();
-    Ask ask = HttpForm.ask(call, document);
-    return attempt(endpoint, MEMBERS_MILLIS, false, HttpForm.reader(call.kind(), document))
+    Ask ask = HttpCallCodec.ask(call, document);
+    return attempt(endpoint, MEMBERS_MILLIS, false, HttpCallCodec.reader(call.kind(), document))
         .start(
             connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), MEMBERS_MILLIS),
             ask.body())
         .outcome()
-        .onSuccess(list -> sawClusterId(list.getString("clusterId")));
+        .onSuccess(list -> recordClusterId(list.getString("clusterId")));
   }
 
   @Override
@@ -155,14 +156,14 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
 
   private Future<JsonObject> exchange(LinkCall<?> call, JsonObject document) {
     RequestKind kind = call.kind();
-    AnswerAttempt.Reader<JsonObject> reader = HttpForm.reader(kind, document);
+    AnswerAttempt.Reader<JsonObject> reader = HttpCallCodec.reader(kind, document);
     Buffer line = batches == null ? null : batches.encode(kind, document, call.once());
     try {
       Future<JsonObject> result =
           line != null
-              ? sendInBatch(call, line, () -> HttpForm.ask(call, document), reader)
-              : sendAlone(call, HttpForm.ask(call, document), reader);
-      return kind == RequestKind.GET ? result.recover(HttpForm::notFound) : result;
+              ? sendInBatch(call, line, () -> HttpCallCodec.ask(call, document), reader)
+              : sendAlone(call, HttpCallCodec.ask(call, document), reader);
+      return kind == RequestKind.GET ? result.recover(HttpCallCodec::notFound) : result;
     } catch (IllegalArgumentException e) {
       return Future.failedFuture(ClientErrors.invalid(e.getMessage()));
     }
@@ -203,7 +204,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
         limitMillis,
         call.kind() == RequestKind.RANGE,
         reply -> {
-          if (isAboutKeys(call.kind())) {
+          if (prefersLeader(call.kind())) {
             noteLeadership(endpoint, reply.headers());
           }
           return reader.read(reply);
@@ -307,13 +308,13 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   @Override
-  public Optional<Inquiry> inquiry() {
-    return Optional.of(singleMembers());
+  public Optional<MemberInspector> memberInspector() {
+    return Optional.of(httpInspector());
   }
 
   /** For requests to one chosen member. */
-  public HttpInquiry singleMembers() {
-    return new HttpInquiry(this, endpoints.all());
+  public HttpMemberInspector httpInspector() {
+    return new HttpMemberInspector(this, endpoints.all());
   }
 
   @Override
@@ -365,7 +366,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   private void onClose(Endpoint endpoint) {
     disconnected(endpoint);
     if (members != null) {
-      members.doubt(endpoint);
+      members.invalidate(endpoint);
     }
   }
 
@@ -379,9 +380,9 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   private void onSilence(Endpoint endpoint, HttpConnection connection) {
-    silent(endpoint, connection);
+    handleSilence(endpoint, connection);
     if (members != null) {
-      members.doubt(endpoint);
+      members.invalidate(endpoint);
     }
     if (login != null) {
       login.abandon(endpoint, connection);
@@ -399,7 +400,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   @Override
-  protected final void askIfLeader(Endpoint endpoint, Runnable ifLeader) {
+  protected final void probeLeader(Endpoint endpoint, Runnable ifLeader) {
     batches.probe(
         endpoint,
         headers -> {
@@ -419,24 +420,24 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   @Override
-  protected final Future<String> askClusterId(Endpoint endpoint) {
+  protected final Future<String> fetchClusterId(Endpoint endpoint) {
     if (login == null) {
-      return askClusterId(endpoint, Future.succeededFuture());
+      return fetchClusterId(endpoint, Future.succeededFuture());
     }
     // The calls' login may wait for a silent endpoint, which must not delay the others' answers.
     if (!login.hasToken() && !endpoint.equals(endpoints.current())) {
-      return askClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS));
+      return fetchClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS));
     }
     long loginMillis = Repetition.limitMillis(requestTimeoutMillis, endpoints.count());
-    return askClusterId(endpoint, login.token(endpoint, loginMillis))
+    return fetchClusterId(endpoint, login.token(endpoint, loginMillis))
         .recover(
             cause ->
                 ((FaultException) cause).fault().isOfToken() // As in another cluster.
-                    ? askClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS))
+                    ? fetchClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS))
                     : Future.failedFuture(cause));
   }
 
-  private Future<String> askClusterId(Endpoint endpoint, Future<String> token) {
+  private Future<String> fetchClusterId(Endpoint endpoint, Future<String> token) {
     Ask ask = EtcdGateway.listMembers();
     AnswerAttempt.Reader<String> reader = reply -> EtcdGateway.clusterId(EtcdGateway.result(reply));
     return new AnswerAttempt<>(vertx, endpoint, CLUSTER_ID_MILLIS, false, reader)

@@ -51,7 +51,7 @@ final class SecretTls {
 
   /** A failure to connect, in terms of the secret. */
   static Throwable explained(Throwable failure) {
-    if (failure instanceof SSLHandshakeException && !isOfTls(failure.getCause())) {
+    if (failure instanceof SSLHandshakeException && !isTlsFailure(failure.getCause())) {
       // Vert.x reports a connection that is lost during the handshake as a failure of TLS.
       return new IOException(
           "closed before the handshake: it is starting, stopping or busy", failure.getCause());
@@ -71,7 +71,7 @@ final class SecretTls {
         .orElse(failure);
   }
 
-  private static boolean isOfTls(Throwable cause) {
+  private static boolean isTlsFailure(Throwable cause) {
     return cause == null || TlsFailure.reason(cause).isPresent();
   }
 }

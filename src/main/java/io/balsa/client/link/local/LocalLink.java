@@ -3,7 +3,7 @@ package io.balsa.client.link.local;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
-import io.balsa.bus.Placement;
+import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.client.Membership;
 import io.balsa.client.RefusedException;
@@ -12,12 +12,12 @@ import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Fault;
-import io.balsa.client.link.Inquiry;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LocalResults;
+import io.balsa.client.link.MemberInspector;
 import io.balsa.client.link.OnceKey;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -60,14 +60,14 @@ public final class LocalLink implements Link {
   private LocalLink(
       Context home,
       ReplicaClient replica,
-      Bookings bookings,
+      ApiMemoryUsage apiMemoryUsage,
       long requestTimeoutMillis,
       Requests.Limits limits) {
     this.home = home;
     this.toHome = new HandOver(home);
     this.toCaller = toHome;
     this.replica = replica;
-    this.collector = new Collector(home, replica, Collector.Limit.inProcess(), bookings);
+    this.collector = new Collector(home, replica, Collector.Limit.inProcess(), apiMemoryUsage);
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
   }
@@ -81,10 +81,10 @@ public final class LocalLink implements Link {
   public static Future<LocalLink> open(
       Vertx vertx,
       Addresses addresses,
-      Bookings bookings,
+      ApiMemoryUsage apiMemoryUsage,
       long requestTimeoutMillis,
       int requestBytesMax) {
-    Context home = Placement.besideCaller(vertx).newOwnContext();
+    Context home = EventLoopPlacement.onCallerLoop(vertx).newOwnContext();
     // The replica limits the operations of a transaction.
     Requests.Limits limits = new Requests.Limits(requestBytesMax, Integer.MAX_VALUE);
     Promise<LocalLink> opened = Promise.promise();
@@ -94,7 +94,7 @@ public final class LocalLink implements Link {
                 new LocalLink(
                     home,
                     ReplicaClient.trusted(vertx, addresses),
-                    bookings,
+                    apiMemoryUsage,
                     requestTimeoutMillis,
                     limits)));
     return opened.future();
@@ -136,8 +136,8 @@ public final class LocalLink implements Link {
   }
 
   @Override
-  public Optional<Inquiry> inquiry() {
-    return Optional.of(new LocalInquiry(this));
+  public Optional<MemberInspector> memberInspector() {
+    return Optional.of(new LocalMemberInspector(this));
   }
 
   /** The status document of another member. */

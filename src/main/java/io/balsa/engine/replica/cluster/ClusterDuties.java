@@ -3,7 +3,7 @@ package io.balsa.engine.replica.cluster;
 import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.membership.Archive;
+import io.balsa.engine.membership.BackupListing;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
@@ -179,9 +179,9 @@ public final class ClusterDuties {
    * of the highest backup would now: above all that began so earlier, with or without backups.
    */
   private long clockLead() {
-    return state.options().archive.backups().stream()
+    return state.options().backupListing.backups().stream()
         .filter(backup -> backup.revision() < PLAUSIBLE_REVISION_MAX)
-        .max(Comparator.comparingLong(Archive.Saved::revision))
+        .max(Comparator.comparingLong(BackupListing.ListedBackup::revision))
         .map(
             highest ->
                 highest.revision()

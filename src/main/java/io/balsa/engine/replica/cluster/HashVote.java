@@ -21,9 +21,9 @@ final class HashVote {
 
   HashVote(ReplicaState state, Round round) {
     List<Long> voters = state.membership().confState().voters();
-    List<Long> sound =
+    List<Long> notDiverged =
         voters.stream().filter(id -> !state.cluster().divergedSince().containsKey(id)).toList();
-    List<Long> electorate = sound.isEmpty() ? voters : sound;
+    List<Long> electorate = notDiverged.isEmpty() ? voters : notDiverged;
     quorum = Math.min(voters.size() / 2 + 1, electorate.size());
     for (long voter : electorate) {
       if (voter == state.self()) {

@@ -1,6 +1,6 @@
 package io.balsa.engine.replica.cluster;
 
-import io.balsa.engine.membership.Decision;
+import io.balsa.engine.membership.ChangeDecision;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Promotion;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -26,7 +26,7 @@ public final class SelfPromotion {
   }
 
   /** Proposes the promotion if it is due. A leader must be known. */
-  public void propose(Consumer<Decision.Propose> proposals) {
+  public void propose(Consumer<ChangeDecision.Propose> proposals) {
     Membership membership = state.membership();
     if (!state.options().seeksPromotion
         || !membership.members().containsKey(state.self())
@@ -41,7 +41,7 @@ public final class SelfPromotion {
       return;
     }
     wasLearner = true;
-    Decision decision =
+    ChangeDecision changeDecision =
         promotion
             .decide(
                 membership,
@@ -50,11 +50,11 @@ public final class SelfPromotion {
                 state.view().term(),
                 state.nowNanos())
             .orElse(null);
-    if (decision instanceof Decision.Refuse refuse) {
+    if (changeDecision instanceof ChangeDecision.Refuse refuse) {
       notPromoted(refuse.refusal().detail());
-    } else if (decision instanceof Decision.Propose proposal && resend.isDue(state)) {
+    } else if (changeDecision instanceof ChangeDecision.Propose proposal && resend.isDue(state)) {
       proposals.accept(proposal);
-    } else if (decision == null) {
+    } else if (changeDecision == null) {
       state.nextTick().soon(); // It lets other learners go first.
     }
   }

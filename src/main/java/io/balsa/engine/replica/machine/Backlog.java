@@ -20,7 +20,7 @@ final class Backlog<T> {
   private final Function<T, Object> caller;
   private final ToLongFunction<T> sinceNanos;
   private final ToLongFunction<T> deadlineNanos;
-  private final Map<Object, Deque<T>> lines = new LinkedHashMap<>(); // None is empty.
+  private final Map<Object, Deque<T>> queues = new LinkedHashMap<>(); // None is empty.
   private final ServiceTime runs = new ServiceTime();
   private int size;
 
@@ -36,17 +36,17 @@ final class Backlog<T> {
   }
 
   void add(T call) {
-    lineOf(call).addLast(call);
+    queueOf(call).addLast(call);
   }
 
   /** Puts back one that was taken, ahead of its caller's others. */
   void putBack(T call) {
-    lineOf(call).addFirst(call);
+    queueOf(call).addFirst(call);
   }
 
-  private Deque<T> lineOf(T call) {
+  private Deque<T> queueOf(T call) {
     size++;
-    return lines.computeIfAbsent(caller.apply(call), first -> new ArrayDeque<>());
+    return queues.computeIfAbsent(caller.apply(call), first -> new ArrayDeque<>());
   }
 
   /** The next call; null for none. */
@@ -54,20 +54,22 @@ final class Backlog<T> {
     if (size == 0) {
       return null;
     }
-    Object next = lines.keySet().iterator().next();
-    Deque<T> line = lines.remove(next);
-    T call = line.remove();
+    Object next = queues.keySet().iterator().next();
+    Deque<T> queue = queues.remove(next);
+    T call = queue.remove();
     size--;
-    if (!line.isEmpty()) {
-      lines.put(next, line);
+    if (!queue.isEmpty()) {
+      queues.put(next, queue);
     }
     return call;
   }
 
   List<T> takeIf(Predicate<T> condition) {
     List<T> taken = new ArrayList<>();
-    lines.values().forEach(line -> line.removeIf(call -> condition.test(call) && taken.add(call)));
-    lines.values().removeIf(Deque::isEmpty);
+    queues
+        .values()
+        .forEach(queue -> queue.removeIf(call -> condition.test(call) && taken.add(call)));
+    queues.values().removeIf(Deque::isEmpty);
     size -= taken.size();
     return taken;
   }

@@ -40,14 +40,14 @@ final class CommandQueue {
   }
 
   private final ReplicaState state;
-  private final Usage usage;
+  private final MachineUsage machineUsage;
   private final Backlog<Job> waiting =
       new Backlog<>(job -> job.ticket().run(), Job::sinceNanos, Job::deadlineNanos);
   private final Map<Long, Long> lastNumbers = new HashMap<>(); // By the run of a member.
   private long bytes;
 
-  CommandQueue(ReplicaState state, Usage usage) {
-    this.usage = usage;
+  CommandQueue(ReplicaState state, MachineUsage machineUsage) {
+    this.machineUsage = machineUsage;
     this.state = state;
   }
 
@@ -70,7 +70,7 @@ final class CommandQueue {
       }
     }
     if (!refused.isEmpty()) {
-      usage.overloaded();
+      machineUsage.overloaded();
       String detail =
           Text.format("commands of %d bytes are waiting at the leader, which is the limit", bytes);
       refuse(refused, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
@@ -112,7 +112,7 @@ final class CommandQueue {
 
   private void refuseAsLate(List<Job> late) {
     if (!late.isEmpty()) {
-      usage.overloaded();
+      machineUsage.overloaded();
       String detail =
           Text.format(
               "the leader could not run the command in time, and %d others are waiting",

@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Chooses the next timer of one machine for the leader of one term. It walks the due timers in
- * order, and passes over those that find no room, so that a later one can free it. {@link Trials}
- * guard against a timer that ends leaders.
+ * order, and passes over those that find no room, so that a later one can free it. {@link
+ * TimerCrashDetector} guard against a timer that ends leaders.
  */
 final class DueTimers {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -26,8 +26,9 @@ final class DueTimers {
   private final ReplicaState state;
   private final MachineKeys keys;
   private final RandomGenerator random;
-  private final Trials trials;
-  private Bytes alone; // The suspect, from its run until its outcome's fate is known; else null.
+  private final TimerCrashDetector crashDetector;
+  private Bytes
+      suspectInFlight; // The suspect, from its run until its outcome's fate is known; else null.
   private Bytes walked = Bytes.EMPTY; // The last one of this walk.
   private Bytes readAhead = Bytes.EMPTY; // The last one of this walk whose value was asked for.
   private Bytes blocked = Bytes.EMPTY; // The last one without room. Walks begin behind it.
@@ -42,7 +43,8 @@ final class DueTimers {
     this.state = state;
     this.keys = new MachineKeys(machine);
     this.random = random;
-    this.trials = new Trials(state, machine, keys.dueBy(state.clockMillis()), proposals);
+    this.crashDetector =
+        new TimerCrashDetector(state, machine, keys.dueBy(state.clockMillis()), proposals);
   }
 
   /**
@@ -50,12 +52,14 @@ final class DueTimers {
    * trial would count that against it.
    */
   boolean holdsBackCommands(Overlay overlay) {
-    return awaitsSuspect(overlay) || (trials.isTryingSuspect() && dueSuspect(overlay) != null);
+    return awaitsSuspect(overlay)
+        || (crashDetector.isTryingSuspect() && dueSuspect(overlay) != null);
   }
 
   private boolean awaitsSuspect(Overlay overlay) {
-    alone = alone != null && overlay.touches(alone) ? alone : null;
-    return alone != null;
+    suspectInFlight =
+        suspectInFlight != null && overlay.touches(suspectInFlight) ? suspectInFlight : null;
+    return suspectInFlight != null;
   }
 
   /**
@@ -75,15 +79,15 @@ final class DueTimers {
     if (suspect == null && due.compareTo(readAhead) > 0) {
       readAheadFrom(due);
     }
-    String verdict = trials.verdict(due);
-    if (verdict == null && !trials.admits(due)) {
+    String parkReason = crashDetector.parkReason(due);
+    if (parkReason == null && !crashDetector.admits(due)) {
       return null;
     }
-    trials.begun(due);
-    alone = suspect;
+    crashDetector.begun(due);
+    suspectInFlight = suspect;
     walked = suspect != null ? walked : due;
-    return verdict != null
-        ? new Task.Park(due, verdict)
+    return parkReason != null
+        ? new Task.Park(due, parkReason)
         : new Task.Timer(
             due, state.clockMillis(), random.nextLong(), isSetAfter(supersededAt, due));
   }
@@ -113,7 +117,7 @@ final class DueTimers {
    * Null unless the suspect is still there, and due: the last leader's clock may have been ahead.
    */
   private Bytes dueSuspect(Overlay overlay) {
-    Bytes suspect = trials.suspect();
+    Bytes suspect = crashDetector.suspect();
     return suspect != null
             && state.store().contains(suspect)
             && !overlay.touches(suspect)
@@ -146,12 +150,12 @@ final class DueTimers {
   void block(Bytes due) {
     blockedNanos = blocked.isEmpty() ? state.nowNanos() : blockedNanos;
     blocked = blocked.compareTo(due) > 0 ? blocked : due;
-    trials.acquit(due);
+    crashDetector.resetAttempts(due);
   }
 
   /** Begins the next walk if the last has ended. */
   void tick() {
-    trials.tick();
+    crashDetector.tick();
     if (isAtEnd) {
       blocked = state.nowNanos() - blockedNanos < RETRY_NANOS ? blocked : Bytes.EMPTY;
       rewind();

@@ -23,28 +23,28 @@ final class MachineQueries {
   private final ReplicaState state;
   private final AnswerBatches answers;
   private final Lane lane;
-  private final Usage usage;
+  private final MachineUsage machineUsage;
   private final Backlog<ClientRequest> waiting =
       new Backlog<>(
           query -> query.caller().client(),
           ClientRequest::sinceNanos,
           ClientRequest::deadlineNanos);
-  private ClientRequest asked; // Null while none has its turn.
+  private ClientRequest current; // Null while none has its turn.
   private MachineRun run; // Of that one.
   private long runNanos; // When it began.
 
-  MachineQueries(ReplicaState state, AnswerBatches answers, Lane lane, Usage usage) {
+  MachineQueries(ReplicaState state, AnswerBatches answers, Lane lane, MachineUsage machineUsage) {
     this.state = state;
     this.answers = answers;
     this.lane = lane;
-    this.usage = usage;
+    this.machineUsage = machineUsage;
   }
 
   void add(ClientRequest query) {
     if (waiting.size() < state.options().readsMax) {
       waiting.add(query);
     } else {
-      usage.overloaded();
+      machineUsage.overloaded();
       String detail = Text.format("%d queries are waiting, which is the limit", waiting.size());
       answers.answer(query.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     }
@@ -59,7 +59,7 @@ final class MachineQueries {
   void step() {
     if (run != null && run.outcome() != null) {
       state.counts().readsServed++;
-      usage.ran(run);
+      machineUsage.ran(run);
       waiting.ran(run, state.nowNanos() - runNanos);
       finish(Reply.of(run.revision(), run.outcome().answer()));
     } else if (run != null) {
@@ -69,7 +69,7 @@ final class MachineQueries {
         finish(new Reply.Refused(Refusal.VALUE_CORRUPT, e.getMessage()));
       }
     }
-    while (asked == null && waiting.size() > 0) {
+    while (current == null && waiting.size() > 0) {
       begin(waiting.poll());
     }
   }
@@ -80,7 +80,7 @@ final class MachineQueries {
     Program<?, ?> program =
         version == null ? null : state.options().machines.runnable(query.machine(), version);
     if (version == null) {
-      answers.answer(next.caller(), MachineDesk.notFound(query.machine()));
+      answers.answer(next.caller(), MachineHandler.notFound(query.machine()));
     } else if (program == null) {
       refuse(
           next, state.options().machines.whyNotRunnable(query.machine(), version, "this member"));
@@ -89,7 +89,7 @@ final class MachineQueries {
     } else if (!waiting.hasTime(next, state.nowNanos())) {
       refuseAsLate(next);
     } else {
-      asked = next;
+      current = next;
       runNanos = state.nowNanos();
       run = new MachineRun(program, new Task.Query(query.query()), state.store(), new Overlay());
     }
@@ -105,15 +105,15 @@ final class MachineQueries {
   }
 
   private void refuseAsLate(ClientRequest query) {
-    usage.overloaded();
+    machineUsage.overloaded();
     answers.answer(
         query.caller(),
         new Reply.Refused(Refusal.TIMEOUT, "the machine could not run the query in time"));
   }
 
   private void finish(Reply reply) {
-    answers.answer(asked.caller(), reply);
-    asked = null;
+    answers.answer(current.caller(), reply);
+    current = null;
     closeRun();
   }
 
@@ -131,15 +131,15 @@ final class MachineQueries {
 
   /** The store was replaced: the query under way begins again. */
   void restart() {
-    if (asked != null) {
-      waiting.putBack(asked);
-      asked = null;
+    if (current != null) {
+      waiting.putBack(current);
+      current = null;
       closeRun();
     }
   }
 
   void refuseIf(Predicate<ClientRequest> condition, Reply.Refused refused) {
-    if (asked != null && condition.test(asked)) {
+    if (current != null && condition.test(current)) {
       finish(refused);
     }
     waiting.takeIf(condition).forEach(query -> answers.answer(query.caller(), refused));

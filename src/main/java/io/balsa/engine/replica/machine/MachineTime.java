@@ -41,7 +41,7 @@ final class MachineTime {
   }
 
   /** For a warning, if the time is far ahead. */
-  Optional<String> farAhead() {
+  Optional<String> aheadWarning() {
     long aheadMillis = value == null ? 0 : Long.parseLong(value.toString()) - state.clockMillis();
     return aheadMillis > AHEAD_MILLIS_MAX
         ? Optional.of(

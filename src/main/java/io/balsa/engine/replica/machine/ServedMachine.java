@@ -21,12 +21,12 @@ final class ServedMachine implements ReplicaPart {
   private final ReplicaState state;
   private final String name;
   private final Submissions submissions;
-  private final Usage usage;
+  private final MachineUsage machineUsage;
   private final Lane commandLane;
   private final Lane queryLane;
   private final MachineQueries queries;
-  private final BiFunction<Lane, Usage, Pipeline> pipelines;
-  private Pipeline pipeline; // Null unless this member leads.
+  private final BiFunction<Lane, MachineUsage, CommandPipeline> pipelines;
+  private CommandPipeline commandPipeline; // Null unless this member leads.
 
   /**
    * Begins without requests.
@@ -39,21 +39,21 @@ final class ServedMachine implements ReplicaPart {
       String name,
       AnswerBatches answers,
       Submissions submissions,
-      BiFunction<Lane, Usage, Pipeline> pipelines) {
+      BiFunction<Lane, MachineUsage, CommandPipeline> pipelines) {
     this.state = state;
     this.name = name;
     this.submissions = submissions;
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(state.options().machineTimeoutMillis);
-    this.usage = new Usage(state, name);
+    this.machineUsage = new MachineUsage(state, name);
     this.commandLane = new Lane(timeoutNanos);
     this.queryLane = new Lane(timeoutNanos);
-    this.queries = new MachineQueries(state, answers, queryLane, usage);
+    this.queries = new MachineQueries(state, answers, queryLane, machineUsage);
     this.pipelines = pipelines;
-    this.pipeline = newPipeline();
+    this.commandPipeline = newPipeline();
   }
 
-  private Pipeline newPipeline() {
-    return state.view().isLeader() ? pipelines.apply(commandLane, usage) : null;
+  private CommandPipeline newPipeline() {
+    return state.view().isLeader() ? pipelines.apply(commandLane, machineUsage) : null;
   }
 
   Submissions submissions() {
@@ -65,12 +65,12 @@ final class ServedMachine implements ReplicaPart {
   }
 
   /** Null unless this member leads. */
-  Pipeline pipeline() {
-    return pipeline;
+  CommandPipeline commandPipeline() {
+    return commandPipeline;
   }
 
-  Usage usage() {
-    return usage;
+  MachineUsage machineUsage() {
+    return machineUsage;
   }
 
   /** Whether this member could run its commands. The machine must be active. */
@@ -107,12 +107,12 @@ final class ServedMachine implements ReplicaPart {
 
   /** The same if this member leads, and the machine's time is far ahead of its clock. */
   Optional<String> timeAhead() {
-    return pipeline == null ? Optional.empty() : pipeline.time().farAhead();
+    return commandPipeline == null ? Optional.empty() : commandPipeline.time().aheadWarning();
   }
 
   /** Of the requests of this member's clients, and of those in the leader's queue. */
   long pendingBytes() {
-    return submissions.bytes() + (pipeline == null ? 0 : pipeline.queue().bytes());
+    return submissions.bytes() + (commandPipeline == null ? 0 : commandPipeline.queue().bytes());
   }
 
   int stuckThreads() {
@@ -123,8 +123,8 @@ final class ServedMachine implements ReplicaPart {
 
   void step() {
     queries.step();
-    if (pipeline != null) {
-      pipeline.step();
+    if (commandPipeline != null) {
+      commandPipeline.step();
     }
   }
 
@@ -148,7 +148,7 @@ final class ServedMachine implements ReplicaPart {
   }
 
   private MachineRun command() {
-    return pipeline == null ? null : pipeline.run();
+    return commandPipeline == null ? null : commandPipeline.run();
   }
 
   /** The index is full, and slow code must not keep it from shrinking while others write. */
@@ -160,8 +160,8 @@ final class ServedMachine implements ReplicaPart {
                 + name
                 + " was still reading compacted history");
     queries.releaseHistory(refused);
-    if (pipeline != null) {
-      pipeline.releaseHistory(refused);
+    if (commandPipeline != null) {
+      commandPipeline.releaseHistory(refused);
     }
   }
 
@@ -177,8 +177,8 @@ final class ServedMachine implements ReplicaPart {
     queries.refuseIf(
         query -> query.isLate(now),
         new Reply.Refused(Refusal.TIMEOUT, "the machine did not answer the query in time"));
-    if (pipeline != null) {
-      pipeline.tick();
+    if (commandPipeline != null) {
+      commandPipeline.tick();
     }
   }
 
@@ -205,10 +205,10 @@ final class ServedMachine implements ReplicaPart {
     submissions.viewChanged(older);
     RaftView newer = state.view();
     if (newer.term() != older.term() || newer.isLeader() != older.isLeader()) {
-      if (pipeline != null) {
-        pipeline.close();
+      if (commandPipeline != null) {
+        commandPipeline.close();
       }
-      pipeline = newPipeline();
+      commandPipeline = newPipeline();
     }
   }
 
@@ -222,8 +222,8 @@ final class ServedMachine implements ReplicaPart {
   public void endAll(Reply.Refused refused) {
     submissions.endAll(refused);
     queries.refuseIf(any -> true, refused);
-    if (pipeline != null) {
-      pipeline.breakChain();
+    if (commandPipeline != null) {
+      commandPipeline.breakChain();
     }
   }
 }

@@ -33,7 +33,7 @@ final class Submissions implements ReplicaPart {
   // Each machine has numbers of its own, far below those of the member's proposals.
   private static final int MACHINE_BITS = 48;
   private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final int FEW = 4;
+  private static final int EXPRESS_REQUESTS_MAX = 4;
   private static final Reply.Refused BUSY =
       new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS, "the command has waited too long behind others to be sent");
@@ -101,11 +101,12 @@ final class Submissions implements ReplicaPart {
     int own = backlog.sizeOf(client);
     // Until the backlog is known to be slow, a client does not overtake its own requests.
     if (backlog.oldestWaitNanos(state.nowNanos()) < BACKLOG_NANOS
-        && (own > 0 || backlog.size() <= 2 * FEW)) {
+        && (own > 0 || backlog.size() <= 2 * EXPRESS_REQUESTS_MAX)) {
       return usual;
     }
     boolean hasTurn =
-        backlog.size() > 2 * own && express.proposals().sizeOf(client) < Math.max(1, FEW - own);
+        backlog.size() > 2 * own
+            && express.proposals().sizeOf(client) < Math.max(1, EXPRESS_REQUESTS_MAX - own);
     return hasTurn || (once != null && state.store().remembers(once)) ? express : usual;
   }
 

@@ -13,6 +13,6 @@
  *       it applies a later command of its own, or an entry of a later term, first.
  * </ol>
  *
- * <p>Start with {@link io.balsa.engine.replica.machine.MachineDesk}.
+ * <p>Start with {@link io.balsa.engine.replica.machine.MachineHandler}.
  */
 package io.balsa.engine.replica.machine;

@@ -6,16 +6,16 @@ import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ServiceRecord;
-import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.disk.ValueOptions;
-import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.BootstrapPlan;
 import io.balsa.engine.membership.Candidate;
-import io.balsa.engine.membership.Founding;
-import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.KnownDirectories;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.PeerGate;
-import io.balsa.engine.membership.Standing;
+import io.balsa.engine.membership.StartupIdentity;
+import io.balsa.engine.membership.StartupLogState;
 import io.balsa.mvcc.command.Command;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -32,14 +32,14 @@ import java.util.random.RandomGenerator;
 /**
  * What a member has when its data directory is read.
  *
- * @param acquaintances with this start counted
+ * @param knownDirectories with this start counted
  * @param service empty if no earlier run has kept one
- * @param conflict as in {@link Holdings}
+ * @param conflict as in {@link StartupLogState}
  */
 public record MemberStart(
     Recovery recovery,
-    Standing standing,
-    Acquaintances acquaintances,
+    StartupIdentity startupIdentity,
+    KnownDirectories knownDirectories,
     Optional<ServiceRecord> service,
     String conflict) {
   private static final long GENESIS_INDEX = 1;
@@ -52,11 +52,11 @@ public record MemberStart(
   public static MemberStart of(
       MemberStore store, JoinSettings settings, ValueOptions values, RandomGenerator random)
       throws StorageException {
-    MembershipNotes notes = new MembershipNotes(store.directory());
+    MembershipFiles notes = new MembershipFiles(store.directory());
     notes.checkQualified();
     Identity identity = store.identity();
     Recovery recovery =
-        settings.founds(identity.memberId()) && Recovery.isBlank(store)
+        settings.bootstraps(identity.memberId()) && Recovery.isBlank(store)
             ? Recovery.found(store, settings.founders(), values)
             : Recovery.of(store, values);
     // The founders of a restored cluster have other ids than the settings give them.
@@ -80,9 +80,9 @@ public record MemberStart(
   public static MemberStart ofManaged(
       MemberStore store, JoinSettings settings, ValueOptions values, RandomGenerator random)
       throws StorageException {
-    MembershipNotes notes = new MembershipNotes(store.directory());
+    MembershipFiles notes = new MembershipFiles(store.directory());
     notes.checkQualified();
-    Optional<Founding> founding =
+    Optional<BootstrapPlan> bootstrapPlan =
         notes
             .candidate()
             .flatMap(Candidate::plan)
@@ -90,8 +90,8 @@ public record MemberStart(
                 plan ->
                     !plan.restores() && plan.includes(store.identity()) && Recovery.isBlank(store));
     Recovery recovery =
-        founding.isPresent()
-            ? Recovery.found(store, founding.get(), values)
+        bootstrapPlan.isPresent()
+            ? Recovery.found(store, bootstrapPlan.get(), values)
             : Recovery.of(store, values);
     notes.dropCandidate();
     return of(
@@ -105,10 +105,10 @@ public record MemberStart(
       boolean isFounder,
       Set<Long> discoveredFounders,
       RandomGenerator random) {
-    MembershipNotes notes = new MembershipNotes(store.directory());
+    MembershipFiles notes = new MembershipFiles(store.directory());
     Identity identity = store.identity();
-    Standing standing =
-        new Standing(
+    StartupIdentity startupIdentity =
+        new StartupIdentity(
             identity.clusterId(),
             identity.memberId(),
             isFounder,
@@ -119,8 +119,10 @@ public record MemberStart(
     // A member without a peer URL has no peers.
     return new MemberStart(
         recovery,
-        standing,
-        settings.peerUrls().isEmpty() ? new Acquaintances() : notes.start(standing, random),
+        startupIdentity,
+        settings.peerUrls().isEmpty()
+            ? new KnownDirectories()
+            : notes.start(startupIdentity, random),
         serviceOf(store),
         notes.conflict());
   }
@@ -140,11 +142,11 @@ public record MemberStart(
   }
 
   /** For {@link Joining#ofReturning}. */
-  public Holdings holdings() {
-    long self = standing.memberId();
+  public StartupLogState logState() {
+    long self = startupIdentity.memberId();
     Membership last = recovery.state().membershipAfter(recovery.recovered().entries());
     MemberInfo listed = last.members().get(self);
-    return new Holdings(
+    return new StartupLogState(
         recovery.knowsMembers(),
         // Until a joint change is committed, the former voters can go on without this member.
         last.confState().voters().equals(List.of(self)) && !last.confState().isJoint(),
@@ -153,7 +155,7 @@ public record MemberStart(
         recovery
             .state()
             .summary(
-                standing.clusterId(),
+                startupIdentity.clusterId(),
                 recovery.recovered().entries().stream()
                     .filter(MemberStart::mayWrite)
                     .mapToLong(Entry::index)
@@ -184,14 +186,14 @@ public record MemberStart(
   public MemberStart withLeaseTimes(MemberStore store, String clock, long nowNanos) {
     return new MemberStart(
         recovery.withLeaseTimes(store, clock, nowNanos),
-        standing,
-        acquaintances,
+        startupIdentity,
+        knownDirectories,
         service,
         conflict);
   }
 
   /** The gate for this run. */
   public PeerGate gate(Consumer<DiskInput> disk) {
-    return new PeerGate(standing, acquaintances, disk);
+    return new PeerGate(startupIdentity, knownDirectories, disk);
   }
 }

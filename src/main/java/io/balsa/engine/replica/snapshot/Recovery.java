@@ -12,7 +12,7 @@ import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.disk.ValueTidying;
-import io.balsa.engine.membership.Founding;
+import io.balsa.engine.membership.BootstrapPlan;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.StateMachine;
@@ -214,13 +214,14 @@ public record Recovery(
    * The same for a managed cluster. Its revisions begin by the clock, like those of a restored one,
    * so that fencing tokens rise also after a total loss.
    */
-  public static Recovery found(MemberStore store, Founding founding, ValueOptions options)
+  public static Recovery found(MemberStore store, BootstrapPlan bootstrapPlan, ValueOptions options)
       throws StorageException {
     StoredValues values = new FirstKeeper(store.values(), options).values();
-    List<MemberInfo> members = founding.voters().stream().map(Founding.Founder::member).toList();
+    List<MemberInfo> members =
+        bootstrapPlan.voters().stream().map(BootstrapPlan.Founder::member).toList();
     Recovery founded =
         founded(members, store.recovered().report(), new Store(values), new Auth(), values);
-    founded.state().beginManaged(founding);
+    founded.state().beginManaged(bootstrapPlan);
     keep(store, founded);
     return founded;
   }

@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
  * part must ask again in each tick for as long as it waits.
  */
 public final class NextTick {
-  private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private long lastNanos;
-  private long restNanos; // From the last tick; 0 if no tick may be skipped.
+  private long idleNanos; // From the last tick; 0 if no tick may be skipped.
 
   NextTick(long nowNanos) {
     this.lastNanos = nowNanos;
@@ -20,26 +20,26 @@ public final class NextTick {
   /** A tick begins, and earlier requests for one are met. */
   public void begin(long nowNanos) {
     lastNanos = nowNanos;
-    restNanos = REST_NANOS_MAX;
+    idleNanos = IDLE_NANOS_MAX;
   }
 
   /** Asks for a tick one heartbeat interval after the last. */
   public void soon() {
-    restNanos = 0;
+    idleNanos = 0;
   }
 
   /** Asks for a tick at this time, or as soon after it as ticks may come. */
   public void by(long nanos) {
-    restNanos = Math.max(0, Math.min(restNanos, nanos - lastNanos));
+    idleNanos = Math.max(0, Math.min(idleNanos, nanos - lastNanos));
   }
 
   /** When the next tick is due, if ticks are at least this far apart. */
   public long dueNanos(long intervalNanos) {
-    return lastNanos + Math.max(intervalNanos, restNanos);
+    return lastNanos + Math.max(intervalNanos, idleNanos);
   }
 
   /** Whether the replica has rested for longer than this since its last tick. */
-  public boolean hasRested(long nanos, long nowNanos) {
-    return Math.min(restNanos, nowNanos - lastNanos) > nanos;
+  public boolean wasIdleLongerThan(long nanos, long nowNanos) {
+    return Math.min(idleNanos, nowNanos - lastNanos) > nanos;
   }
 }

@@ -19,7 +19,7 @@ import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
 import io.balsa.engine.machine.MachineRun;
-import io.balsa.engine.membership.Founding;
+import io.balsa.engine.membership.BootstrapPlan;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.replication.ProposalNumbers;
 import io.balsa.engine.request.Reply;
@@ -105,11 +105,12 @@ public final class StateMachine {
   }
 
   /** Makes a state before any command that of a managed cluster. */
-  public void beginManaged(Founding founding) {
+  public void beginManaged(BootstrapPlan bootstrapPlan) {
     cluster.awaitHistory(
-        new ClusterState.Beginning(founding.clusterVersion(), founding.clusterId(), Lineage.NONE));
-    for (Founding.Founder founder : founding.voters()) {
-      membership.take(founder.member().id(), new RosterEntry.Presence(founder.profile(), false));
+        new ClusterState.Beginning(
+            bootstrapPlan.clusterVersion(), bootstrapPlan.clusterId(), Lineage.NONE));
+    for (BootstrapPlan.Founder founder : bootstrapPlan.voters()) {
+      membership.apply(founder.member().id(), new RosterEntry.Presence(founder.profile(), false));
     }
     followCluster();
   }
@@ -335,7 +336,7 @@ public final class StateMachine {
       listener.published(envelope);
     } else if (envelope.payload() instanceof RosterEntry ofRoster) {
       if (cluster.version() >= ClusterVersion.MANAGED
-          && membership.take(envelope.origin(), ofRoster)) {
+          && membership.apply(envelope.origin(), ofRoster)) {
         cluster.keep(membership);
         followCluster();
         listener.rosterChanged(envelope, ofRoster);
@@ -422,7 +423,7 @@ public final class StateMachine {
       if (!change.operations().isEmpty()) {
         throw new MalformedException("change of members without a word about them: " + change);
       }
-      membership.take(change, null);
+      membership.apply(change, null);
       listener.reconfigured(null, change, 0);
       return;
     }
@@ -436,12 +437,12 @@ public final class StateMachine {
       return;
     }
     took(entry, envelope);
-    Reply.Refused refusal = membership.judge(change, payload);
+    Reply.Refused refusal = membership.check(change, payload);
     if (refusal != null) {
       listener.changeRefused(envelope, refusal);
       return;
     }
-    membership.take(change, payload);
+    membership.apply(change, payload);
     if (payload.step().filter(step -> step.kind() == RosterEntry.Kind.FORGET).isPresent()) {
       numbers.keep(membership.members().keySet());
     }

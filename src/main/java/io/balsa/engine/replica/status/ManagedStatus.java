@@ -34,9 +34,9 @@ final class ManagedStatus {
     }
     return new Reply.Management(
         settings.isPresent(),
-        settings.filter(ManagedSettings::foundsAlways).isPresent(),
+        settings.filter(ManagedSettings::bootstrapsAlways).isPresent(),
         membership.isManaged(),
-        owesLastBackup(state),
+        needsShutdownBackup(state),
         state.cluster().awaitsHistory(),
         membership.members().values().stream()
             .map(membership::toReply)
@@ -52,7 +52,7 @@ final class ManagedStatus {
    * A member that has never caught up in this run has acknowledged no write. It may even belong to
    * a cluster that was replaced, whose backups must end where the successor began.
    */
-  private static boolean owesLastBackup(ReplicaState state) {
+  private static boolean needsShutdownBackup(ReplicaState state) {
     return state.isLeaving()
         && !state.isStopped()
         && !state.isCatchingUp()
@@ -122,7 +122,7 @@ final class ManagedStatus {
     }
     Membership membership = state.membership();
     return membership.confState().voters().stream()
-        .filter(voter -> membership.roster().seat(voter).isEmpty())
+        .filter(voter -> membership.roster().registration(voter).isEmpty())
         .map(membership::label)
         .collect(
             Collectors.joining(

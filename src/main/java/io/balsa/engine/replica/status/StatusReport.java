@@ -1,6 +1,6 @@
 package io.balsa.engine.replica.status;
 
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
@@ -10,7 +10,7 @@ import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Redundancy;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.lock.LockWaits;
-import io.balsa.engine.replica.machine.MachineDesk;
+import io.balsa.engine.replica.machine.MachineHandler;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.AnswerBatches;
@@ -43,7 +43,7 @@ public final class StatusReport {
   private final Backups backups;
   private final WatchDesk watches;
   private final LockWaits lockWaits;
-  private final MachineDesk machines;
+  private final MachineHandler machines;
   private final Quota quota;
   private final IndexQuota index;
   private final HashChecks checks;
@@ -63,7 +63,7 @@ public final class StatusReport {
       Backups backups,
       WatchDesk watches,
       LockWaits lockWaits,
-      MachineDesk machines,
+      MachineHandler machines,
       Quota quota,
       IndexQuota index,
       HashChecks checks,
@@ -256,9 +256,9 @@ public final class StatusReport {
 
   private Reply.Memory memory(Store store) {
     MemoryBudget budget = state.options().budget;
-    Bookings bookings = state.options().bookings;
-    Bookings.Use apis = bookings.total();
-    long collectedBytesMax = Bookings.collectedBytesMax(state.surroundings().heapBytes());
+    ApiMemoryUsage apiMemoryUsage = state.options().apiMemoryUsage;
+    ApiMemoryUsage.ReservedBytes apis = apiMemoryUsage.total();
+    long collectedBytesMax = ApiMemoryUsage.collectedBytesMax(state.surroundings().heapBytes());
     long requestBytes = apis.requests() + proposals.bytes() + machines.pendingBytes();
     long answerBytes = apis.answers() + answerMemory.usedBytes() + backups.usedBytes();
     long watchBytes = apis.watches() + watches.usedBytes() + lockWaits.usedBytes();
@@ -275,7 +275,7 @@ public final class StatusReport {
             new Reply.Share("answers", budget.answerBytes(), answerBytes),
             new Reply.Share("watches", budget.watchBytes(), watchBytes),
             new Reply.Share("connections", budget.connectionBytes(), apis.connections()),
-            new Reply.Share("collected", collectedBytesMax, bookings.collectedBytes())),
+            new Reply.Share("collected", collectedBytesMax, apiMemoryUsage.collectedBytes())),
         index.keyBytes(),
         index.shareBytes(),
         index.isFull());

@@ -6,8 +6,8 @@ import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
-import io.balsa.engine.membership.Changes;
-import io.balsa.engine.membership.Decision;
+import io.balsa.engine.membership.ChangeDecision;
+import io.balsa.engine.membership.ChangePlanner;
 import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.replication.Client;
 import io.balsa.engine.replica.replication.Proposals;
@@ -282,18 +282,18 @@ public final class Admission {
   }
 
   /** Takes a request to change the members. */
-  public Reply change(ClientRequest asked, Function<Changes, Decision> request) {
-    Decision decision =
+  public Reply change(ClientRequest asked, Function<ChangePlanner, ChangeDecision> request) {
+    ChangeDecision changeDecision =
         request.apply(
-            new Changes(
+            new ChangePlanner(
                 state.membership(),
                 state.cluster().version(),
                 state.options(),
                 random,
                 state.clockMillis()));
-    return decision instanceof Decision.Propose proposal
+    return changeDecision instanceof ChangeDecision.Propose proposal
         ? add(asked, Envelope.encode(proposal.context()), proposal.change())
-        : ((Decision.Refuse) decision).refusal();
+        : ((ChangeDecision.Refuse) changeDecision).refusal();
   }
 
   private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {

@@ -140,7 +140,7 @@ class GoAwayTest {
   void aQuestionToOneMemberIsRepeated() {
     connect(new TestServer(vertx, NOT_TAKEN, TestServer.WRITTEN));
 
-    assertThat(await(onLoop(() -> link.singleMembers().get(endpoint(), "/v1/status", null))).isOk())
+    assertThat(await(onLoop(() -> link.httpInspector().get(endpoint(), "/v1/status", null))).isOk())
         .isTrue();
   }
 

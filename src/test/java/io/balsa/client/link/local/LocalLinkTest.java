@@ -20,7 +20,7 @@ import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.OnceKey;
-import io.balsa.data.Bookings;
+import io.balsa.data.ApiMemoryUsage;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
@@ -55,7 +55,7 @@ class LocalLinkTest {
             LocalLink.open(
                 vertx,
                 member.addresses(),
-                new Bookings(),
+                new ApiMemoryUsage(),
                 7_000,
                 TestMember.SMALL_REQUEST_BYTES_MAX));
   }

@@ -1,0 +1,162 @@
+package io.balsa.backup;
+
+import io.balsa.bus.Addresses;
+import io.balsa.bus.ReplicaClient;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Reply.MemberStatus;
+import io.balsa.engine.request.Request;
+import io.balsa.restore.BackupName;
+import io.balsa.storage.file.StorageException;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backup of a stopping member's own state, which needs no quorum. The caller asks {@link
+ * #isDue}, and then may {@link #take} it, both on the context. Neither fails, and both together end
+ * within {@link #MILLIS_MAX}.
+ */
+public final class ShutdownBackup {
+  /** The longest that a last backup delays a stop. */
+  public static final long MILLIS_MAX = 15_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShutdownBackup.class);
+  private static final long CLEANUP_MILLIS = 1_000; // For a job to delete its temporary file.
+  private static final long STALL_MILLIS_MIN = 5_000;
+  // A sync shows no progress, and gets the time that 10 MB/s would need.
+  private static final long SYNC_BYTES_PER_MILLI = 10_000;
+  private static final long CHECK_MILLIS = 100;
+
+  private final ContextInternal context;
+  private final Addresses addresses;
+  private final BackupDirectory directory;
+  private final Supplier<ClockReading> clock;
+  private final ClockReading began;
+  private volatile boolean isSaved;
+
+  ShutdownBackup(
+      Context context,
+      Addresses addresses,
+      BackupDirectory directory,
+      Supplier<ClockReading> clock) {
+    this.context = (ContextInternal) context;
+    this.addresses = addresses;
+    this.directory = directory;
+    this.clock = clock;
+    this.began = clock.get();
+  }
+
+  /** Asks the replica. */
+  public Future<Boolean> isDue() {
+    return withReplica(
+            replica ->
+                ReplicaSource.send(replica, new Request.Status(), Reply.Status.class)
+                    .timeout(STALL_MILLIS_MIN, TimeUnit.MILLISECONDS))
+        .map(reply -> reply.status().management().owesLastBackup())
+        .otherwise(
+            failure -> {
+              warn("the member does not answer: " + failure.getMessage());
+              return false;
+            });
+  }
+
+  private <T> Future<T> withReplica(Function<ReplicaClient, Future<T>> use) {
+    return context
+        .succeededFuture()
+        .map(none -> ReplicaClient.trusted(context.owner(), addresses))
+        .compose(replica -> use.apply(replica).andThen(done -> replica.close()));
+  }
+
+  /** Writes it, unless the directory has the state already, and logs the outcome. */
+  public Future<Void> take() {
+    return withReplica(
+            replica -> {
+              Promise<Void> ended = context.promise();
+              DirectoryJob<Void> job = DirectoryJob.start(clock, running -> save(replica, running));
+              Future.fromCompletionStage(job.result(), context)
+                  .onComplete(
+                      done -> ended.tryComplete(),
+                      failure -> {
+                        if (!job.isCancelled()) {
+                          warn(BackupDirectory.reason(failure));
+                        }
+                        ended.tryComplete();
+                      });
+              enforceTimeouts(job, ended);
+              return ended.future();
+            })
+        .otherwise(
+            failure -> {
+              warn(failure.toString());
+              return null;
+            });
+  }
+
+  /** On the job's thread. */
+  private Void save(ReplicaClient replica, DirectoryJob<?> job)
+      throws IOException, StorageException {
+    try (ReplicaSource source = new ReplicaSource(context, replica, job)) {
+      MemberStatus status = source.status();
+      ShutdownBackupSlot slot = new ShutdownBackupSlot(directory, status.clusterId());
+      Instant now = Instant.ofEpochMilli(clock.get().clockMillis());
+      Optional<BackupName> found = slot.covering(status.revision(), status.appliedIndex());
+      BackupName backup =
+          found.isPresent()
+              ? found.get()
+              : slot.fill(BackupDirectory.WriteRequest.of(status, now), source, job);
+      isSaved = true;
+      LOG.info(
+          "shutdown backup is complete directory={} file={} millis={}",
+          directory,
+          backup.fileName(),
+          clock.get().millisSince(began));
+      slot.prune(now, job);
+      return null;
+    }
+  }
+
+  private void enforceTimeouts(DirectoryJob<?> job, Promise<Void> ended) {
+    if (job.result().toCompletableFuture().isDone()) {
+      return;
+    }
+    ClockReading now = clock.get();
+    if (job.stalledMillis(now) > STALL_MILLIS_MIN + job.doneBytes() / SYNC_BYTES_PER_MILLI) {
+      job.cancel();
+      warn("it makes no progress");
+      ended.tryComplete();
+    } else if (now.millisSince(began) >= MILLIS_MAX - CLEANUP_MILLIS - CHECK_MILLIS) {
+      job.cancel();
+      warn("it takes longer than " + TimeUnit.MILLISECONDS.toSeconds(MILLIS_MAX) + " s");
+      after(CLEANUP_MILLIS, ended::tryComplete);
+    } else {
+      after(CHECK_MILLIS, () -> enforceTimeouts(job, ended));
+    }
+  }
+
+  /** Unlike a timer of Vert.x, it also works while Vert.x closes. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The context reports what the action throws.
+  private void after(long millis, Runnable action) {
+    context
+        .nettyEventLoop()
+        .schedule(() -> context.emit(none -> action.run()), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void warn(String reason) {
+    LOG.warn(
+        isSaved
+            ? "could not delete the previous shutdown backup backupDir={} reason=\"{}\""
+            : "took no shutdown backup, so keep the data directory: it may have the only"
+                + " copy of the latest writes backupDir={} reason=\"{}\"",
+        directory,
+        reason);
+  }
+}

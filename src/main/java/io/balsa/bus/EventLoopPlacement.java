@@ -1,0 +1,97 @@
+package io.balsa.bus;
+
+import io.balsa.watchdog.OwnVertx;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Chooses the event loops of a member or client, so that a handler of the application that blocks
+ * costs no lease. What a renewal needs stays off two loops: that of the creator, and the one that
+ * calls handlers which belong to no verticle. Any thread.
+ */
+public final class EventLoopPlacement {
+  private final VertxInternal vertx;
+  private final EventLoop own;
+  private final EventLoop handlers;
+  private final List<EventLoop> avoided;
+
+  private EventLoopPlacement(
+      Vertx vertx, EventLoop own, EventLoop handlers, List<EventLoop> avoided) {
+    this.vertx = (VertxInternal) vertx;
+    this.own = own;
+    this.handlers = handlers;
+    this.avoided = avoided;
+  }
+
+  /** For a member or client that the calling code creates. */
+  public static EventLoopPlacement ofCaller(Vertx vertx) {
+    if (!isShared(vertx)) {
+      return onCallerLoop(vertx);
+    }
+    EventLoop creator = loopOf(vertx.getOrCreateContext());
+    List<EventLoop> others = loopsOf(vertx);
+    others.remove(creator);
+    EventLoop own = takeNext(vertx, others);
+    EventLoop handlers = others.isEmpty() ? creator : takeNext(vertx, others);
+    return new EventLoopPlacement(vertx, own, handlers, List.of(creator, handlers));
+  }
+
+  /** Avoids no loop. Calls between the caller and its client wake no other thread. */
+  public static EventLoopPlacement onCallerLoop(Vertx vertx) {
+    EventLoop caller = loopOf(vertx.getOrCreateContext());
+    return new EventLoopPlacement(vertx, caller, caller, List.of());
+  }
+
+  /** Whether the application may block one event loop of this Vert.x while another runs. */
+  public static boolean isShared(Vertx vertx) {
+    return !OwnVertx.owns(vertx) && loopsOf(vertx).size() > 1;
+  }
+
+  private static List<EventLoop> loopsOf(Vertx vertx) {
+    List<EventLoop> loops = new ArrayList<>();
+    for (EventExecutor loop : ((VertxInternal) vertx).eventLoopGroup()) {
+      loops.add((EventLoop) loop);
+    }
+    return loops;
+  }
+
+  /** Follows Vert.x's round robin, so that clients spread over the loops. */
+  private static EventLoop takeNext(Vertx vertx, List<EventLoop> candidates) {
+    int next = candidates.indexOf(((VertxInternal) vertx).eventLoopGroup().next());
+    return candidates.remove(Math.max(0, next));
+  }
+
+  private static EventLoop loopOf(Context context) {
+    return ((ContextInternal) context).nettyEventLoop();
+  }
+
+  /** A new context for a client's state. It does not end with the calling verticle. */
+  public Context newOwnContext() {
+    return newContext(own);
+  }
+
+  /** A new context for the application's handlers that belong to no verticle. */
+  public Context newHandlerContext() {
+    return newContext(handlers);
+  }
+
+  private Context newContext(EventLoop loop) {
+    return vertx
+        .contextBuilder()
+        .withEventLoop(loop)
+        .withCloseFuture(vertx.closeFuture())
+        .withClassLoader(Thread.currentThread().getContextClassLoader())
+        .build();
+  }
+
+  /** Whether a verticle that serves renewals may run on this context. */
+  public boolean allows(Context context) {
+    return !context.isEventLoopContext() || !avoided.contains(loopOf(context));
+  }
+}

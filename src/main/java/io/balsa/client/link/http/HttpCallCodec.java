@@ -1,0 +1,124 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.RefusedException;
+import io.balsa.client.link.LinkCall;
+import io.balsa.protocol.JsonField;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A call as an HTTP request of its own, and the response to that. */
+final class HttpCallCodec {
+  private static final String ANY = "*";
+
+  private HttpCallCodec() {}
+
+  /** Puts each field of a request where HTTP has it. */
+  static Ask ask(LinkCall<?> call, JsonObject document) {
+    RequestKind kind = call.kind();
+    Set<String> rest = new LinkedHashSet<>(document.getMap().keySet());
+    String path = kind.path();
+    for (String name : List.of("key", "id", "machine")) {
+      if (path.contains('{' + name + '}')) {
+        path = path.replace('{' + name + '}', PercentEncoding.encode(take(document, name, rest)));
+      }
+    }
+    Ask ask = new Ask(HttpMethod.valueOf(kind.method()), path).once(call.once());
+    if (kind.body() == RequestKind.Body.DOCUMENT) {
+      return ask.body(document.toBuffer());
+    }
+    if (kind.body() == RequestKind.Body.OPTIONS) {
+      JsonObject options = new JsonObject();
+      rest.forEach(field -> options.put(field, document.getValue(field)));
+      return ask.body(options.toBuffer());
+    }
+    if (kind.body() == RequestKind.Body.VALUE) {
+      ask.body(take(document, "value", rest));
+    }
+    if (kind.body() == RequestKind.Body.ENCODED) {
+      ask.body(take(document, kind.busName(), rest));
+    }
+    Long revision = rest.remove("ifModRevision") ? document.getLong("ifModRevision") : null;
+    Boolean exists = rest.remove("ifExists") ? document.getBoolean("ifExists") : null;
+    addConditions(ask, revision, exists);
+    for (String field : rest) {
+      String name = JsonField.name(field);
+      Object value = document.getMap().get(field);
+      boolean isBytes = value instanceof String || value instanceof Buffer;
+      ask.query(
+          name,
+          PercentEncoding.encode(
+              isBytes
+                  ? JsonField.find(document, name).orElseThrow()
+                  : Buffer.buffer(value.toString())));
+    }
+    return ask;
+  }
+
+  /** Either may be null. A header takes {@code *} only as its one value. */
+  private static void addConditions(Ask ask, Long revision, Boolean exists) {
+    if (revision != null && revision < 0) {
+      throw new IllegalArgumentException(
+          "ifModRevision: found " + revision + ", expected 0 or more");
+    }
+    boolean hasTag = revision != null && revision > 0; // A missing key has mod revision 0.
+    if (hasTag || Boolean.TRUE.equals(exists)) {
+      ask.header(HttpHeaders.IF_MATCH, hasTag ? "\"" + revision + "\"" : ANY);
+    }
+    if ((revision != null && !hasTag) || Boolean.FALSE.equals(exists)) {
+      ask.header(HttpHeaders.IF_NONE_MATCH, ANY);
+    }
+  }
+
+  /** Makes the result's document of a response. */
+  static AnswerAttempt.Reader<JsonObject> reader(RequestKind kind, JsonObject document) {
+    if (kind == RequestKind.GET) {
+      return reply -> item(JsonField.get(document, "key"), reply.ok());
+    }
+    return kind.body() == RequestKind.Body.ENCODED
+        ? reply -> result(reply.ok())
+        : reply -> new JsonObject(reply.ok().body());
+  }
+
+  private static Buffer take(JsonObject document, String name, Set<String> rest) {
+    rest.removeIf(field -> JsonField.name(field).equals(name));
+    return JsonField.get(document, name);
+  }
+
+  /** The answer to a read of one key, whose value is the body as it is. */
+  private static JsonObject item(Buffer key, HttpAnswer reply) {
+    MultiMap headers = reply.headers();
+    String tag = headers.get("etag");
+    JsonObject item =
+        new JsonObject()
+            .put("key", key)
+            .put("value", reply.body())
+            .put("createRevision", Long.parseLong(headers.get("balsa-create-revision")))
+            .put("modRevision", Long.parseLong(tag.substring(1, tag.length() - 1)))
+            .put("version", Long.parseLong(headers.get("balsa-version")))
+            .put("lease", headers.get("balsa-lease"));
+    return new JsonObject().put("found", true).put("item", item);
+  }
+
+  /** The answer of a machine. Without its header, it is some other server's response. */
+  private static JsonObject result(HttpAnswer reply) {
+    long revision = Long.parseLong(reply.headers().get("balsa-revision"));
+    return new JsonObject().put("revision", revision).put("result", reply.body());
+  }
+
+  /** A missing key is no failure of a read. */
+  static Future<JsonObject> notFound(Throwable failure) {
+    return failure instanceof RefusedException refused
+            && refused.kind().equals(ErrorKinds.KEY_NOT_FOUND)
+        ? Future.succeededFuture(new JsonObject().put("found", false))
+        : Future.failedFuture(failure);
+  }
+}

@@ -1,0 +1,153 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.FaultException;
+import io.balsa.client.link.MemberInspector;
+import io.balsa.client.link.http.Connections.Traffic;
+import io.balsa.data.Endpoint;
+import io.balsa.net.ConnectFailure;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** Sends GET requests to one chosen member. Must be called on a context. */
+public final class HttpMemberInspector implements MemberInspector {
+  private static final int UNAUTHORIZED = 401;
+  // A suspended process accepts connections but never answers.
+  private static final long MEMBER_MILLIS = 3_000;
+  // The first handshake of a JVM loads its TLS code, which takes seconds on a busy machine.
+  private static final long TLS_MEMBER_MILLIS = 10_000;
+
+  private final HttpLink link;
+  private final List<Endpoint> endpoints;
+
+  HttpMemberInspector(HttpLink link, List<Endpoint> endpoints) {
+    this.link = link;
+    this.endpoints = endpoints;
+  }
+
+  @Override
+  public List<String> urls() {
+    return endpoints.stream().map(Endpoint::toString).toList();
+  }
+
+  @Override
+  public long clockMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public Future<JsonObject> status(String url) {
+    return document(url, "/v1/status");
+  }
+
+  @Override
+  public Future<JsonObject> statusOfPeer(String url, String id) {
+    return document(url, "/v1/status?member=" + PercentEncoding.encode(Buffer.buffer(id)));
+  }
+
+  @Override
+  public Future<JsonObject> members(String url) {
+    return document(url, "/v1/members");
+  }
+
+  @Override
+  public Future<List<String>> notReadyReasons(String url) {
+    return get(Endpoint.parse(url).orElseThrow(), "/readyz", null)
+        .map(answer -> json(url, answer).getJsonArray("reasons"))
+        .map(reasons -> reasons.stream().map(String.class::cast).toList());
+  }
+
+  /** A token may have expired, or be of another cluster: then it logs in at this member. */
+  private Future<JsonObject> document(String url, String path) {
+    Endpoint member = Endpoint.parse(url).orElseThrow();
+    return token(member)
+        .compose(token -> get(member, path, token))
+        .compose(
+            answer ->
+                answer.status() == UNAUTHORIZED && link.login != null
+                    ? explained(member, link.login.separateToken(member, link.timeoutMillis()))
+                        .compose(token -> get(member, path, token))
+                    : Future.succeededFuture(answer))
+        .map(
+            answer -> {
+              if (answer.status() == UNAUTHORIZED) {
+                throw ClientErrors.refused(
+                    UNAUTHORIZED, ErrorKinds.NO_CREDENTIALS, url + path + " answers 401");
+              }
+              return json(url, answer);
+            });
+  }
+
+  private static JsonObject json(String url, HttpAnswer answer) {
+    try {
+      return new JsonObject(answer.body());
+    } catch (DecodeException e) {
+      throw MemberInspector.notBalsa(url);
+    }
+  }
+
+  /**
+   * The user's token, after a login at this member if there is none yet; null if none is needed.
+   */
+  public Future<String> token(Endpoint member) {
+    return link.login == null
+        ? Future.succeededFuture()
+        : explained(member, link.login.token(member, link.timeoutMillis()));
+  }
+
+  /**
+   * Sends a GET request to any member. Any status is a success. It is repeated only if the
+   * connection was just being retired, and did not take it.
+   *
+   * @param token null for none
+   */
+  public Future<HttpAnswer> get(Endpoint member, String path, String token) {
+    Ask ask = new Ask(HttpMethod.GET, path);
+    if (token != null) {
+      ask.header(HttpHeaders.AUTHORIZATION, token);
+    }
+    Attempt<HttpAnswer> first = start(member, ask);
+    return explained(
+        member,
+        first
+            .outcome()
+            .recover(
+                cause ->
+                    first.connection() != null
+                            && ((FaultException) cause).fault().certainty()
+                                == Fault.Certainty.NOT_SENT
+                        ? start(member, ask).outcome()
+                        : Future.failedFuture(cause)));
+  }
+
+  private Attempt<HttpAnswer> start(Endpoint member, Ask ask) {
+    long limitMillis = link.connections.hasTls(member) ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
+    return new AnswerAttempt<>(link.vertx, member, limitMillis, false, reply -> reply)
+        .start(
+            link.connections.request(Traffic.REQUEST, member, ask, ask.target(), limitMillis),
+            null);
+  }
+
+  /**
+   * Fails with a {@link RefusedException} that tells an operator why the member does not answer.
+   */
+  private static <T> Future<T> explained(Endpoint member, Future<T> attempt) {
+    return attempt.recover(
+        failure -> {
+          Fault fault = ((FaultException) failure).fault();
+          String detail =
+              fault.cause() == null
+                  ? fault.detail()
+                  : member + " " + ConnectFailure.phrase(fault.cause(), member.tls());
+          return Future.failedFuture(ClientErrors.refused(fault.status(), fault.kind(), detail));
+        });
+  }
+}

@@ -1,0 +1,176 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.link.Endpoints;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.FaultException;
+import io.balsa.data.Endpoint;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds the members' peer URLs to the endpoints of a client that was given seeds, which may name
+ * only some of them, or lag behind a rollout. Calls start the questions, so an idle client sends
+ * nothing. Any thread.
+ *
+ * <p>Only the seeds say which cluster is meant. A former member's address may go to another cluster
+ * with the same secret, so an address that was learned gets calls only after it has named theirs.
+ */
+final class MemberListTracker {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberListTracker.class);
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Endpoints endpoints;
+  private final Function<Endpoint, Future<JsonObject>> fetchMembers;
+  private final Consumer<List<Endpoint>> onChange;
+  private final LongSupplier nanoTime;
+  private final int salt;
+  private final Map<String, Long> firstSeenInList = new HashMap<>(); // Before each member served.
+  private final Map<Endpoint, Future<Void>> checks = new HashMap<>(); // Of learned addresses.
+  private long listCount;
+  private Endpoint source; // Of the last question; null if it has failed since.
+  private String clusterId; // Of the last list; null before.
+  private long refreshedNanos;
+  private boolean hasWarned;
+
+  /**
+   * @param fetchMembers gets the document of {@code /v1/members}, and completes within seconds
+   * @param onChange takes all endpoints after each answer
+   * @param salt orders the members, so that clients spread over them
+   */
+  MemberListTracker(
+      Endpoints endpoints,
+      Function<Endpoint, Future<JsonObject>> fetchMembers,
+      Consumer<List<Endpoint>> onChange,
+      LongSupplier nanoTime,
+      int salt) {
+    this.endpoints = endpoints;
+    this.fetchMembers = fetchMembers;
+    this.onChange = onChange;
+    this.nanoTime = nanoTime;
+    this.salt = salt | 1;
+    this.refreshedNanos = nanoTime.getAsLong() - REFRESH_NANOS;
+  }
+
+  /** Completes when the endpoint may be sent a call, or fails with a {@link FaultException}. */
+  Future<Void> admit(Endpoint endpoint) {
+    Promise<Void> refreshed = null;
+    Future<Void> admitted;
+    synchronized (this) {
+      admitted = endpoints.isGiven(endpoint) ? Future.succeededFuture() : checks.get(endpoint);
+      if (admitted == null || admitted.failed()) {
+        refreshed = Promise.promise();
+        admitted = refreshed.future();
+        checks.put(endpoint, admitted);
+      } else if (isRefreshDue(endpoint)) {
+        refreshed = Promise.promise();
+      }
+      if (refreshed != null) {
+        source = endpoint;
+        refreshedNanos = nanoTime.getAsLong();
+      }
+    }
+    if (refreshed != null) {
+      refresh(endpoint).onComplete(refreshed);
+    }
+    return admitted;
+  }
+
+  /** A connection to the endpoint has ended. The next one may lead to another process. */
+  synchronized void invalidate(Endpoint endpoint) {
+    checks.remove(endpoint);
+    source = endpoint.equals(source) ? null : source;
+  }
+
+  private boolean isRefreshDue(Endpoint endpoint) {
+    long age = nanoTime.getAsLong() - refreshedNanos;
+    return endpoint.equals(endpoints.current())
+        && age >= (endpoint.equals(source) ? REFRESH_NANOS : PAUSE_NANOS);
+  }
+
+  private Future<Void> refresh(Endpoint endpoint) {
+    return fetchMembers
+        .apply(endpoint)
+        .compose(document -> applyMemberList(endpoint, document))
+        .transform(
+            all -> {
+              if (all.failed()) {
+                return Future.failedFuture(failed(endpoint, all.cause()));
+              }
+              onChange.accept(all.result());
+              return Future.succeededFuture();
+            });
+  }
+
+  private synchronized Future<List<Endpoint>> applyMemberList(
+      Endpoint endpoint, JsonObject document) {
+    String id = document.getString("clusterId");
+    if (!endpoints.isGiven(endpoint) && !id.equals(clusterId)) {
+      checks.remove(endpoint);
+      return Future.failedFuture(
+          "it belongs to cluster " + id + ", but the seeds belong to cluster " + clusterId);
+    }
+    if (!id.equals(clusterId)) {
+      checks.clear();
+    }
+    clusterId = id;
+    endpoints.follow(peerUrls(document));
+    checks.keySet().retainAll(endpoints.all());
+    return Future.succeededFuture(endpoints.all());
+  }
+
+  /**
+   * The newest come first. A rollout stops the older ones next, and would otherwise drive all
+   * clients from one to the next, and at last away from a single member at once.
+   */
+  private List<Endpoint> peerUrls(JsonObject document) {
+    List<JsonObject> serving =
+        document.getJsonArray("members").stream()
+            .map(JsonObject.class::cast)
+            .filter(MemberListTracker::serves)
+            .toList();
+    List<String> ids = serving.stream().map(member -> member.getString("id")).toList();
+    firstSeenInList.keySet().retainAll(ids);
+    ids.forEach(id -> firstSeenInList.putIfAbsent(id, listCount));
+    listCount++;
+    return serving.stream()
+        .sorted(
+            Comparator.comparing(
+                (JsonObject member) -> member.getString("id"),
+                Comparator.<String, Long>comparing(id -> -firstSeenInList.get(id))
+                    .thenComparingInt(id -> id.hashCode() * salt)))
+        .flatMap(member -> member.getJsonArray("peerUrls").stream().limit(1))
+        .flatMap(url -> Endpoint.parse(String.valueOf(url)).stream())
+        .toList();
+  }
+
+  /** A learner without a state has not caught up, or is not managed and may never have. */
+  private static boolean serves(JsonObject member) {
+    String state = member.getString("state");
+    return state == null ? !member.getBoolean("learner") : state.equals("active");
+  }
+
+  /** The fault of the calls that have waited, none of which was sent. */
+  private synchronized FaultException failed(Endpoint endpoint, Throwable failure) {
+    source = null;
+    Fault fault = Attempt.unreachable(endpoint, failure);
+    if (fault.isBadAnswer() && !hasWarned) {
+      hasWarned = true;
+      LOG.warn(
+          "a member serves no clients on its peer port: upgrade it to release 0.6.0 or later url={}",
+          endpoint);
+    }
+    return new FaultException(fault.beforeSending());
+  }
+}

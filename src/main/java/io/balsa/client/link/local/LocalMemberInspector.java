@@ -1,0 +1,48 @@
+package io.balsa.client.link.local;
+
+import io.balsa.client.MemberStatus;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.link.MemberInspector;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** Asks the member in this process, and through it the others. It needs no client port or user. */
+record LocalMemberInspector(LocalLink link) implements MemberInspector {
+  @Override
+  public List<String> urls() {
+    return List.of(LOCAL);
+  }
+
+  @Override
+  public long clockMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public Future<JsonObject> status(String url) {
+    return document(RequestKind.STATUS);
+  }
+
+  @Override
+  public Future<JsonObject> statusOfPeer(String url, String id) {
+    return link.statusOf(id).map(Buffer::toJsonObject);
+  }
+
+  @Override
+  public Future<JsonObject> members(String url) {
+    return document(RequestKind.MEMBERS);
+  }
+
+  @Override
+  public Future<List<String>> notReadyReasons(String url) {
+    return status(url).map(status -> new MemberStatus(status).notReadyReasons());
+  }
+
+  private Future<JsonObject> document(RequestKind kind) {
+    return link.send(LinkCalls.document(kind, new JsonObject(), Effect.READ));
+  }
+}

@@ -1,0 +1,277 @@
+package io.balsa.client.scope;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.JobRun;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Retry;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.job.JobKeys;
+import io.balsa.client.job.JobPlanner;
+import io.balsa.client.job.JobRecord;
+import io.balsa.client.job.JobState;
+import io.balsa.client.job.PeriodRange;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt at a job, under its lock: records the start, runs the work, and records the end. Each
+ * write has the condition that the lock is still held.
+ */
+final class JobExecution extends HeldScope implements JobRun {
+  private static final Logger LOG = LoggerFactory.getLogger(JobExecution.class);
+
+  /** What all turns of a job have in common. */
+  static final class Shared {
+    private final ClientContext clientContext;
+    private final JobKeys keys;
+    private final JobPlanner planner;
+    private boolean hasReportedDenial;
+    private PeriodRange loggedMissed; // The last ones; null at first.
+
+    Shared(ClientContext clientContext, JobKeys keys, JobPlanner planner) {
+      this.clientContext = clientContext;
+      this.keys = keys;
+      this.planner = planner;
+    }
+  }
+
+  private final Shared job;
+  private final Scheduler scheduler;
+  // It is set before the work begins, which may read it on any thread.
+  private volatile JobPlanner.Run run;
+
+  private JobRecord begun; // Null if the user may not write the record.
+  private long startNanos;
+  private long durationMillis;
+  private RefusedException timeout; // Null unless the work has outlasted its limit.
+
+  JobExecution(Shared job, ScopedCall call, BalsaLock lock) {
+    super(job.clientContext, call, lock);
+    this.job = job;
+    this.scheduler = job.clientContext.scheduler();
+  }
+
+  @Override
+  public long periodStartMillis() {
+    return run.start();
+  }
+
+  @Override
+  public Long lastDoneMillis() {
+    return run.lastDone();
+  }
+
+  @Override
+  public int attempt() {
+    return run.attempt();
+  }
+
+  // ---- The start
+
+  /**
+   * Records the start of the attempt. Returns false if the keys have changed since they were read.
+   */
+  Future<Boolean> recordStart(JobState state, JobPlanner.Run due, String instance) {
+    run = due;
+    // From here on a shutdown waits, so that it can withdraw the attempt from the record.
+    if (!call().beginWork()) {
+      return Future.failedFuture(call().cancellation());
+    }
+    begun = job.planner.begun(state, due, fencingToken(), instance, scheduler.wallMillis());
+    return Retry.until(
+            scheduler,
+            Deadline.NEVER,
+            failure -> failure instanceof OutcomeUnknownException && shouldContinue(),
+            () -> job.keys.begin(held(), state, begun))
+        // Only the record shows that a request to repeat a period has been served.
+        .recover(
+            failure ->
+                state.isDone(due.start()) ? Future.failedFuture(failure) : withoutRecord(failure))
+        // Whatever the outcome: a write that has failed for this client may have counted them.
+        .andThen(written -> logMissed(run.missed()))
+        .recover(
+            failure ->
+                recordAndFail(begun.withdrawn(0), ClientErrors.beforeSending(failure, "job: "))
+                    .map(false));
+  }
+
+  private boolean shouldContinue() {
+    return !hasEnded() && call().cancellation() == null && !job.clientContext.isClosed();
+  }
+
+  /** A user of 0.5.0 may be allowed the lock and the key {@code done}, and nothing else. */
+  private Future<Boolean> withoutRecord(Throwable failure) {
+    if (!ClientErrors.isDenied(failure) || job.planner.needsRecord()) {
+      return Future.failedFuture(failure);
+    }
+    begun = null;
+    if (!job.hasReportedDenial) {
+      job.hasReportedDenial = true;
+      LOG.warn(
+          "cannot write the job's record; running without it job={} reason=\"{}\"",
+          job.keys.name(),
+          ClientErrors.deniedOn(failure, job.keys.prefix()).getMessage());
+    }
+    return Future.succeededFuture(true);
+  }
+
+  private void logMissed(PeriodRange missed) {
+    if (missed.equals(job.loggedMissed)) {
+      return;
+    }
+    job.loggedMissed = missed;
+    if (missed.count() == 1) {
+      LOG.warn(
+          "a period has ended without a success job={} periodStart={}",
+          job.keys.name(),
+          Instant.ofEpochMilli(missed.first()));
+    } else if (missed.count() > 1) {
+      LOG.warn(
+          "periods have ended without a success job={} count={} firstPeriodStart={} lastPeriodStart={}",
+          job.keys.name(),
+          missed.count(),
+          Instant.ofEpochMilli(missed.first()),
+          Instant.ofEpochMilli(missed.last()));
+    }
+  }
+
+  // ---- The work
+
+  /** Runs the work, and succeeds once the period is recorded as done. */
+  Future<Void> perform(Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+    return work(caller, work)
+        .compose(
+            none -> {
+              if (timeout != null) {
+                LOG.warn(
+                    "a run has returned normally after its timeout, and counts as a success; work that stops early must throw job={} {}",
+                    job.keys.name(),
+                    logFields());
+              }
+              return recordSuccess(Backoff.ofWork(), true);
+            },
+            this::recordFailure);
+  }
+
+  private Future<Void> work(Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+    long limit = job.planner.timeoutMillis();
+    Scheduler.Pending timer =
+        limit == 0 ? Scheduler.Pending.NONE : scheduler.after(limit, () -> timeOut(limit));
+    startNanos = scheduler.nanos();
+    return run(caller, () -> work.apply(this).<Void>mapEmpty())
+        .andThen(
+            ended -> {
+              timer.cancel();
+              durationMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - startNanos);
+            });
+  }
+
+  private void timeOut(long limit) {
+    if (shouldContinue()) {
+      timeout = ClientErrors.timeout("the run was cancelled at its timeout of " + limit + " ms");
+      LOG.warn("cancelling a run at its timeout job={} {}", job.keys.name(), logFields());
+      cancel();
+    }
+  }
+
+  private String logFields() {
+    return "periodStart=" + Instant.ofEpochMilli(run.start()) + " attempt=" + run.attempt();
+  }
+
+  // ---- The end
+
+  private Future<Void> recordFailure(Throwable failure) {
+    if (!(failure instanceof WorkFailure workFailure)) { // The work has not begun.
+      return recordAndFail(begun == null ? null : begun.withdrawn(durationMillis), failure);
+    }
+    Throwable thrown = workFailure.getCause();
+    if (thrown == null) {
+      thrown = ClientErrors.notRecorded(job.keys.name(), timeout != null ? timeout : loss());
+    }
+    if (workFailure.isCancellation() && timeout == null) {
+      // If it was not a shutdown, the lock is lost, and the next holder counts the attempt.
+      boolean isShutdown = call().cancellation() != null && begun != null;
+      return recordAndFail(
+          isShutdown ? begun.withdrawn(durationMillis) : null, WorkFailure.cancelled(thrown));
+    }
+    if (job.planner.isLast(run.attempt())) {
+      LOG.warn("a period has no attempt left job={} {}", job.keys.name(), logFields());
+    }
+    String message = timeout != null ? timeout.getMessage() : JobRecord.describe(thrown);
+    return recordAndFail(
+        begun == null ? null : begun.failed(durationMillis, message),
+        WorkFailure.failed(thrown, logFields(), this::retryMillis));
+  }
+
+  /** The other clients try the next period first: this one may be why the work fails. */
+  private long retryMillis(long backoffEndMillis) {
+    return backoffEndMillis < run.next()
+        ? backoffEndMillis
+        : run.next() + 2 * JobRoutine.headStartMillisMax(run.next() - run.start());
+  }
+
+  /** If the write fails, the next holder of the lock finds an attempt without an end. */
+  private Future<Void> recordAndFail(JobRecord record, Throwable outcome) {
+    Future<?> written =
+        record == null || hasEnded()
+            ? Future.succeededFuture()
+            : job.keys.write(held(), null, record);
+    return written.transform(either -> Future.failedFuture(outcome));
+  }
+
+  /** Keeps the lock while it tries, so that nobody repeats the work. */
+  private Future<Void> recordSuccess(Backoff backoff, boolean isFirstTry) {
+    return job.clientContext
+        .retry(this::writeSuccess, () -> !hasEnded())
+        .transform(
+            written -> {
+              if (written.succeeded() && written.result()) {
+                return Future.succeededFuture();
+              }
+              if (!(written.cause() instanceof BalsaException refusal) || hasEnded()) {
+                return Future.failedFuture(ClientErrors.notRecorded(job.keys.name(), loss()));
+              }
+              BalsaException why =
+                  ClientErrors.isDenied(refusal)
+                      ? ClientErrors.deniedOn(refusal, job.keys.prefix())
+                      : refusal;
+              long remaining = run.next() - scheduler.wallMillis();
+              if (!job.planner.isScheduled() || !shouldContinue() || remaining <= 0) {
+                return Future.failedFuture(ClientErrors.notRecorded(job.keys.name(), why));
+              }
+              if (isFirstTry) {
+                LOG.warn(
+                    "cannot record a successful run; keeping the lock and retrying"
+                        + " job={} {} reason=\"{}\"",
+                    job.keys.name(),
+                    logFields(),
+                    why.getMessage());
+              }
+              long millis = Math.min(remaining, backoff.nextMillis(scheduler.random()));
+              return call()
+                  .pause(scheduler, millis, Promise.promise())
+                  .compose(none -> recordSuccess(backoff, false));
+            });
+  }
+
+  /** An operator may have moved the key {@code done} further ahead during the run. */
+  private Future<Boolean> writeSuccess() {
+    JobRecord record = begun == null ? null : job.planner.succeeded(begun, run, durationMillis);
+    return job.keys
+        .read(false)
+        .compose(
+            state ->
+                job.keys.write(held(), state.isDone(run.start()) ? null : run.start(), record));
+  }
+}

@@ -1,0 +1,112 @@
+package io.balsa.client.scope;
+
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.job.JobKeys;
+import io.balsa.client.job.JobPlanner;
+import io.balsa.client.job.JobRecord;
+import io.balsa.client.job.JobState;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a job's record true between runs: registers a new calendar, corrects the next time after a
+ * change of the schedule, and reports a broken calendar. These writes need no lock. Confined to the
+ * client's scheduler.
+ */
+final class JobRecordUpdater {
+  private static final Logger LOG = LoggerFactory.getLogger(JobRecordUpdater.class);
+  // Gives an instance with the recorded schedule time to begin its run.
+  private static final long PASSED_MILLIS = 5_000;
+  private static final long ERROR_INTERVAL_MILLIS = 30_000;
+
+  private final Scheduler scheduler;
+  private final JobKeys keys;
+  private final JobPlanner planner;
+  private final long createdNanos;
+  private boolean hasSeenJob;
+  private boolean hasAgreed; // The record has had this client's schedule.
+  private boolean hasLoggedChange;
+  private long correctedDone = -1; // The revision of the key done at the last correction.
+  private Deadline nextErrorReport;
+
+  JobRecordUpdater(Scheduler scheduler, JobKeys keys, JobPlanner planner) {
+    this.scheduler = scheduler;
+    this.keys = keys;
+    this.planner = planner;
+    this.createdNanos = scheduler.nanos();
+    this.nextErrorReport = Deadline.in(0, scheduler);
+  }
+
+  void noteRegistered() {
+    hasSeenJob = true;
+  }
+
+  /** Throws a refusal if the calendar is broken. */
+  Future<?> register(JobState state) {
+    // The cluster may have been unavailable at the first time, or the first trigger late.
+    long age = hasSeenJob ? 0 : TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - createdNanos);
+    return keys.replace(state, planner.registered(state, scheduler.wallMillis() - age))
+        .recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "job: ")));
+  }
+
+  /** Corrects the record of a waiting job if necessary. A failed write does not fail the job. */
+  Future<?> correct(JobState state) {
+    JobPlanner.Correction correction = planner.correction(state, scheduler.wallMillis());
+    if (correction == null) {
+      hasAgreed |= state.lockKey() == null && !state.isPaused();
+      return Future.succeededFuture();
+    }
+    long done = state.doneKey() == null ? 0 : state.doneKey().modRevision();
+    if (!isResponsible(correction, done != correctedDone)) {
+      return Future.succeededFuture();
+    }
+    if (correction.recordedNext() != correction.next() && !hasLoggedChange) {
+      hasLoggedChange = true;
+      LOG.info(
+          "the job's schedule has changed job={} recordedNext={} next={}",
+          keys.name(),
+          Instant.ofEpochMilli(correction.recordedNext()),
+          Instant.ofEpochMilli(correction.next()));
+    }
+    return keys.replace(state, correction.record())
+        .andThen(
+            written -> {
+              if (written.succeeded() ? written.result() : ClientErrors.isDenied(written.cause())) {
+                correctedDone = done;
+              }
+            })
+        .otherwiseEmpty();
+  }
+
+  /**
+   * During a rollout, the old and the new instances must not undo each other's corrections. So an
+   * instance that has agreed with the record leaves a new time alone, until that time passes
+   * without a run.
+   */
+  private boolean isResponsible(JobPlanner.Correction correction, boolean isFirstInPeriod) {
+    if (correction.clearsError()) {
+      return true;
+    }
+    if (correction.recordedNext() == correction.next()) {
+      return isFirstInPeriod && (planner.isScheduled() || !hasAgreed);
+    }
+    return (isFirstInPeriod && (!hasAgreed || hasLoggedChange))
+        || correction.recordedNext() + PASSED_MILLIS < scheduler.wallMillis();
+  }
+
+  /** Stores the calendar's error, so that the job shows as blocked, and fails with that error. */
+  <T> Future<T> reportBroken(JobState state, RefusedException error) {
+    JobRecord blocked = planner.withCalendarError(state, error.getMessage());
+    if (blocked == null || !nextErrorReport.hasPassed()) {
+      return Future.failedFuture(error);
+    }
+    nextErrorReport = Deadline.in(ERROR_INTERVAL_MILLIS, scheduler);
+    return keys.replace(state, blocked).transform(either -> Future.failedFuture(error));
+  }
+}

@@ -1,0 +1,216 @@
+package io.balsa.engine.disk;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
+import io.balsa.engine.membership.Candidate;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.KnownDirectories;
+import io.balsa.engine.membership.NoteLine;
+import io.balsa.engine.membership.StartupIdentity;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.NoteFile;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.FileSystem;
+import io.balsa.storage.file.StorageException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The small files in which a data directory keeps what must hold whatever its log says. Releases up
+ * to 0.4.0 ignore them. One thread at a time; waits for the disk.
+ */
+public record MembershipFiles(DataDir directory) {
+  /** The file that marks a member's data as incomplete, and the {@link DamagedException#file}. */
+  public static final String DISQUALIFIED = "disqualified";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipFiles.class);
+  private static final String VOTED = "voted";
+  private static final String PEERS = "peers";
+  private static final String CANDIDATE = "candidate";
+  private static final String DECLINED = "id";
+
+  /** The ids that this directory must never take, and of clusters that it must never found. */
+  public Set<Long> declined() throws StorageException {
+    Set<Long> ids = new TreeSet<>();
+    try {
+      for (String line : directory.note(Joining.DECLINED_FILE).read().orElse(List.of())) {
+        ids.addAll(NoteLine.read(line).numbers());
+      }
+    } catch (MalformedException e) {
+      throw new DamagedException(
+          "storage: declined ids: " + e.getMessage(), Joining.DECLINED_FILE, 0);
+    }
+    return ids;
+  }
+
+  /** What an earlier start of a managed directory has kept; empty if that cannot be read. */
+  public Optional<Candidate> candidate() throws StorageException {
+    try {
+      List<String> lines = directory.note(CANDIDATE).read().orElse(List.of());
+      return lines.isEmpty()
+          ? Optional.empty()
+          : Optional.of(Candidate.decode(Bytes.wrap(HexFormat.of().parseHex(lines.get(0)))));
+    } catch (DamagedException | MalformedException | IllegalArgumentException e) {
+      LOG.warn(
+          "cannot read the stored candidate; joining under a new id reason={}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Stores the founding that a candidate agrees to, if that is new: others may found with it. */
+  public void store(Candidate candidate) throws StorageException {
+    if (candidate.plan().isPresent()
+        && !candidate().flatMap(Candidate::plan).equals(candidate.plan())) {
+      directory
+          .note(CANDIDATE)
+          .write(List.of(HexFormat.of().formatHex(candidate.encode().toArray())));
+    }
+  }
+
+  /** Returns why the member waits for an operator to choose a cluster, or the empty text. */
+  public String conflict() {
+    try {
+      return String.join(" ", directory.memberNote(Joining.CONFLICT_FILE).read().orElse(List.of()));
+    } catch (StorageException e) {
+      return Text.format(
+          "a restored cluster may have replaced this member's cluster (%s); to start anyway, delete the file member/%s in the data directory",
+          e.getMessage(), Joining.CONFLICT_FILE);
+    }
+  }
+
+  /** Stores the member's decision to wait for an operator. The empty text changes nothing. */
+  public void storeConflict(String conflict) {
+    String line = conflict.replaceAll("\\p{Cntrl}", "?");
+    try {
+      if (!line.isEmpty() && !line.equals(conflict())) {
+        directory.memberNote(Joining.CONFLICT_FILE).write(List.of(line));
+      }
+    } catch (StorageException e) {
+      LOG.warn(
+          "cannot store that this member waits for an operator; do not restart it before you have chosen a cluster reason={}",
+          e.getMessage());
+    }
+  }
+
+  /** The directory has a member now. If that is lost, the next one must have another id. */
+  public void dropCandidate() throws StorageException {
+    if (candidate().isPresent()) {
+      directory.note(CANDIDATE).write(List.of());
+    }
+  }
+
+  /** Stores what a refusal has found, and returns the failure of the start. */
+  public StorageException refuse(JoinStep.Refused refused) {
+    StorageException failure = new StorageException(refused.reason().replaceAll("\\p{Cntrl}", "?"));
+    try {
+      Set<Long> ids = declined();
+      if (refused.declined() != 0 && ids.add(refused.declined())) {
+        directory
+            .note(Joining.DECLINED_FILE)
+            .write(ids.stream().map(id -> NoteLine.write(DECLINED, id)).toList());
+      }
+    } catch (StorageException e) {
+      LOG.warn(
+          "cannot store the refused id; the next start will not know of this refusal reason={}",
+          e.getMessage());
+    }
+    return failure;
+  }
+
+  /** Marks the member's data as incomplete, and returns the failure that ends it. */
+  public DamagedException disqualify(String reason) {
+    String line = reason.replaceAll("\\p{Cntrl}", "?");
+    try {
+      directory.memberNote(DISQUALIFIED).write(List.of(line));
+    } catch (StorageException e) {
+      LOG.warn(
+          "cannot mark the data directory as incomplete: do not start it again reason={}",
+          e.getMessage());
+    }
+    return disqualified(directory.root(), line);
+  }
+
+  /** The same for a member that has voted since its start, without the entries that it lacks. */
+  DamagedException disqualifyVoter(String reason) {
+    try {
+      directory.memberNote(VOTED).write(List.of(VOTED));
+    } catch (StorageException e) {
+      LOG.warn(
+          "cannot record that this copied data directory has voted;"
+              + " the cluster will not warn copy-voted reason={}",
+          e.getMessage());
+    }
+    return disqualify(
+        reason + ", and it has voted in an election, so acknowledged writes may be lost");
+  }
+
+  /** Whether {@link #disqualifyVoter} has marked it. */
+  boolean hasVotedAsCopy() throws StorageException {
+    return directory.memberNote(VOTED).read().isPresent();
+  }
+
+  /**
+   * Checks that the member may start.
+   *
+   * @throws DamagedException if an earlier run has found its data to be incomplete
+   */
+  public void checkQualified() throws StorageException {
+    checkQualified(directory.memberNote(DISQUALIFIED), directory.root());
+  }
+
+  /** The same for a directory that is not open. */
+  public static void checkQualified(FileSystem files, Path root) throws StorageException {
+    checkQualified(DataDir.memberNote(files, root, DISQUALIFIED), root);
+  }
+
+  private static void checkQualified(NoteFile note, Path root) throws StorageException {
+    Optional<List<String>> mark = note.read();
+    if (mark.isPresent()) {
+      throw disqualified(root, String.join(" ", mark.get()));
+    }
+  }
+
+  private static DamagedException disqualified(Path root, String reason) {
+    return new DamagedException(
+        Text.format(
+            "storage: data directory %s must never vote again: %s; if the member has a newer directory, just discard this one",
+            root, reason),
+        DISQUALIFIED,
+        0);
+  }
+
+  /**
+   * Counts this start. A note that cannot be read or written does not prevent it: the member then
+   * tells its peers nothing new, because they would hold it against the next start.
+   */
+  public KnownDirectories start(StartupIdentity self, RandomGenerator random) {
+    KnownDirectories stored = new KnownDirectories();
+    try {
+      List<String> lines = directory.memberNote(PEERS).read().orElse(List.of());
+      stored = KnownDirectories.parse(lines);
+      KnownDirectories started = KnownDirectories.parse(lines);
+      started.start(self, random);
+      store(started.lines());
+      return started;
+    } catch (StorageException | MalformedException e) {
+      LOG.warn(
+          "cannot record this start;"
+              + " peers cannot tell this data directory from a copy reason={}",
+          e.getMessage());
+      return stored;
+    }
+  }
+
+  void store(List<String> acquaintances) throws StorageException {
+    directory.memberNote(PEERS).write(acquaintances);
+  }
+}

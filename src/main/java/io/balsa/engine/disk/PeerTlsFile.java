@@ -1,0 +1,81 @@
+package io.balsa.engine.disk;
+
+import io.balsa.data.Text;
+import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.StorageException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The file by which a data directory remembers that it refuses plain text among members. It lies
+ * beside the member's data, so it outlasts a healing and a recovery. Releases up to 0.4.0 ignore
+ * it. One thread at a time; waits for the disk.
+ */
+public record PeerTlsFile(DataDir directory) {
+  static final String FILE = "peer-tls";
+  private static final String SECRET_FILE = "peer-secret";
+  private static final List<String> STRICT = List.of("strict");
+  private static final List<String> SEALED = List.of("sealed");
+
+  /** The stage of a start with a secret, which is stored before the directory gets any data. */
+  public Stage start(boolean allowsPlainText) throws StorageException {
+    Stage stage = Stage.atStart(read(), directory.hasHistory(), allowsPlainText);
+    store(stage);
+    return stage;
+  }
+
+  /** Refuses a start in plain text if the directory needs the secret. */
+  public void startWithoutSecret() throws StorageException {
+    if (Stage.needsSecret(read(), directory.hasHistory())) {
+      throw new StorageException(
+          Text.format(
+              "data directory %s belongs to a cluster with a secret: set cluster-secret or cluster-secret-file; to return to plain text, stop all members and delete the file \"%s\" in each data directory",
+              directory.root(), FILE));
+    }
+    store(Stage.MIXED);
+  }
+
+  /** Stores a stage, if that is new. */
+  public void store(Stage stage) throws StorageException {
+    if (read().orElse(Stage.MIXED) != stage) {
+      directory
+          .note(FILE)
+          .write(
+              switch (stage) {
+                case MIXED -> List.of();
+                case STRICT -> STRICT;
+                case SEALED -> SEALED;
+              });
+    }
+  }
+
+  /**
+   * Remembers, in a second file, that the secrets no longer count as release 0.5.0 read them. The
+   * log says so too, but a start may apply it only once it has a leader.
+   */
+  public void endFormerSecrets() throws StorageException {
+    directory.note(SECRET_FILE).write(STRICT);
+  }
+
+  public boolean hasEndedFormerSecrets() throws StorageException {
+    try {
+      return directory.note(SECRET_FILE).read().isPresent();
+    } catch (DamagedException corrupt) {
+      return true;
+    }
+  }
+
+  private Optional<Stage> read() throws StorageException {
+    try {
+      return directory
+          .note(FILE)
+          .read()
+          .filter(lines -> !lines.isEmpty())
+          .map(lines -> lines.equals(STRICT) ? Stage.STRICT : Stage.SEALED);
+    } catch (DamagedException corrupt) { // Damage must not open the port.
+      return Optional.of(Stage.SEALED);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.balsa.engine.life;
+
+import io.balsa.data.InvariantException;
+import io.balsa.engine.membership.JoinReason;
+import io.balsa.engine.membership.JoinStep;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The steps of one run from its data directory to a place in a cluster. */
+record StartupSequence(LifeCycle lifeCycle, Run run) {
+  /** As the member that the directory has, or else as a new one. */
+  void resumeOrEnroll() {
+    run.open(() -> run.inspect(this::resumeOrEnroll));
+  }
+
+  private void resumeOrEnroll(Run.Contents found) {
+    if (found.member().isPresent()) {
+      run.resume(found.member().get(), step -> execute(step, lifeCycle::admitted));
+    } else if (found.hasFormerData()) { // A crash has interrupted its rejoining.
+      enroll(new JoinReason.Damaged(Optional.empty(), false), Runnable::run);
+    } else {
+      enroll(new JoinReason.Empty(found.candidate()), Runnable::run);
+    }
+  }
+
+  /** As a new member, in place of one whose data must not be used. */
+  void rejoinAfterDamage(RestartCause.Damage damage) {
+    run.open(
+        () ->
+            run.permitHealing(
+                damage.reason(),
+                stored ->
+                    enroll(
+                        new JoinReason.Damaged(
+                            damage.former().or(stored::former), stored.hasVoted()),
+                        run::setAsideDamaged)));
+  }
+
+  /** As a new member of the cluster that has taken over from this one's. */
+  void joinSuccessor(long successor) {
+    run.open(() -> enroll(new JoinReason.Replaced(successor), run::setAsideReplaced));
+  }
+
+  /**
+   * @param clear empties the directory. It follows the admission, for the data may be the last copy
+   */
+  private void enroll(JoinReason joinReason, Consumer<Runnable> clear) {
+    run.enroll(
+        joinReason,
+        step ->
+            execute(
+                step,
+                admitted ->
+                    clear.accept(() -> run.create(admitted, () -> lifeCycle.admitted(admitted)))));
+  }
+
+  private void execute(JoinStep step, Consumer<JoinStep.Admitted> ifAdmitted) {
+    if (step instanceof JoinStep.Admitted admitted) {
+      ifAdmitted.accept(admitted);
+    } else if (step instanceof JoinStep.Restore restore) {
+      lifeCycle.waiting(run, "the member is restoring the backup " + restore.backup().detail());
+      run.restore(
+          restore,
+          () -> lifeCycle.admitted(new JoinStep.Admitted(restore.identity(), Optional.empty())));
+    } else if (step instanceof JoinStep.Replaced replaced) {
+      lifeCycle.replaced(replaced.successor());
+    } else if (step instanceof JoinStep.Outdated outdated) {
+      run.disqualify(outdated);
+    } else if (step instanceof JoinStep.Refused refused) {
+      run.refuse(refused);
+    } else {
+      throw new InvariantException("life cycle: unexpected step before admission: " + step);
+    }
+  }
+}

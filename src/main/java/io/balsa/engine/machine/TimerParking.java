@@ -1,0 +1,47 @@
+package io.balsa.engine.machine;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.mvcc.StagedWrites;
+import io.balsa.mvcc.command.MachineKeys;
+import io.balsa.mvcc.command.OpResult;
+
+/**
+ * Moves timers to and from their parked keys. It writes past the limits of a command, because the
+ * largest timer must fit too.
+ */
+final class TimerParking {
+  static final OpResult.Answered DONE = new OpResult.Answered(null, Bytes.EMPTY);
+
+  private TimerParking() {}
+
+  static OpResult.Answered park(Task.Park task, MachineKeys keys, Attempt attempt) {
+    Bytes timer = keys.timerOf(task.due());
+    StagedWrites writes = attempt.writes();
+    writes.put(keys.parkedCommand(timer), attempt.get(task.due()));
+    writes.put(keys.parked(timer), Bytes.utf8(task.reason()));
+    writes.delete(task.due());
+    writes.delete(keys.timer(timer));
+    if (attempt.contains(keys.ahead(task.due()))) {
+      writes.delete(keys.ahead(task.due()));
+    }
+    return DONE;
+  }
+
+  static OpResult.Answered unpark(Task.Unpark task, MachineKeys keys, Attempt attempt) {
+    Bytes timer = task.timer();
+    Bytes command = attempt.get(keys.parkedCommand(timer));
+    if (command == null) {
+      return OpResult.Answered.refused(
+          Refusal.KEY_NOT_FOUND, "no timer " + MachineView.string(timer) + " is parked");
+    }
+    StagedWrites writes = attempt.writes();
+    writes.delete(keys.parked(timer));
+    writes.delete(keys.parkedCommand(timer));
+    if (task.isRetried()) {
+      writes.put(keys.timer(timer), MachineState.text(task.millis()));
+      writes.put(keys.due(task.millis(), timer), command);
+    }
+    return DONE;
+  }
+}

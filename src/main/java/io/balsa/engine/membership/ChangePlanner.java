@@ -1,0 +1,234 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfChange.Operation;
+import io.balsa.raft.message.ConfChange.OperationType;
+import io.balsa.raft.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Turns requests into configuration changes, by the state of the member that was asked. That state
+ * may be old, so {@link ChangeGuard} and {@link Membership#check} have the last word.
+ *
+ * @param options of the member that was asked
+ * @param random draws the ids of new members
+ * @param clockMillis the time of day
+ */
+public record ChangePlanner(
+    Membership membership,
+    int clusterVersion,
+    ReplicaOptions options,
+    RandomGenerator random,
+    long clockMillis) {
+  /** The most members of a cluster. */
+  public static final int MEMBERS_MAX = 64;
+
+  /** Adds a member under an id that was never used. */
+  public ChangeDecision add(Request.MemberAdd add) {
+    if (add.id() != 0) {
+      return enroll(new MemberInfo(add.id(), add.name(), add.peerUrls(), List.of()), add);
+    }
+    if (membership.isManaged()) {
+      return managed("start the new instance with membership=managed, and it joins by itself");
+    }
+    boolean blank = add.name().isBlank() && !add.name().isEmpty();
+    if (blank || !areUrls(add.peerUrls())) {
+      return new ChangeDecision.Refuse(
+          Refusal.INVALID, "a member needs a name, or none, and a peer URL");
+    }
+    if (membership.members().size() >= MEMBERS_MAX) {
+      return new ChangeDecision.Refuse(tooMany());
+    }
+    long id = random.nextLong();
+    while (isReserved(id)
+        || membership.members().containsKey(id)
+        || membership.removed().contains(id)) {
+      id = random.nextLong();
+    }
+    OperationType type = add.learner() ? OperationType.ADD_LEARNER : OperationType.ADD_VOTER;
+    return single(type, new MemberInfo(id, add.name(), add.peerUrls(), List.of()), false);
+  }
+
+  /** Adds a managed process as a learner, under the id that it has drawn. */
+  private ChangeDecision enroll(MemberInfo process, Request.MemberAdd add) {
+    if (!membership.isManaged()) {
+      return new ChangeDecision.Refuse(Refusal.CONFLICT, ManagedJoining.NOT_MANAGED);
+    }
+    if (isReserved(process.id()) || !areUrls(process.peerUrls())) {
+      return new ChangeDecision.Refuse(Refusal.INVALID, "a member needs an id and a peer URL");
+    }
+    String reason =
+        Text.format(
+            "%s (%x) joined as a learner from %s%s",
+            process.name(),
+            process.id(),
+            process.peerUrls().get(0),
+            add.hasVoted()
+                ? ", because its data was a copy, which has voted in an election"
+                : add.heals() ? ", because its data was corrupt, deleted or a copy" : "");
+    RosterEntry.Kind kind =
+        add.hasVoted() && clusterVersion >= ClusterVersion.LINEAGE
+            ? RosterEntry.Kind.COPY_VOTED
+            : add.heals() ? RosterEntry.Kind.HEAL : RosterEntry.Kind.ENROLL;
+    ConfChange change = ConfChange.of(OperationType.ADD_LEARNER, process.id());
+    Envelope.Change context =
+        new Envelope.Change(
+            process, Envelope.Change.ANY_BASIS, new RosterEntry.Step(kind, clockMillis, reason));
+    // A repeated request must not reach the leader, which would take it for a demotion.
+    Reply.Refused refusal = membership.check(change, context);
+    return refusal == null
+        ? new ChangeDecision.Propose(change, context)
+        : new ChangeDecision.Refuse(refusal);
+  }
+
+  /** Whether no member and no cluster can have this id. */
+  static boolean isReserved(long id) {
+    return id >= Message.APPLY_THREAD && id <= Message.NOBODY;
+  }
+
+  /** Makes an id of random bits, never a reserved one. */
+  static long idOf(long bits) {
+    return (bits & ~2L) | 1;
+  }
+
+  static Reply.Refused tooMany() {
+    return new Reply.Refused(
+        Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
+  }
+
+  private static ChangeDecision managed(String advice) {
+    return new ChangeDecision.Refuse(
+        Refusal.CONFLICT, "the cluster manages its own members: " + advice);
+  }
+
+  /** Makes a learner a voter. */
+  public ChangeDecision promote(Request.MemberPromote promote) {
+    MemberInfo member = membership.find(promote.member());
+    if (member == null) {
+      return notFound(promote.member());
+    }
+    if (membership.confState().isJoint()) {
+      return new ChangeDecision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+    }
+    if (membership.isManaged() && !membership.isVoter(member.id())) {
+      return managed("raise max-voters, or swap " + promote.member() + " with a voter");
+    }
+    return membership.isVoter(member.id())
+        ? votesAlready(promote.member())
+        : single(OperationType.ADD_VOTER, member, false);
+  }
+
+  /** Makes a voter a learner, and its successor a voter in the same joint change. */
+  public ChangeDecision demote(Request.MemberDemote demote) {
+    if (clusterVersion < ClusterVersion.DEMOTION) {
+      return new ChangeDecision.Refuse(
+          Refusal.CONFLICT, "a demotion needs cluster version 5: upgrade every member to 0.5.0");
+    }
+    MemberInfo member = membership.find(demote.member());
+    if (member == null) {
+      return notFound(demote.member());
+    }
+    if (membership.confState().isJoint()) {
+      return new ChangeDecision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+    }
+    if (!membership.isVoter(member.id())) {
+      return new ChangeDecision.Refuse(Refusal.CONFLICT, demote.member() + " is a learner already");
+    }
+    List<Operation> operations = new ArrayList<>();
+    if (!demote.successor().isEmpty()) {
+      MemberInfo successor = membership.find(demote.successor());
+      if (successor == null) {
+        return notFound(demote.successor());
+      }
+      if (membership.isVoter(successor.id())) {
+        return votesAlready(demote.successor());
+      }
+      operations.add(new Operation(OperationType.ADD_VOTER, successor.id()));
+    }
+    int votersAfter = membership.confState().voters().size() + operations.size() - 1;
+    if (membership.isManaged()
+        && demote.successor().isEmpty()
+        && votersAfter < options.managed.map(ManagedSettings::voters).orElse(0)) {
+      return managed(
+          "it would promote a learner again; name a successor, or lower max-voters first");
+    }
+    if (options.seeksPromotion && Promotion.hasVacancy(votersAfter, options.votersMax)) {
+      return new ChangeDecision.Refuse(
+          Refusal.CONFLICT,
+          Text.format(
+              "%s would promote itself again: with discovery, learners do that until there are max-voters voters",
+              demote.member()));
+    }
+    operations.add(new Operation(OperationType.ADD_LEARNER, member.id()));
+    return new ChangeDecision.Propose(
+        new ConfChange(ConfChange.Transition.AUTO, operations, Bytes.EMPTY),
+        new Envelope.Change(member, false, 0, membership.fingerprint()));
+  }
+
+  /** Gives a member other peer URLs. */
+  public ChangeDecision update(Request.MemberUpdate update) {
+    MemberInfo member = membership.find(update.member());
+    if (member == null) {
+      return notFound(update.member());
+    }
+    MemberInfo about =
+        new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
+    return areUrls(update.peerUrls())
+        ? single(OperationType.UPDATE, about, false)
+        : new ChangeDecision.Refuse(Refusal.INVALID, "a member needs a peer URL");
+  }
+
+  /** Removes a member for good. */
+  public ChangeDecision remove(Request.MemberRemove remove) {
+    MemberInfo member = membership.find(remove.member());
+    return member == null
+        ? notFound(remove.member())
+        : single(OperationType.REMOVE, member, remove.force());
+  }
+
+  /** The refusal of a request for which {@link Membership#find} has found no member. */
+  public static Reply.Refused noMember(Membership membership, String idOrName) {
+    List<String> namesakes =
+        membership.present().stream()
+            .filter(member -> !idOrName.isEmpty() && member.name().equals(idOrName))
+            .map(member -> Long.toHexString(member.id()))
+            .toList();
+    if (!namesakes.isEmpty()) {
+      return new Reply.Refused(
+          Refusal.CONFLICT,
+          Text.format(
+              "several members have the name %s: use one of the ids %s",
+              idOrName, String.join(", ", namesakes)));
+    }
+    return new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has the id or name " + idOrName);
+  }
+
+  private ChangeDecision notFound(String idOrName) {
+    return new ChangeDecision.Refuse(noMember(membership, idOrName));
+  }
+
+  private static ChangeDecision votesAlready(String member) {
+    return new ChangeDecision.Refuse(Refusal.CONFLICT, member + " is a voter already");
+  }
+
+  private static boolean areUrls(List<String> urls) {
+    return !urls.isEmpty() && urls.stream().noneMatch(String::isBlank);
+  }
+
+  private static ChangeDecision single(OperationType type, MemberInfo about, boolean force) {
+    return new ChangeDecision.Propose(
+        ConfChange.of(type, about.id()), new Envelope.Change(about, force));
+  }
+}

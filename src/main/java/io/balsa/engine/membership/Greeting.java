@@ -1,8 +1,0 @@
-package io.balsa.engine.membership;
-
-/**
- * Who a process says it is, at the beginning of a stream.
- *
- * @param name for messages only
- */
-public record Greeting(long clusterId, long member, String name, Provenance provenance) {}

@@ -1,0 +1,538 @@
+package io.balsa.engine.replica.machine;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.InvariantException;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
+import io.balsa.engine.MachineEntry.Submission.Kind;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.legacy.Stamping;
+import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.replica.cluster.Resend;
+import io.balsa.engine.replica.replication.Caller;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ClusterState;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.Admission;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.ClientRequest;
+import io.balsa.engine.replica.store.IndexQuota;
+import io.balsa.engine.replica.store.Proposer;
+import io.balsa.engine.replica.store.SlowRequests;
+import io.balsa.engine.replica.store.StateReader;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WriteKind;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Result;
+import io.balsa.raft.message.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Serves the requests about machines, and hands out the runs of their code. A request for a machine
+ * that is installed but not active waits, as just after the first start of a cluster.
+ */
+public final class MachineHandler implements ReplicaPart {
+  private static final WriteKind REMOVAL = new WriteKind(WriteKind.Type.DELETE, false, null, null);
+
+  private final ReplicaState state;
+  private final AnswerBatches answers;
+  private final SlowRequests slow;
+  private final Admission admission;
+  private final IndexQuota index;
+  private final StateReader reader;
+  private final Proposals proposals;
+  private final RandomGenerator random;
+  private final BooleanSupplier mayRun;
+  private final MachineVersions versions;
+  private final Stamping stamping;
+  private final Resend abdication = new Resend();
+  private final SortedMap<String, ServedMachine> served = new TreeMap<>();
+  private final List<ClientRequest> awaitingActivation = new ArrayList<>();
+
+  /**
+   * Begins without requests.
+   *
+   * @param proposals this member's
+   * @param mayRun false while this member's state may be wrong, and once it stops
+   */
+  public MachineHandler(
+      ReplicaState state,
+      AnswerBatches answers,
+      SlowRequests slow,
+      Admission admission,
+      IndexQuota index,
+      StateReader reader,
+      Proposals proposals,
+      RandomGenerator random,
+      BooleanSupplier mayRun) {
+    this.state = state;
+    this.answers = answers;
+    this.slow = slow;
+    this.admission = admission;
+    this.index = index;
+    this.reader = reader;
+    this.proposals = proposals;
+    this.random = random;
+    this.mayRun = mayRun;
+    this.versions = new MachineVersions(state);
+    this.stamping = new Stamping(random, state::clockMillis, admission::ceiling);
+  }
+
+  private ServedMachine served(String machine) {
+    ServedMachine found = served.get(machine);
+    if (found == null) {
+      Submissions submissions =
+          new Submissions(
+              state,
+              served.size() + 1L,
+              random,
+              sequence -> new Proposer(state, sequence, slow, answers::answer));
+      found =
+          new ServedMachine(
+              state,
+              machine,
+              answers,
+              submissions,
+              (lane, machineUsage) ->
+                  new CommandPipeline(
+                      state, machine, admission, proposals, random, lane, machineUsage, mayRun));
+      served.put(machine, found);
+    }
+    return found;
+  }
+
+  private Set<String> active() {
+    return state.machines().active().keySet();
+  }
+
+  /** Of the requests that wait for one machine, at a client's member and at the leader. */
+  private long waitingBytesMax() {
+    return state.options().pendingBytesMax / Math.max(1, active().size());
+  }
+
+  // ---- Requests
+
+  /** Whether this write is for a machine that the applied state lacks. Takes any write. */
+  public boolean targetsUnknownMachine(ClientRequest clientRequest) {
+    if (clientRequest.request() instanceof Request.MachineRemove) {
+      return !state.cluster().isVersioned();
+    }
+    return clientRequest.request() instanceof Request.OfMachines
+        && isUnknown(machineOf(clientRequest));
+  }
+
+  private boolean isUnknown(String machine) {
+    return !active().contains(machine) && !versions.isOffered(machine);
+  }
+
+  /**
+   * Takes a {@link Request.OfMachines}. The read index must be applied for a query, for a list, and
+   * if {@link #targetsUnknownMachine}.
+   */
+  public void take(ClientRequest clientRequest) {
+    Request request = clientRequest.request();
+    Refusal denied = reader.check(request, clientRequest.by());
+    Reply reply;
+    if (denied != null) {
+      reply = new Reply.Refused(denied);
+    } else if (request instanceof Request.MachineRemove remove) {
+      reply =
+          state.cluster().isVersioned()
+              ? propose(clientRequest, new MachineEntry.Removal(remove.machine()), REMOVAL)
+              : notFound(remove.machine());
+    } else {
+      reply = request instanceof Request.MachineList ? list() : call(clientRequest);
+    }
+    if (reply != null) {
+      answers.answer(clientRequest.caller(), reply);
+    }
+  }
+
+  /** Returns null if the request is answered later. */
+  private Reply call(ClientRequest clientRequest) {
+    String machine = machineOf(clientRequest);
+    if (isUnknown(machine)) {
+      return notFound(machine);
+    }
+    if (!active().contains(machine) || state.clockMillis() == 0) {
+      if (awaitingActivation.size() >= state.options().readsMax) {
+        return inactive(machine);
+      }
+      awaitingActivation.add(clientRequest);
+      return null;
+    }
+    if (clientRequest.request() instanceof Request.MachineCommand command) {
+      return command(clientRequest, command);
+    }
+    if (clientRequest.request() instanceof Request.MachineUnpark unpark) {
+      return state.cluster().hasOutcomes()
+          ? submit(
+              clientRequest,
+              unpark.retry() ? Kind.RETRY_TIMER : Kind.DROP_TIMER,
+              unpark.timer(),
+              null)
+          : new Reply.Refused(Refusal.KEY_NOT_FOUND, "no timer is parked");
+    }
+    served(machine).queries().add(clientRequest);
+    return null;
+  }
+
+  private Reply command(ClientRequest clientRequest, Request.MachineCommand command) {
+    Once once = command.once();
+    if (state.cluster().hasOutcomes()) {
+      return submit(clientRequest, Kind.COMMAND, command.command(), once);
+    }
+    Credentials by = admission.inLog(clientRequest.by());
+    return propose(
+        clientRequest, stamping.call(command.machine(), command.command(), once, by), kind(once));
+  }
+
+  private Reply submit(ClientRequest clientRequest, Kind kind, Bytes input, Once once) {
+    String machine = machineOf(clientRequest);
+    long millis =
+        TimeUnit.NANOSECONDS.toMillis(
+            Math.max(0, clientRequest.deadlineNanos() - state.nowNanos()));
+    Submissions all = served(machine).submissions();
+    Submissions.Sequence sequence = all.sequenceFor(clientRequest.caller().client(), once);
+    MachineEntry submission =
+        new MachineEntry.Submission(
+            machine,
+            kind,
+            input,
+            once,
+            admission.inLog(clientRequest.by()),
+            sequence.run(),
+            millis);
+    long bytesMax = waitingBytesMax() - (all.bytes() - sequence.proposals().bytes());
+    return admission.propose(clientRequest, submission, kind(once), sequence.proposals(), bytesMax);
+  }
+
+  private Reply propose(ClientRequest clientRequest, MachineEntry entry, WriteKind kind) {
+    return admission.propose(
+        clientRequest, entry, kind, proposals, state.options().pendingBytesMax);
+  }
+
+  private static WriteKind kind(Once once) {
+    return new WriteKind(WriteKind.Type.COMMAND, false, once, null);
+  }
+
+  private static String machineOf(ClientRequest clientRequest) {
+    if (clientRequest.request() instanceof Request.MachineCommand command) {
+      return command.machine();
+    }
+    return clientRequest.request() instanceof Request.MachineQuery query
+        ? query.machine()
+        : ((Request.MachineUnpark) clientRequest.request()).machine();
+  }
+
+  static Reply notFound(String machine) {
+    return new Reply.Refused(Refusal.MACHINE_NOT_FOUND, "the cluster has no machine " + machine);
+  }
+
+  private Reply inactive(String machine) {
+    List<String> members = versions.waitingFor(machine);
+    return new Reply.Refused(
+        Refusal.MACHINE_INACTIVE,
+        Text.format(
+            "machine %s becomes active when every member runs and has it installed%s",
+            machine, members.isEmpty() ? "" : "; no report from " + String.join(", ", members)));
+  }
+
+  // ---- Submissions and outcomes
+
+  /** Sends the leader the requests that wait for it. */
+  public void send() {
+    for (ServedMachine machine : served.values()) {
+      machine.submissions().send();
+    }
+  }
+
+  /** As {@link Proposer#refused}. */
+  public void refused(ReplicaInput.Refused refused) {
+    served.values().forEach(machine -> machine.submissions().refused(refused));
+  }
+
+  /** Drops requests for an earlier term: their member learns from the log that they are lost. */
+  public void submitted(ReplicaInput.Submitted submitted) {
+    List<CommandQueue.Job> jobs = submitted.entries().stream().map(this::job).toList();
+    CommandPipeline commandPipeline = served(jobs.get(0).submission().machine()).commandPipeline();
+    if (commandPipeline != null && submitted.term() == state.view().term()) {
+      commandPipeline.queue().add(jobs, waitingBytesMax());
+    }
+  }
+
+  private CommandQueue.Job job(Entry entry) {
+    try {
+      Envelope envelope = Envelope.decode(entry.data());
+      MachineEntry.Submission submission = (MachineEntry.Submission) envelope.payload();
+      return new CommandQueue.Job(
+          new MachineEntry.Ticket(envelope.origin(), submission.run(), envelope.number()),
+          submission,
+          state.nowNanos());
+    } catch (MalformedException e) {
+      throw new InvariantException("a member's command cannot be read: " + e.getMessage());
+    }
+  }
+
+  /**
+   * A proposal of this member has failed.
+   *
+   * @return false unless it was an outcome
+   */
+  public boolean outcomeFailed(Caller caller, Reply.Refused refused) {
+    boolean isOutcome = caller.address().startsWith(InFlightOutcomes.ADDRESS);
+    if (isOutcome) { // Its pipeline would have withdrawn it with its end.
+      String machine = caller.address().substring(InFlightOutcomes.ADDRESS.length());
+      served(machine).commandPipeline().failed(caller.number(), refused);
+    }
+    return isOutcome;
+  }
+
+  /**
+   * An outcome was applied just now.
+   *
+   * @param result null if it is void
+   * @return the request that it answers, if a client of this member waits for it; else null
+   */
+  public Proposals.Pending applied(MachineEntry.Outcome outcome, Result result) {
+    ServedMachine machine = served(outcome.machine());
+    if (machine.commandPipeline() != null && outcome.id().term() == state.view().term()) {
+      machine.commandPipeline().applied(outcome.id().sequence(), result == null);
+    }
+    if (result == null) {
+      return null;
+    }
+    machine.machineUsage().applied(outcome);
+    return outcome.ticket() == null ? null : machine.submissions().applied(outcome.ticket());
+  }
+
+  /** Another entry was applied just now, which {@code origin} proposed. */
+  public void applied(long origin, MachineEntry entry, Result result) {
+    versions.applied(origin, entry, result);
+    if (entry instanceof MachineEntry.Abdication && canTakeOverFrom(origin)) {
+      state.out().toRaft(new RaftInput.TransferLeader(state.self()));
+    }
+  }
+
+  private boolean canTakeOverFrom(long leader) {
+    RaftView view = state.view();
+    return leader == view.leader()
+        && !view.isLeader()
+        && view.isVoter()
+        && state.options().mayLead
+        && state.isCaughtUp()
+        && active().stream().allMatch(machine -> served(machine).canLead());
+  }
+
+  // ---- Runs
+
+  /** Ends the runs that have returned, and begins the next. */
+  public void step() {
+    served.values().forEach(ServedMachine::step);
+  }
+
+  /** A run for a thread; null for none. */
+  public MachineRun takeRun() {
+    for (ServedMachine machine : served.values()) {
+      MachineRun taken = machine.takeRun();
+      if (taken != null) {
+        return taken;
+      }
+    }
+    return state.machines().legacy().take(state.nowNanos());
+  }
+
+  /** The next run for the thread that has executed this one; null for none. */
+  public MachineRun nextRun(MachineRun done) {
+    return served(done.program().type().name()).nextRun(done);
+  }
+
+  // ---- Status
+
+  /** All machines that are installed or active. */
+  public Reply.Machines list() {
+    SortedSet<String> names = new TreeSet<>(state.options().machines.names());
+    names.addAll(active());
+    return new Reply.Machines(names.stream().map(this::describe).toList());
+  }
+
+  private Reply.Machine describe(String name) {
+    return new Reply.Machine(
+        name,
+        versions.active(name),
+        state.options().machines.versions(name),
+        versions.waitingFor(name),
+        active().contains(name)
+            ? served(name).machineUsage().report(served(name).stuckThreads())
+            : Reply.MachineUse.NONE);
+  }
+
+  /** How many requests of this member's clients wait for an outcome. */
+  public int pending() {
+    return served.values().stream().mapToInt(each -> each.submissions().size()).sum();
+  }
+
+  /** The memory of those requests, and at the leader of all members' that wait for their run. */
+  public long pendingBytes() {
+    return served.values().stream().mapToLong(ServedMachine::pendingBytes).sum();
+  }
+
+  public List<Reply.Warning> warnings() {
+    return Stream.of(
+            state
+                .machines()
+                .legacy()
+                .stuck()
+                .map(text -> new Reply.Warning(Reply.Warning.MACHINE_STUCK, text))
+                .or(
+                    () ->
+                        warning(
+                            Reply.Warning.MACHINE_STUCK,
+                            "code of machine %s has passed its deadline and still runs. If it never returns, restart this member",
+                            name -> served(name).stuckThreads() > 0)),
+            warningOfEach(
+                Reply.Warning.MACHINE_MISSING,
+                ServedMachine::missingCode,
+                "install it with addMachine or the setting machines, or remove it"),
+            warningOfEach(
+                Reply.Warning.MACHINE_NEWER,
+                ServedMachine::newerCode,
+                "install both versions, or old and new code will alternate"
+                    + " until every member has the new version"),
+            warningOfEach(
+                Reply.Warning.MACHINE_CLOCK_AHEAD,
+                ServedMachine::timeAhead,
+                "this clock is behind, or an earlier leader's was ahead"),
+            warning(
+                Reply.Warning.MACHINE_OVERLOADED,
+                "machine %s has refused calls that it could not run in time: send fewer, or make them faster",
+                name -> served(name).machineUsage().isOverloaded()),
+            warning(
+                Reply.Warning.TIMERS_PARKED,
+                "machine %s has timers that failed: fix the cause and retry them; diagnose the cluster for the steps",
+                name -> served(name).machineUsage().hasParkedTimers()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<Reply.Warning> warning(String name, String detail, Predicate<String> applies) {
+    String machines = active().stream().filter(applies).collect(Collectors.joining(", "));
+    return machines.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Reply.Warning(name, Text.format(detail, machines)));
+  }
+
+  /** One warning for conditions whose text differs between machines. */
+  private Optional<Reply.Warning> warningOfEach(
+      String name, Function<ServedMachine, Optional<String>> condition, String advice) {
+    String conditions =
+        active().stream()
+            .flatMap(machine -> condition.apply(served(machine)).stream())
+            .collect(Collectors.joining("; "));
+    return conditions.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Reply.Warning(name, conditions + ": " + advice));
+  }
+
+  // ---- Life cycle
+
+  /** Proposes the reports and activations that are due. A leader must be known. */
+  public void propose(Consumer<Envelope.Payload> own) {
+    ClusterState cluster = state.cluster();
+    if (!cluster.isVersioned()
+        || cluster.awaitsHistory()
+        || state.machines().legacy().stuck().isPresent()) {
+      return;
+    }
+    versions.propose(own);
+    for (String machine : state.view().isLeader() ? active() : Set.<String>of()) {
+      if (!cluster.hasOutcomes()) {
+        stamping.timers(machine, state.store(), state.nowNanos()).forEach(own);
+      } else if (!served(machine).canLead() && abdication.isDue(state)) {
+        own.accept(new MachineEntry.Abdication(machine));
+      }
+    }
+  }
+
+  @Override
+  public void tick() {
+    if (active().isEmpty() && served.isEmpty() && awaitingActivation.isEmpty()) {
+      return;
+    }
+    state.nextTick().soon(); // Timers, and the time limits of the application's code.
+    active().forEach(this::served); // A leader fires timers without any request.
+    served.values().forEach(ServedMachine::tick);
+    if (index.isHistoryFull()) {
+      served.values().forEach(ServedMachine::releaseHistory);
+    }
+    state.machines().legacy().tick(state.nowNanos());
+    List<ClientRequest> waiting = List.copyOf(awaitingActivation);
+    awaitingActivation.clear();
+    for (ClientRequest clientRequest : waiting) {
+      if (clientRequest.isLate(state.nowNanos())) {
+        answers.answer(clientRequest.caller(), inactive(machineOf(clientRequest)));
+      } else {
+        take(clientRequest);
+      }
+    }
+  }
+
+  @Override
+  public boolean hasWork(boolean hasValues) {
+    for (ServedMachine machine : served.values()) {
+      if (machine.hasWork(hasValues)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public long oldestRevision() {
+    long oldest = ServedMachine.revision(state.machines().legacy().run());
+    for (ServedMachine machine : served.values()) {
+      oldest = Math.min(oldest, machine.oldestRevision());
+    }
+    return oldest;
+  }
+
+  @Override
+  public void viewChanged(RaftView older) {
+    served.values().forEach(machine -> machine.viewChanged(older));
+  }
+
+  @Override
+  public void storeReplaced(Replacement why) {
+    served.values().forEach(machine -> machine.storeReplaced(why));
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
+    awaitingActivation.forEach(clientRequest -> answers.answer(clientRequest.caller(), refused));
+    awaitingActivation.clear();
+    served.values().forEach(machine -> machine.endAll(refused));
+  }
+}

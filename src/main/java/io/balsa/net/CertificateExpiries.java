@@ -1,0 +1,80 @@
+package io.balsa.net;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Which certificate ends the service of one end of TLS connections first.
+ *
+ * <p>The presented chain and the trusted CA that has issued it always count. Any other trusted CA
+ * may have issued the other end's certificates, so it counts until it has expired. Then it is taken
+ * for a leftover, unless no valid CA remains. A CA that was renewed with the same key never counts.
+ */
+public final class CertificateExpiries {
+  /** What a certificate is to its user. */
+  public enum Kind {
+    LEAF,
+    ISSUER,
+    TRUSTED
+  }
+
+  /**
+   * The end of one certificate.
+   *
+   * @param subject safe to print; the serial number if the certificate has no subject
+   */
+  public record Expiry(Kind kind, String subject, Instant ends) {
+    static Expiry of(Kind kind, X509Certificate certificate) {
+      String subject = certificate.getSubjectX500Principal().getName();
+      return new Expiry(
+          kind,
+          subject.isEmpty()
+              ? "serial " + certificate.getSerialNumber().toString(16)
+              : ForeignText.of(subject),
+          certificate.getNotAfter().toInstant());
+    }
+  }
+
+  private static final Comparator<Expiry> BY_END = Comparator.comparing(Expiry::ends);
+
+  private final List<Expiry> needed = new ArrayList<>();
+  private final List<Expiry> trusted;
+
+  /** The chain begins with the leaf. Either list may be empty. */
+  CertificateExpiries(List<X509Certificate> chain, List<X509Certificate> authorities) {
+    for (X509Certificate each : chain) {
+      needed.add(Expiry.of(needed.isEmpty() ? Kind.LEAF : Kind.ISSUER, each));
+    }
+    List<X509Certificate> current =
+        authorities.stream().filter(each -> !isRenewed(each, authorities)).toList();
+    trusted = current.stream().map(each -> Expiry.of(Kind.TRUSTED, each)).toList();
+    current.stream()
+        .filter(ca -> chain.stream().anyMatch(issued -> CertificateChains.hasIssued(ca, issued)))
+        .map(anchor -> Expiry.of(Kind.TRUSTED, anchor))
+        .max(BY_END) // Any one of them is enough.
+        .ifPresent(needed::add);
+  }
+
+  private static boolean isRenewed(X509Certificate old, List<X509Certificate> others) {
+    return others.stream()
+        .anyMatch(
+            other ->
+                CertificateChains.hasSameSubjectAndKey(old, other)
+                    && other.getNotAfter().toInstant().isAfter(old.getNotAfter().toInstant()));
+  }
+
+  /** The earliest expiry that counts at this time, which may have passed. */
+  Optional<Expiry> first(Instant now) {
+    Optional<Expiry> ofTrusted =
+        trusted.stream()
+            .filter(each -> !each.ends().isBefore(now))
+            .min(BY_END)
+            .or(() -> trusted.stream().max(BY_END));
+    return Stream.concat(needed.stream(), ofTrusted.stream()).min(BY_END);
+  }
+}

@@ -1,0 +1,59 @@
+package io.balsa.verticle.peer;
+
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.membership.TlsTransition;
+import io.balsa.engine.membership.TlsTransition.Stage;
+import io.vertx.core.Vertx;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Shows a transport's streams to a {@link TlsTransition}, until the member is sealed. */
+final class TlsTransitionMonitor {
+  private static final long CHECK_MILLIS = 200;
+
+  private final Vertx vertx;
+  private final SecretGuard guard;
+  private final TlsTransition transition;
+  private final Supplier<Map<Long, TlsTransition.Caller>> callers;
+  private final Runnable notifyPeers;
+  private final long timer;
+  private PeerInput.Members members; // Null until the log is read.
+
+  /**
+   * @param notifyPeers called once the member is sealed: open streams do not carry the news
+   */
+  TlsTransitionMonitor(
+      Vertx vertx,
+      long self,
+      SecretGuard guard,
+      Supplier<Map<Long, TlsTransition.Caller>> callers,
+      Runnable notifyPeers) {
+    this.vertx = vertx;
+    this.guard = guard;
+    this.transition = new TlsTransition(self, guard.stage());
+    this.callers = callers;
+    this.notifyPeers = notifyPeers;
+    this.timer = vertx.setPeriodic(CHECK_MILLIS, id -> check());
+  }
+
+  void members(PeerInput.Members now) {
+    members = now;
+  }
+
+  private void check() {
+    if (guard.stage() == Stage.SEALED) {
+      close();
+    } else if (members != null) {
+      TlsTransition.Progress progress = transition.check(members, callers.get(), System.nanoTime());
+      guard.missing(progress.missing());
+      if (progress.isComplete()) {
+        guard.seal();
+        notifyPeers.run();
+      }
+    }
+  }
+
+  void close() {
+    vertx.cancelTimer(timer);
+  }
+}
