@@ -18,9 +18,9 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.client.BalsaException;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.membership.ChangeDecision;
-import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.JoinTally;
-import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate;
+import io.balsa.engine.membership.join.JoinTally;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.request.Request;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -160,21 +160,19 @@ class LayeringTest {
                   "mvcc",
                   "engine.machine",
                   "engine.membership.ManagedSettings",
-                  "engine.membership.BackupListing")),
+                  "engine.membership.recovery.BackupListing")),
           entry("engine.machine", List.of("data", "machine", "mvcc..")),
           entry(
               "engine.legacy",
               List.of("data", "machine", "mvcc..", "engine.MachineEntry", "engine.machine")),
+          entry("engine.membership", membership()),
+          entry("engine.membership.control", membership()),
+          entry("engine.membership.probe", membership()),
+          entry("engine.membership.identity", membership("probe")),
+          entry("engine.membership.recovery", membership("probe")),
+          entry("engine.membership.join", membership("probe", "identity", "recovery")),
           entry(
-              "engine.membership",
-              List.of(
-                  "data",
-                  "raft..",
-                  "mvcc.command.Result",
-                  "storage.Identity",
-                  "engine",
-                  "engine.request")),
-          entry("engine.life", List.of("data", "storage.Identity", "engine", "engine.membership")),
+              "engine.life", List.of("data", "storage.Identity", "engine", "engine.membership..")),
           entry(
               "engine.consensus",
               List.of(
@@ -183,7 +181,7 @@ class LayeringTest {
                   "mvcc.command",
                   "storage",
                   "engine",
-                  "engine.membership",
+                  "engine.membership..",
                   "engine.request")),
           entry(
               "engine.disk",
@@ -194,7 +192,7 @@ class LayeringTest {
                   "storage..",
                   "engine",
                   "engine.life",
-                  "engine.membership",
+                  "engine.membership..",
                   "engine.request")),
           entry(
               "engine.backup",
@@ -239,8 +237,8 @@ class LayeringTest {
                   "raft.message",
                   "engine.PeerSignal",
                   "engine.MemberInfo",
-                  "engine.membership.PeerIdentity",
-                  "engine.membership.DirectoryHistory",
+                  "engine.membership.identity.PeerIdentity",
+                  "engine.membership.identity.DirectoryHistory",
                   "wire..")),
           entry(
               "bus",
@@ -492,7 +490,7 @@ class LayeringTest {
     "io.balsa.data",
     "io.balsa.raft..",
     "io.balsa.mvcc..",
-    "io.balsa.engine.membership",
+    "io.balsa.engine.membership..",
     "io.balsa.engine.life"
   };
 
@@ -513,7 +511,7 @@ class LayeringTest {
             BALSA.stream()
                 .filter(
                     type ->
-                        Stream.of("raft..", "mvcc..", "engine.membership", "engine.life")
+                        Stream.of("raft..", "mvcc..", "engine.membership..", "engine.life")
                             .anyMatch(pure -> matches(type, pure)))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(arrow -> !target(arrow).isPrimitive())
@@ -595,7 +593,7 @@ class LayeringTest {
   }
 
   @Test
-  void onePackageDecidesWhoIsAMember() {
+  void onlyTheMembershipPackagesDecideWhoIsAMember() {
     List<Class<?>> decisions =
         List.of(
             Envelope.Change.class,
@@ -607,7 +605,7 @@ class LayeringTest {
             BALSA.stream()
                 .filter(
                     type ->
-                        !matches(type, "engine.membership") && !matches(type, "engine.Envelope"))
+                        !matches(type, "engine.membership..") && !matches(type, "engine.Envelope"))
                 .flatMap(type -> type.getConstructorCallsFromSelf().stream())
                 .filter(call -> decisions.stream().anyMatch(call.getTargetOwner()::isAssignableTo))
                 .map(call -> call.getDescription()))
@@ -828,6 +826,21 @@ class LayeringTest {
         .importUrl(type.getProtectionDomain().getCodeSource().getLocation());
   }
 
+  /** Lists what a membership package may import: the layers below it, and the given subpackages. */
+  private static List<String> membership(String... folders) {
+    Stream<String> below =
+        Stream.of(
+            "data",
+            "raft..",
+            "mvcc.command.Result",
+            "storage.Identity",
+            "engine",
+            "engine.membership",
+            "engine.request");
+    return Stream.concat(below, Stream.of(folders).map(name -> "engine.membership." + name))
+        .toList();
+  }
+
   /** What a part of the replica may import: the layers below it, and these of its folders. */
   private static List<String> replica(String... folders) {
     Stream<String> below =
@@ -841,7 +854,7 @@ class LayeringTest {
             "engine.disk",
             "engine.legacy",
             "engine.machine",
-            "engine.membership",
+            "engine.membership..",
             "machine",
             "engine.request");
     return Stream.concat(below, Stream.of(folders).map(name -> "engine.replica." + name)).toList();

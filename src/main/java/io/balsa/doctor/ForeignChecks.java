@@ -9,7 +9,7 @@ import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
-import io.balsa.engine.membership.ClusterChoice;
+import io.balsa.engine.membership.recovery.ClusterChoice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.backup.Progress;
-import io.balsa.engine.membership.BackupOffer;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.probe.BackupOffer;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.restore.LostMajority;
 import io.balsa.restore.Restoration;
 import io.balsa.storage.DataDir;

@@ -6,7 +6,7 @@ import io.balsa.config.MemberConfig;
 import io.balsa.config.PeerSecurity;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.disk.PeerTlsFile;
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.engine.request.Reply;
 import io.balsa.net.CertificateExpiries;
 import io.balsa.net.Certificates;

@@ -8,8 +8,8 @@
  * begins as many as its {@link io.balsa.engine.life.LifeCycle} asks for, each in a {@code
  * ManagedRun}.
  *
- * <p>{@code JoinDriver} asks the questions of {@link io.balsa.engine.membership.Joining}, which
- * decides.
+ * <p>{@code JoinDriver} asks the questions of {@link io.balsa.engine.membership.join.Joining},
+ * which decides.
  *
  * <p>Start with {@link io.balsa.member.Member}.
  */

@@ -10,7 +10,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;

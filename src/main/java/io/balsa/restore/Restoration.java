@@ -6,7 +6,7 @@ import io.balsa.config.RestoreConfig;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.mvcc.NoValues;
 import io.balsa.storage.DataDir;

@@ -10,7 +10,7 @@ import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.disk.ValueKeeper;
-import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.storage.MemberStore;

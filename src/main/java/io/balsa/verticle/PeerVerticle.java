@@ -4,7 +4,7 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.disk.JoinGrantStore;
-import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerStats;
 import io.balsa.verticle.peer.PeerTransport;

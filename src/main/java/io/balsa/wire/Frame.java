@@ -2,8 +2,8 @@ package io.balsa.wire;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.membership.DirectoryHistory;
-import io.balsa.engine.membership.PeerIdentity;
+import io.balsa.engine.membership.identity.DirectoryHistory;
+import io.balsa.engine.membership.identity.PeerIdentity;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Text;
-import io.balsa.engine.membership.DirectoryHistory;
+import io.balsa.engine.membership.identity.DirectoryHistory;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;

@@ -4,8 +4,8 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.verticle.peer.PeerDirectory;

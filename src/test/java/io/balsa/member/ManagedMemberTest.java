@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.RefusedException;
-import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.ClusterMember;
 import io.balsa.jdk.Hold;

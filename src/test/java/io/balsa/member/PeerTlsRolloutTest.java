@@ -5,9 +5,9 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.PeerAnswer.Cause;
-import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerAnswer.Cause;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.kit.Await;

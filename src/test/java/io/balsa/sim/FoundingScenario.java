@@ -3,8 +3,8 @@ package io.balsa.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.ClusterVersion;
-import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.probe.Candidate;
 import java.util.List;
 import java.util.Optional;
 

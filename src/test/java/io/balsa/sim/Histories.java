@@ -2,7 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Op;

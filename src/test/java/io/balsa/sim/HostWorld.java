@@ -2,9 +2,9 @@ package io.balsa.sim;
 
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
-import io.balsa.engine.membership.DiscoveryResult;
-import io.balsa.engine.membership.JoinSettings;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.probe.DiscoveryResult;
+import io.balsa.engine.membership.probe.JoinSettings;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.file.SimulatedFileSystem;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -13,7 +13,7 @@ import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.consensus.TickSchedule;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
-import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.AdvertisedUrls;

@@ -3,17 +3,17 @@ package io.balsa.sim;
 import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.disk.ValueOptions;
-import io.balsa.engine.membership.Candidate;
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.JoinGrants;
-import io.balsa.engine.membership.JoinHandler;
-import io.balsa.engine.membership.JoinRequest;
-import io.balsa.engine.membership.JoinSettings;
-import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Joining;
-import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.PeerAnswer.Cause;
-import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.identity.JoinHandler;
+import io.balsa.engine.membership.join.Joining;
+import io.balsa.engine.membership.probe.Candidate;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.JoinGrants;
+import io.balsa.engine.membership.probe.JoinRequest;
+import io.balsa.engine.membership.probe.JoinSettings;
+import io.balsa.engine.membership.probe.JoinStep;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerAnswer.Cause;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -357,7 +357,7 @@ class SimProcess {
               add ->
                   engine.call(
                       add,
-                      JoinHandler.ENROLL_MILLIS,
+                      PeerQuestion.ENROLL_MILLIS,
                       reply -> answer.accept(joinHandler.enrolled(reply))))
           .ifPresent(refusal -> answer.accept(new PeerAnswer.Enrolled(refusal)));
     } else {

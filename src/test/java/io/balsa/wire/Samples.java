@@ -2,7 +2,7 @@ package io.balsa.wire;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.PeerSignal;
-import io.balsa.engine.membership.DirectoryHistory;
+import io.balsa.engine.membership.identity.DirectoryHistory;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;

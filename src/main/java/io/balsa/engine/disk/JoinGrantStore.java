@@ -1,10 +1,10 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.MalformedException;
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.JoinAnswer;
-import io.balsa.engine.membership.JoinGrants;
-import io.balsa.engine.membership.JoinRequest;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.JoinAnswer;
+import io.balsa.engine.membership.probe.JoinGrants;
+import io.balsa.engine.membership.probe.JoinRequest;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.DamagedException;

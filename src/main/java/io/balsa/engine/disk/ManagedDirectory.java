@@ -1,7 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.engine.life.Run;
-import io.balsa.engine.membership.JoinReason;
+import io.balsa.engine.membership.join.JoinReason;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;

@@ -3,12 +3,11 @@ package io.balsa.engine.disk;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
-import io.balsa.engine.membership.Candidate;
-import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Joining;
-import io.balsa.engine.membership.KnownDirectories;
 import io.balsa.engine.membership.NoteLine;
-import io.balsa.engine.membership.StartupIdentity;
+import io.balsa.engine.membership.identity.KnownDirectories;
+import io.balsa.engine.membership.identity.StartupIdentity;
+import io.balsa.engine.membership.probe.Candidate;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.DamagedException;
@@ -42,12 +41,12 @@ public record MembershipFiles(DataDir directory) {
   public Set<Long> declined() throws StorageException {
     Set<Long> ids = new TreeSet<>();
     try {
-      for (String line : directory.note(Joining.DECLINED_FILE).read().orElse(List.of())) {
+      for (String line : directory.note(JoinStep.DECLINED_FILE).read().orElse(List.of())) {
         ids.addAll(NoteLine.read(line).numbers());
       }
     } catch (MalformedException e) {
       throw new DamagedException(
-          "storage: declined ids: " + e.getMessage(), Joining.DECLINED_FILE, 0);
+          "storage: declined ids: " + e.getMessage(), JoinStep.DECLINED_FILE, 0);
     }
     return ids;
   }
@@ -79,11 +78,12 @@ public record MembershipFiles(DataDir directory) {
   /** Returns why the member waits for an operator to choose a cluster, or the empty text. */
   public String conflict() {
     try {
-      return String.join(" ", directory.memberNote(Joining.CONFLICT_FILE).read().orElse(List.of()));
+      return String.join(
+          " ", directory.memberNote(JoinStep.CONFLICT_FILE).read().orElse(List.of()));
     } catch (StorageException e) {
       return Text.format(
           "a restored cluster may have replaced this member's cluster (%s); to start anyway, delete the file member/%s in the data directory",
-          e.getMessage(), Joining.CONFLICT_FILE);
+          e.getMessage(), JoinStep.CONFLICT_FILE);
     }
   }
 
@@ -92,7 +92,7 @@ public record MembershipFiles(DataDir directory) {
     String line = conflict.replaceAll("\\p{Cntrl}", "?");
     try {
       if (!line.isEmpty() && !line.equals(conflict())) {
-        directory.memberNote(Joining.CONFLICT_FILE).write(List.of(line));
+        directory.memberNote(JoinStep.CONFLICT_FILE).write(List.of(line));
       }
     } catch (StorageException e) {
       LOG.warn(
@@ -115,7 +115,7 @@ public record MembershipFiles(DataDir directory) {
       Set<Long> ids = declined();
       if (refused.declined() != 0 && ids.add(refused.declined())) {
         directory
-            .note(Joining.DECLINED_FILE)
+            .note(JoinStep.DECLINED_FILE)
             .write(ids.stream().map(id -> NoteLine.write(DECLINED, id)).toList());
       }
     } catch (StorageException e) {

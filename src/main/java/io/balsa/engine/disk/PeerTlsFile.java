@@ -1,7 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.Text;
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;

@@ -1,8 +1,8 @@
 package io.balsa.engine.life;
 
 import io.balsa.data.Checks;
-import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 

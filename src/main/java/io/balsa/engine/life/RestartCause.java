@@ -1,7 +1,7 @@
 package io.balsa.engine.life;
 
 import io.balsa.data.Text;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.balsa.engine.life;
 
-import io.balsa.engine.membership.Candidate;
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.JoinReason;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.join.JoinReason;
+import io.balsa.engine.membership.probe.Candidate;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.balsa.engine.life;
 
 import io.balsa.data.InvariantException;
-import io.balsa.engine.membership.JoinReason;
-import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.join.JoinReason;
+import io.balsa.engine.membership.probe.JoinStep;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -12,7 +12,7 @@ public sealed interface ChangeDecision {
 
   /** Change nothing. */
   record Refuse(Reply.Refused refusal) implements ChangeDecision {
-    Refuse(Refusal refusal, String detail) {
+    public Refuse(Refusal refusal, String detail) {
       this(new Reply.Refused(refusal, detail));
     }
   }

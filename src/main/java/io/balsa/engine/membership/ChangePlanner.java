@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Turns requests into configuration changes, by the state of the member that was asked. That state
- * may be old, so {@link ChangeGuard} and {@link Membership#check} have the last word.
+ * may be old, so {@code ChangeGuard} and {@link Membership#check} have the last word.
  *
  * @param options of the member that was asked
  * @param random draws the ids of new members
@@ -34,6 +34,10 @@ public record ChangePlanner(
     long clockMillis) {
   /** The most members of a cluster. */
   public static final int MEMBERS_MAX = 64;
+
+  public static final String NOT_MANAGED =
+      "the cluster does not manage its members yet: restart all its voters with membership=managed";
+  public static final String JOINT = "two members are still swapping their roles";
 
   /** Adds a member under an id that was never used. */
   public ChangeDecision add(Request.MemberAdd add) {
@@ -64,7 +68,7 @@ public record ChangePlanner(
   /** Adds a managed process as a learner, under the id that it has drawn. */
   private ChangeDecision enroll(MemberInfo process, Request.MemberAdd add) {
     if (!membership.isManaged()) {
-      return new ChangeDecision.Refuse(Refusal.CONFLICT, ManagedJoining.NOT_MANAGED);
+      return new ChangeDecision.Refuse(Refusal.CONFLICT, NOT_MANAGED);
     }
     if (isReserved(process.id()) || !areUrls(process.peerUrls())) {
       return new ChangeDecision.Refuse(Refusal.INVALID, "a member needs an id and a peer URL");
@@ -94,12 +98,12 @@ public record ChangePlanner(
   }
 
   /** Whether no member and no cluster can have this id. */
-  static boolean isReserved(long id) {
+  public static boolean isReserved(long id) {
     return id >= Message.APPLY_THREAD && id <= Message.NOBODY;
   }
 
   /** Makes an id of random bits, never a reserved one. */
-  static long idOf(long bits) {
+  public static long idOf(long bits) {
     return (bits & ~2L) | 1;
   }
 
@@ -120,7 +124,7 @@ public record ChangePlanner(
       return notFound(promote.member());
     }
     if (membership.confState().isJoint()) {
-      return new ChangeDecision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+      return new ChangeDecision.Refuse(Refusal.NO_LEADER, JOINT);
     }
     if (membership.isManaged() && !membership.isVoter(member.id())) {
       return managed("raise max-voters, or swap " + promote.member() + " with a voter");
@@ -141,7 +145,7 @@ public record ChangePlanner(
       return notFound(demote.member());
     }
     if (membership.confState().isJoint()) {
-      return new ChangeDecision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+      return new ChangeDecision.Refuse(Refusal.NO_LEADER, JOINT);
     }
     if (!membership.isVoter(member.id())) {
       return new ChangeDecision.Refuse(Refusal.CONFLICT, demote.member() + " is a learner already");
@@ -164,7 +168,7 @@ public record ChangePlanner(
       return managed(
           "it would promote a learner again; name a successor, or lower max-voters first");
     }
-    if (options.seeksPromotion && Promotion.hasVacancy(votersAfter, options.votersMax)) {
+    if (options.seeksPromotion && hasVacancy(votersAfter, options.votersMax)) {
       return new ChangeDecision.Refuse(
           Refusal.CONFLICT,
           Text.format(
@@ -230,5 +234,10 @@ public record ChangePlanner(
   private static ChangeDecision single(OperationType type, MemberInfo about, boolean force) {
     return new ChangeDecision.Propose(
         ConfChange.of(type, about.id()), new Envelope.Change(about, force));
+  }
+
+  /** Whether another voter fits; a limit of 0 is none. */
+  public static boolean hasVacancy(int voters, int votersMax) {
+    return votersMax == 0 || voters < votersMax;
   }
 }

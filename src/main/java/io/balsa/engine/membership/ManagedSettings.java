@@ -84,7 +84,7 @@ public record ManagedSettings(
   }
 
   /** Whether it permits a founding at this time of day. */
-  boolean mayBootstrap(long clockMillis) {
+  public boolean mayBootstrap(long clockMillis) {
     return clockMillis < bootstrapUntilMillis
         || restore.filter(request -> request.permitsBootstrap(clockMillis)).isPresent();
   }
@@ -110,7 +110,7 @@ public record ManagedSettings(
   }
 
   /** How long a learner must have kept up to count as steady. */
-  long steadyMillis() {
+  public long steadyMillis() {
     return voterTimeoutMillis / 3;
   }
 }

@@ -27,15 +27,15 @@ public record NoteLine(String word, List<Long> numbers) {
     }
   }
 
-  static MalformedException unknown(String text) {
+  public static MalformedException unknown(String text) {
     return new MalformedException("unknown line: " + text);
   }
 
-  boolean is(String expected, int count) {
+  public boolean is(String expected, int count) {
     return word.equals(expected) && numbers.size() == count;
   }
 
-  long number(int index) {
+  public long number(int index) {
     return numbers.get(index);
   }
 }

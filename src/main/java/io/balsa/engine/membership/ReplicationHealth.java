@@ -21,7 +21,7 @@ import java.util.function.LongPredicate;
 public record ReplicationHealth(
     long leader, ConfState configuration, Map<Long, ReplicationHealth.Member> members) {
   // A voter that lags further holds up the commits that need it.
-  static final long LAG_ENTRIES_MAX = 1000;
+  public static final long LAG_ENTRIES_MAX = 1000;
 
   private static final Member UNKNOWN = new Member(false, 0, Long.MAX_VALUE, ProgressState.PROBE);
 
@@ -34,7 +34,7 @@ public record ReplicationHealth(
    */
   public record Member(boolean responds, long match, long lagEntries, ProgressState replication) {
     /** Whether it could take a vote now. */
-    boolean keepsUp() {
+    public boolean keepsUp() {
       return responds && lagEntries <= LAG_ENTRIES_MAX && replication == ProgressState.REPLICATE;
     }
   }
@@ -77,17 +77,17 @@ public record ReplicationHealth(
     return new ReplicationHealth(leader, configuration, members);
   }
 
-  Member member(long id) {
+  public Member member(long id) {
     return members.getOrDefault(id, UNKNOWN);
   }
 
   /** How many of these members respond. */
-  long responding(Collection<Long> ids) {
+  public long responding(Collection<Long> ids) {
     return ids.stream().filter(id -> member(id).responds()).count();
   }
 
   /** The size of a majority of so many. */
-  static int quorum(int voters) {
+  public static int quorum(int voters) {
     return voters / 2 + 1;
   }
 }

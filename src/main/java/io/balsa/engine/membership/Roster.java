@@ -67,7 +67,7 @@ public final class Roster {
     return absent;
   }
 
-  long absentSinceMillis(long member) {
+  public long absentSinceMillis(long member) {
     return absentSinceMillis.get(member);
   }
 
@@ -87,7 +87,7 @@ public final class Roster {
   }
 
   /** The lowest release of the members that are not absent; 0 without any. */
-  int commonRelease() {
+  public int commonRelease() {
     return registrations.entrySet().stream()
         .filter(each -> !absentSinceMillis.containsKey(each.getKey()))
         .mapToInt(each -> each.getValue().profile().release())

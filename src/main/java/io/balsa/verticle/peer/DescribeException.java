@@ -1,6 +1,6 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerAnswer;
 
 /** No member answered at a peer URL. */
 public final class DescribeException extends Exception {

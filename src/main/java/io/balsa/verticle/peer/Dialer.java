@@ -1,7 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.net.HostLookup;
 import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;

@@ -1,10 +1,10 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.membership.DirectoryHistory;
-import io.balsa.engine.membership.PeerGate;
-import io.balsa.engine.membership.PeerGate.Rival;
-import io.balsa.engine.membership.PeerGate.Ruling;
+import io.balsa.engine.membership.identity.DirectoryHistory;
+import io.balsa.engine.membership.identity.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate.Rival;
+import io.balsa.engine.membership.identity.PeerGate.Ruling;
 import io.balsa.net.ForeignText;
 import io.balsa.wire.Frame;
 import io.balsa.wire.Wire;

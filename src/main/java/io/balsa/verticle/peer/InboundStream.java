@@ -1,8 +1,8 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
-import io.balsa.engine.membership.PeerGate;
-import io.balsa.engine.membership.PeerGate.Verdict;
+import io.balsa.engine.membership.identity.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate.Verdict;
 import io.balsa.net.ForeignText;
 import io.balsa.wire.Frame;
 import io.vertx.core.Future;

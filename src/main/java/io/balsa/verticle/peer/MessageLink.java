@@ -1,7 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
-import io.balsa.engine.membership.DirectoryHistory;
+import io.balsa.engine.membership.identity.DirectoryHistory;
 import io.balsa.net.ForeignText;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.peer.OutboundStream.Cause;

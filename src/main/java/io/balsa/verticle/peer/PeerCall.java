@@ -3,7 +3,7 @@ package io.balsa.verticle.peer;
 import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.data.MalformedException;
-import io.balsa.engine.membership.PeerAnswer.Cause;
+import io.balsa.engine.membership.probe.PeerAnswer.Cause;
 import io.balsa.net.ForeignText;
 import io.balsa.net.TlsFailure;
 import io.balsa.port.netty.ConnectedGrpcClient;

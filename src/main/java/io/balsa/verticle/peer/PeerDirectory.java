@@ -2,11 +2,11 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.JoinAnswer;
-import io.balsa.engine.membership.JoinRequest;
-import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.JoinAnswer;
+import io.balsa.engine.membership.probe.JoinRequest;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.mvcc.PlaceSearch;
 import io.balsa.net.ForeignText;
 import io.balsa.wire.proto.DescribeRequest;

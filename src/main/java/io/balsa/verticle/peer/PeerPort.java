@@ -2,11 +2,11 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
 import io.balsa.engine.disk.JoinGrantStore;
-import io.balsa.engine.membership.Candidate;
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.JoinAnswer;
-import io.balsa.engine.membership.JoinGrants;
-import io.balsa.engine.membership.JoinRequest;
+import io.balsa.engine.membership.probe.Candidate;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.JoinAnswer;
+import io.balsa.engine.membership.probe.JoinGrants;
+import io.balsa.engine.membership.probe.JoinRequest;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;

@@ -8,10 +8,10 @@ import io.balsa.data.Refusal;
 import io.balsa.data.Version;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.disk.JoinGrantStore;
-import io.balsa.engine.membership.JoinHandler;
-import io.balsa.engine.membership.PeerGate;
-import io.balsa.engine.membership.PeerQuestion;
-import io.balsa.engine.membership.TlsTransition;
+import io.balsa.engine.membership.identity.JoinHandler;
+import io.balsa.engine.membership.identity.PeerGate;
+import io.balsa.engine.membership.identity.TlsTransition;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.net.ForeignText;
@@ -175,7 +175,7 @@ final class PeerServer {
                 asked.getHasVoted()),
             add ->
                 replica()
-                    .call(add, JoinHandler.ENROLL_MILLIS)
+                    .call(add, PeerQuestion.ENROLL_MILLIS)
                     .otherwise(failure -> new Reply.Refused(Refusal.STOPPING, "stopping"))
                     .onSuccess(reply -> answer.accept(joinHandler.enrolled(reply).refusal())))
         .ifPresent(answer);

@@ -11,7 +11,7 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.disk.JoinGrantStore;
-import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate;
 import io.balsa.protocol.Problem;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.trace.Traces;

@@ -1,6 +1,6 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
 import io.balsa.port.netty.OptionalTlsServer;

@@ -2,7 +2,7 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
 import io.balsa.engine.SnapshotIo;
-import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.identity.PeerGate;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.wire.Frame;

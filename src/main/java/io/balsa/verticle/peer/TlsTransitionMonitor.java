@@ -1,8 +1,8 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.membership.TlsTransition;
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.function.Supplier;

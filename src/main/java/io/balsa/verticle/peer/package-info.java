@@ -10,7 +10,7 @@
  * cluster, whether they may join, and the request to be added. {@link
  * io.balsa.verticle.peer.PeerDirectory} is their client. A process without data answers them before
  * it has a transport, on a {@link io.balsa.verticle.peer.PeerPort} of its own. Who is heard is
- * decided by {@link io.balsa.engine.membership.PeerGate}, through {@link
+ * decided by {@link io.balsa.engine.membership.identity.PeerGate}, through {@link
  * io.balsa.verticle.peer.Handshakes}.
  *
  * <p>A member is dialled at these URLs, in order: those that it has sent itself, those found by
@@ -27,8 +27,8 @@
  * <p>A cluster secret takes the place of the authority: see {@link
  * io.balsa.net.SecretCertificates}. A member's one {@link io.balsa.verticle.peer.SecretGuard}
  * outlives its ports and transports, and knows whether plain text is still allowed. {@link
- * io.balsa.engine.membership.TlsTransition} decides when that ends. Connections of clients leave
- * the port before their handshake: see {@link io.balsa.port.netty.SecretClients}.
+ * io.balsa.engine.membership.identity.TlsTransition} decides when that ends. Connections of clients
+ * leave the port before their handshake: see {@link io.balsa.port.netty.SecretClients}.
  *
  * <p>A lost stream is opened again immediately. If the connection is refused, the process at the
  * other end has ended, and raft is told: if it was the leader, an election starts without a

@@ -3,7 +3,7 @@ package io.balsa.engine.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.LocalFileSystem;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.PeerAnswer.Cause;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.PeerAnswer.Cause;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;

@@ -4,7 +4,7 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.disk.JoinGrantStore;
-import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.probe.JoinGrants;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
 import io.balsa.storage.DataDir;

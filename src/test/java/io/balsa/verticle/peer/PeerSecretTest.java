@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.balsa.engine.RaftInput;
-import io.balsa.engine.membership.JoinGrants;
-import io.balsa.engine.membership.PeerAnswer;
-import io.balsa.engine.membership.PeerQuestion;
-import io.balsa.engine.membership.TlsTransition.Stage;
+import io.balsa.engine.membership.identity.TlsTransition.Stage;
+import io.balsa.engine.membership.probe.JoinGrants;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;

@@ -2,7 +2,7 @@ package io.balsa.engine.replica.cluster;
 
 import io.balsa.engine.membership.ChangeDecision;
 import io.balsa.engine.membership.Membership;
-import io.balsa.engine.membership.Promotion;
+import io.balsa.engine.membership.control.Promotion;
 import io.balsa.engine.replica.state.ReplicaState;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -12,7 +12,7 @@ import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.disk.ValueTidying;
-import io.balsa.engine.membership.BootstrapPlan;
+import io.balsa.engine.membership.probe.BootstrapPlan;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.StateMachine;

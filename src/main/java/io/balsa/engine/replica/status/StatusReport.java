@@ -7,7 +7,7 @@ import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.membership.Membership;
-import io.balsa.engine.membership.Redundancy;
+import io.balsa.engine.membership.control.Redundancy;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.lock.LockWaits;
 import io.balsa.engine.replica.machine.MachineHandler;

@@ -1,0 +1,79 @@
+package io.balsa.engine.membership.control;
+
+import io.balsa.data.Refusal;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.membership.ChangeDecision;
+import io.balsa.engine.membership.ChangePlanner;
+import io.balsa.engine.membership.Membership;
+import io.balsa.raft.message.ConfChange;
+import java.util.Optional;
+
+/**
+ * Decides when a discovered learner proposes its own promotion. With a limit on voters it proposes
+ * nothing until its own state shows a vacancy, and a member that never leads lets the others go
+ * first.
+ *
+ * <p>Many learners may see the same vacancy, or one that is already filled. So the proposal carries
+ * the limit, which the leader checks, and the configuration that had the vacancy. The leader's
+ * count is exact: it appends a configuration change only when all earlier ones are applied.
+ */
+public final class Promotion {
+  // Enough for learners that may lead to propose three times.
+  private static final long DEFER_NANOS = 5_000_000_000L;
+
+  private final ReplicaOptions options;
+  private long vacancyTerm; // In which it last saw a vacancy; 0 while there is none.
+  private long vacancyNanos; // When it first saw the vacancy in that term.
+
+  /** For the member with these options. */
+  public Promotion(ReplicaOptions options) {
+    this.options = options;
+  }
+
+  /**
+   * Decides for a learner that has caught up.
+   *
+   * @param leaderVersion the highest cluster version that the leader is known to have
+   * @return empty while it lets other learners go first
+   */
+  public Optional<ChangeDecision> decide(
+      Membership membership, int clusterVersion, int leaderVersion, long term, long nowNanos) {
+    int votersMax = options.votersMax;
+    long basis = Envelope.Change.ANY_BASIS;
+    if (votersMax > 0) {
+      if (!ChangePlanner.hasVacancy(membership.confState().voters().size(), votersMax)) {
+        vacancyTerm = 0;
+        return refuse(limitReached(votersMax));
+      }
+      if (leaderVersion == ClusterVersion.FIRST) {
+        return refuse("the leader has not reported a release that enforces the limit on voters");
+      }
+      if (vacancyTerm != term) {
+        vacancyTerm = term;
+        vacancyNanos = nowNanos;
+      }
+      if (!options.mayLead && nowNanos - vacancyNanos < DEFER_NANOS) {
+        return Optional.empty();
+      }
+      if (clusterVersion >= ClusterVersion.DEMOTION) {
+        basis = membership.fingerprint();
+      }
+    }
+    MemberInfo self = membership.members().get(options.self.id());
+    return Optional.of(
+        new ChangeDecision.Propose(
+            ConfChange.of(ConfChange.OperationType.ADD_VOTER, self.id()),
+            new Envelope.Change(self, false, votersMax, basis)));
+  }
+
+  private static Optional<ChangeDecision> refuse(String reason) {
+    return Optional.of(new ChangeDecision.Refuse(Refusal.CONFLICT, reason));
+  }
+
+  static String limitReached(int votersMax) {
+    return "the cluster has reached the limit on voters: " + votersMax;
+  }
+}

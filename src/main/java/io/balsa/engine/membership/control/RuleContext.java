@@ -1,0 +1,226 @@
+package io.balsa.engine.membership.control;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerSignal.Impairment;
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.RosterEntry.Kind;
+import io.balsa.engine.membership.ChangeDecision;
+import io.balsa.engine.membership.FailureDomain;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.Membership;
+import io.balsa.engine.membership.ReplicationHealth;
+import io.balsa.engine.membership.Roster;
+import io.balsa.engine.membership.control.MemberTimers.State;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfChange.Operation;
+import io.balsa.raft.message.ConfChange.OperationType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+
+/**
+ * One decision of the {@link MembershipController}: the facts that its rules share, the choice of a
+ * successor, and the moves.
+ */
+final class RuleContext {
+  final MembershipController.Situation now;
+  final ManagedSettings settings;
+  final long electionMillis;
+  final Membership membership;
+  final Roster roster;
+  final long self;
+  final List<Long> voters;
+  final List<Long> learners;
+  final List<Long> staying; // Voters that can store, and have announced no stop.
+  final List<Long> spares; // Learners that could take a vote now, whether or not they work.
+  private final MemberTimers timers;
+  private final long changedIndex;
+
+  /**
+   * Collects the facts.
+   *
+   * @param changedIndex a log index from the time of the last change of the membership
+   */
+  RuleContext(
+      MembershipController.Situation now,
+      ManagedSettings settings,
+      long electionMillis,
+      MemberTimers timers,
+      long changedIndex) {
+    this.now = now;
+    this.settings = settings;
+    this.electionMillis = electionMillis;
+    this.timers = timers;
+    this.changedIndex = changedIndex;
+    this.membership = now.membership();
+    this.roster = membership.roster();
+    this.self = now.replicationHealth().leader();
+    this.voters = membership.confState().voters();
+    this.learners = membership.confState().learners();
+    this.staying = matching(voters, id -> stays(id) && canStore(id));
+    List<Long> listed = membership.spares(now.diverged());
+    // A new leader may have heard a learner that does not work before one that does.
+    boolean mayBeUnheard =
+        timers.watchedMillis() < electionMillis && !listed.stream().allMatch(this::keepsUp);
+    this.spares = matching(listed, id -> keepsUp(id) && (works(id) || !mayBeUnheard));
+  }
+
+  // ---- Facts
+
+  long millis(State state, long id) {
+    return timers.millis(state, id);
+  }
+
+  boolean stays(long id) {
+    return roster.isAt(Roster.Stage.STAYING, id);
+  }
+
+  boolean responds(long id) {
+    return now.replicationHealth().member(id).responds();
+  }
+
+  boolean keepsUp(long id) {
+    return now.replicationHealth().member(id).keepsUp();
+  }
+
+  boolean works(long id) {
+    return responds(id) && now.impairment(id).works();
+  }
+
+  /** Whether it can store a change of voters, for which even a full disk has a reserve. */
+  boolean canStore(long id) {
+    return responds(id) && now.impairment(id) != Impairment.DISK_HUNG;
+  }
+
+  boolean isSteady(long id) {
+    return millis(State.KEEPING_UP, id) >= settings.steadyMillis();
+  }
+
+  boolean isLongSilent(long id) {
+    return millis(State.SILENT, id) >= settings.voterTimeoutMillis();
+  }
+
+  /**
+   * Whether it has stored an entry lately. In an idle cluster, a hung disk lacks nothing either.
+   */
+  boolean hasProvenItsDisk(long id) {
+    return canStore(id) && now.replicationHealth().member(id).match() >= changedIndex;
+  }
+
+  /** Whether those that pass the test are a majority of the present number of voters. */
+  boolean isQuorum(List<Long> ids, LongPredicate holds) {
+    return matching(ids, holds).size() >= ReplicationHealth.quorum(voters.size());
+  }
+
+  /** Whether the other voters can commit a swap of this one, whatever its successor does. */
+  boolean isDispensable(long voter) {
+    return isQuorum(voters, id -> id != voter && canStore(id) && keepsUp(id));
+  }
+
+  int priority(long id) {
+    return now.priority().applyAsInt(id);
+  }
+
+  FailureDomain failureDomain(long id) {
+    return new FailureDomain(
+        roster.registration(id).map(registration -> registration.profile().zone()).orElse(""),
+        now.conditions().report(id).node());
+  }
+
+  List<FailureDomain> failureDomains(List<Long> ids) {
+    return ids.stream().map(this::failureDomain).toList();
+  }
+
+  // ---- Choices
+
+  /** The healthiest candidate; then a steady one, one far from these voters, one that may lead. */
+  Optional<Long> best(List<Long> candidates, List<Long> beside) {
+    return candidates.stream()
+        .min(
+            Comparator.<Long, Impairment>comparing(now::impairment)
+                .thenComparing(id -> !isSteady(id))
+                // A new leader finds nobody steady, but each member knows its own age.
+                .thenComparing(id -> now.conditions().report(id).isNew())
+                .thenComparing(
+                    this::failureDomain, FailureDomain.leastCrowdedBy(failureDomains(beside)))
+                .thenComparingInt(id -> -priority(id)));
+  }
+
+  /**
+   * Gives the vote to the best candidate with which the new voters can commit. A swap cannot be
+   * taken back, and without their majority nothing is committed any more.
+   */
+  Optional<MembershipAction> swap(long voter, List<Long> candidates, String why) {
+    int storing = matching(voters, id -> id != voter && canStore(id)).size();
+    if (storing + 1 < ReplicationHealth.quorum(voters.size())) {
+      return Optional.empty();
+    }
+    List<Long> safe =
+        isDispensable(voter) ? candidates : matching(candidates, this::hasProvenItsDisk);
+    return best(safe, matching(staying, id -> id != voter))
+        .map(
+            id ->
+                change(
+                    Kind.SWAP,
+                    List.of(id),
+                    List.of(voter),
+                    "%s took the vote of %s, %s",
+                    label(id),
+                    label(voter),
+                    why));
+  }
+
+  // ---- Moves
+
+  MembershipAction change(
+      Kind kind, List<Long> promoted, List<Long> demoted, String reason, Object... facts) {
+    List<Operation> operations = new ArrayList<>();
+    promoted.forEach(id -> operations.add(new Operation(OperationType.ADD_VOTER, id)));
+    demoted.forEach(id -> operations.add(new Operation(OperationType.ADD_LEARNER, id)));
+    return propose(operations, step(kind, reason, facts));
+  }
+
+  MembershipAction remove(Kind kind, long member, String reason, Object... facts) {
+    return propose(List.of(new Operation(OperationType.REMOVE, member)), step(kind, reason, facts));
+  }
+
+  MembershipAction markRoster(Kind kind, List<Long> members, String reason, Object... facts) {
+    return new MembershipAction.MarkRoster(
+        new RosterEntry.Mark(step(kind, reason, facts), membership.fingerprint(), members));
+  }
+
+  private MembershipAction propose(List<Operation> operations, RosterEntry.Step step) {
+    MemberInfo about = membership.members().get(operations.get(0).member());
+    return new MembershipAction.Change(
+        new ChangeDecision.Propose(
+            new ConfChange(ConfChange.Transition.AUTO, operations, Bytes.EMPTY),
+            new Envelope.Change(about, membership.fingerprint(), step)));
+  }
+
+  private RosterEntry.Step step(Kind kind, String reason, Object... facts) {
+    return new RosterEntry.Step(kind, now.clockMillis(), Text.format(reason, facts));
+  }
+
+  String label(long id) {
+    return membership.label(id);
+  }
+
+  String labels(List<Long> ids) {
+    return membership.labels(ids);
+  }
+
+  /** The voter timeout, for messages. */
+  String timeout() {
+    return settings.voterTimeoutMillis() / 1_000 + " s";
+  }
+
+  static List<Long> matching(Collection<Long> ids, LongPredicate holds) {
+    return ids.stream().filter(holds::test).toList();
+  }
+}

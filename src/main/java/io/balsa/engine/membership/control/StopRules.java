@@ -1,0 +1,213 @@
+package io.balsa.engine.membership.control;
+
+import static io.balsa.engine.membership.control.RuleContext.matching;
+
+import io.balsa.engine.RosterEntry.Kind;
+import io.balsa.engine.membership.FailureDomain;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.ReplicationHealth;
+import io.balsa.engine.membership.Roster.Stage;
+import io.balsa.engine.membership.control.MemberTimers.State;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The leader's rules for members that have announced their stop. */
+final class StopRules {
+  // How long a stopping voter waits for a learner that catches up, and for anybody if the quorum
+  // ends with it.
+  private static final long SUCCESSOR_WAIT_MILLIS = ManagedSettings.HANDOVER_MILLIS_MAX / 2;
+  private static final long QUORUM_LOSS_WAIT_MILLIS = 3_000;
+  private static final int REDUNDANT_VOTERS_MIN = 3;
+
+  private final RuleContext context;
+  private final long self;
+  private final List<Long> voters;
+  private final List<Long> staying;
+
+  StopRules(RuleContext context) {
+    this.context = context;
+    this.self = context.self;
+    this.voters = context.voters;
+    this.staying = context.staying;
+  }
+
+  /** A stopping leader leaves the rest to a successor. A sole voter must first make one. */
+  Optional<MembershipAction> handOver() {
+    if (context.stays(self) || context.millis(State.LEAVING, self) > SUCCESSOR_WAIT_MILLIS) {
+      return Optional.empty();
+    }
+    Optional<MembershipAction> transfer =
+        staying.stream()
+            .filter(id -> context.keepsUp(id) && !context.now.diverged().contains(id))
+            .max(Comparator.comparing(context::works).thenComparingInt(context::priority))
+            .map(MembershipAction.Transfer::new);
+    if (transfer.isPresent() || voters.size() > 1) {
+      return transfer;
+    }
+    return context
+        .best(matching(context.spares, context::hasProvenItsDisk), List.of())
+        .map(
+            id ->
+                context.change(
+                    Kind.PROMOTE,
+                    List.of(id),
+                    List.of(),
+                    "%s became a voter, to take over from %s, which stops",
+                    context.label(id),
+                    context.label(self)));
+  }
+
+  Optional<MembershipAction> replaceStopping() {
+    if (isSoleSuccessor()) {
+      return Optional.empty();
+    }
+    // One that still stores is of more use to the quorum meanwhile.
+    return voters.stream()
+        .filter(id -> id != self && !context.stays(id))
+        .min(Comparator.comparing(context::canStore))
+        .flatMap(
+            id ->
+                context.swap(
+                    id,
+                    context.spares,
+                    context.responds(id) ? "which stops" : "which has stopped"));
+  }
+
+  /** Lowers the number of voters by as little as keeps a quorum of those that stay. */
+  Optional<MembershipAction> shrinkToKeepQuorum() {
+    List<Long> leaving = matching(voters, id -> context.roster.isAt(Stage.LEAVING, id));
+    int size = 2 * staying.size() - 1;
+    if (leaving.isEmpty()
+        || hasStayingQuorum()
+        || !staying.contains(self)
+        || size < context.settings.votersMin()
+        || (!isSoleSuccessor() && leaving.stream().allMatch(this::awaitsSuccessor))) {
+      return Optional.empty();
+    }
+    // Those that keep a vote should be the likeliest to return.
+    List<Long> demoted =
+        voters.stream()
+            .filter(id -> !staying.contains(id))
+            .sorted(Comparator.comparing(context::canStore).thenComparing(context::stays))
+            .limit(voters.size() - (long) size)
+            .toList();
+    return Optional.of(
+        context.change(
+            Kind.SHRINK,
+            List.of(),
+            demoted,
+            "the voters went from %d to %d without %s, because the stop of %s would have ended the quorum",
+            voters.size(),
+            size,
+            context.labels(demoted),
+            context.labels(leaving)));
+  }
+
+  /**
+   * Takes the votes of those that have stopped and stay away, if the rest then tolerates more
+   * failures. Voters that have failed keep theirs.
+   */
+  Optional<MembershipAction> shrinkToRegainTolerance() {
+    List<Long> away = matching(voters, id -> !context.stays(id) && context.isLongSilent(id));
+    List<Long> working = matching(staying, context::works);
+    int kept = working.size() - 1 + working.size() % 2;
+    int size = voters.size() - away.size() - (working.size() - kept);
+    if (away.isEmpty()
+        || kept < Math.max(REDUNDANT_VOTERS_MIN, context.settings.instancesMin())
+        || kept - ReplicationHealth.quorum(size)
+            <= working.size() - ReplicationHealth.quorum(voters.size())) {
+      return Optional.empty();
+    }
+    List<Long> demoted = new ArrayList<>(away);
+    if (kept < working.size()) {
+      demoted.add(
+          Collections.max(
+              matching(working, id -> id != self),
+              Comparator.comparing(
+                      context::failureDomain,
+                      FailureDomain.leastCrowdedBy(context.failureDomains(working)))
+                  .thenComparingInt(id -> -context.priority(id))));
+    }
+    return Optional.of(
+        context.change(
+            Kind.SHRINK,
+            List.of(),
+            demoted,
+            "the voters went from %d to %d without %s, to tolerate more failures: %s stopped, and stayed away for %s",
+            voters.size(),
+            size,
+            context.labels(demoted),
+            context.labels(away),
+            context.timeout()));
+  }
+
+  /**
+   * Whether this leader is the successor that a sole voter has made, and nothing more is wanted.
+   */
+  private boolean isSoleSuccessor() {
+    return context.settings.voters() == 1 && voters.size() == 2 && staying.equals(List.of(self));
+  }
+
+  Optional<MembershipAction> dismiss() {
+    List<Long> free = matching(context.membership.members().keySet(), this::mayExit);
+    if (free.isEmpty()) {
+      return Optional.empty();
+    }
+    String effect =
+        Collections.disjoint(free, voters)
+            ? "the quorum does not depend on it"
+            : hasStayingQuorum()
+                ? "no learner can take the vote, and the other voters are a quorum"
+                : "no learner can take the vote, and the quorum ends until a voter returns";
+    return Optional.of(
+        context.markRoster(Kind.DISMISS, free, "%s may stop: %s", context.labels(free), effect));
+  }
+
+  private boolean mayExit(long id) {
+    if (!context.roster.isAt(Stage.LEAVING, id)) {
+      return false;
+    }
+    if (!voters.contains(id)) {
+      return true;
+    }
+    boolean anyStays =
+        context.membership.present().stream()
+            .anyMatch(each -> context.stays(each.id()) && context.responds(each.id()));
+    return !awaitsSuccessor(id)
+        && ((hasStayingQuorum() && id != self)
+            || !anyStays
+            || context.millis(State.LEAVING, id) >= QUORUM_LOSS_WAIT_MILLIS);
+  }
+
+  /** Whether somebody may be about to make this voter's stop harmless. */
+  private boolean awaitsSuccessor(long leaving) {
+    long millis = context.millis(State.LEAVING, leaving);
+    // The leader's view is up to a heartbeat old. A rolling restart goes on as soon as a voter has
+    // returned, which may be sooner.
+    boolean mayHaveReturned =
+        millis < context.electionMillis / 2
+            && !hasStayingQuorum()
+            && voters.stream().anyMatch(id -> context.stays(id) && !context.responds(id));
+    return mayHaveReturned
+        || (millis < SUCCESSOR_WAIT_MILLIS
+            && context.membership.present().stream()
+                .anyMatch(each -> mayBecomeSuccessor(each.id())));
+  }
+
+  private boolean mayBecomeSuccessor(long id) {
+    if (context.roster.registration(id).isPresent() && !context.stays(id)) {
+      return false;
+    }
+    // A new leader has not heard from anybody yet.
+    return context.responds(id)
+        ? context.learners.contains(id) && !context.now.diverged().contains(id)
+        : context.millis(State.SILENT, id) < context.electionMillis;
+  }
+
+  private boolean hasStayingQuorum() {
+    return staying.size() >= ReplicationHealth.quorum(voters.size());
+  }
+}

@@ -1,0 +1,173 @@
+package io.balsa.engine.membership.join;
+
+import io.balsa.data.Text;
+import io.balsa.engine.RestoreRequest;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.probe.BackupOffer;
+import io.balsa.engine.membership.probe.Candidate;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.recovery.BackupListing;
+import io.balsa.engine.membership.recovery.BackupView;
+import io.balsa.engine.membership.recovery.RestoreChoice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Says why one round of answers without a cluster permits no founding. Most reasons also occur for
+ * a moment in a healthy deployment, so their advice is given only once the wait is overdue.
+ *
+ * @param candidates the answers of processes with this one's token, one for each
+ * @param discoveryTrouble empty for none
+ * @param backupListing of {@code backup-dir}, as far as known
+ */
+record BootstrapObstacles(
+    Candidate self,
+    Map<String, PeerAnswer> answers,
+    List<Candidate> candidates,
+    String discoveryTrouble,
+    SeedAnomalies seeds,
+    BackupListing backupListing,
+    long clockMillis,
+    boolean isOverdue) {
+  /** Empty if they permit one. */
+  Optional<String> find() {
+    if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
+      return because(
+          "an instance has data of a cluster, but no member of it answers",
+          "start its voters; if all are lost, move the contents of every data directory to a safe place, and set restore-from");
+    }
+    if (!discoveryTrouble.isEmpty()) {
+      return Optional.of(discoveryTrouble);
+    }
+    if (seeds.sharedUrl().isPresent()) {
+      return Optional.of(
+          Text.format(
+              "%s answers as different instances; the seeds must give each instance's own address: on Kubernetes, the Service must be headless",
+              seeds.sharedUrl().get()));
+    }
+    for (PeerAnswer answer : answers.values()) {
+      if (answer instanceof PeerAnswer.None none) {
+        return explainNoAnswer(none);
+      }
+    }
+    if (candidates.stream().noneMatch(each -> each.run() == self.run())) {
+      return seeds.areAnswersPartial()
+          ? Optional.of(differentViews())
+          : because(
+              "the seeds do not lead to this instance",
+              "DNS must list all instances, ready or not: on Kubernetes, the Service needs publishNotReadyAddresses");
+    }
+    List<String> reasons = settingsObstacles();
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; and ", reasons));
+  }
+
+  /** Why instances that could found a cluster do not agree on one. */
+  String differentViews() {
+    return because(
+            "the instances see different sets of instances, as when DNS is late or gives only some of the addresses",
+            "list every address in the seeds, or run no more instances than fit in one DNS"
+                + " response until the cluster exists")
+        .orElseThrow();
+  }
+
+  private Optional<String> explainNoAnswer(PeerAnswer.None none) {
+    return switch (none.cause()) {
+      case EMPTY ->
+          Optional.of(
+              Text.format("an instance runs without membership=managed (%s)", none.detail()));
+      case UNTRUSTED ->
+          because(
+              Text.format(
+                  "this instance and a peer that may have data disagree on the cluster secret or"
+                      + " TLS (%s)",
+                  none.detail()),
+              "give this instance the settings of the running instances");
+      case ABSENT, SLOW, NOT_A_PEER ->
+          because(
+              Text.format("an instance that may have data does not answer (%s)", none.detail()),
+              "repair it, and do not delete it or its disk, which may have the last copy; take it out of the seeds only if it is gone for good");
+    };
+  }
+
+  private List<String> settingsObstacles() {
+    List<String> reasons = new ArrayList<>();
+    int needed = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
+    boolean areAllHere = candidates.size() >= needed;
+    if (!areAllHere) {
+      because(
+              Text.format("%d of %d instances run (min-instances)", candidates.size(), needed),
+              "start more, and check that the seeds list them (a StatefulSet needs podManagementPolicy Parallel)")
+          .ifPresent(reasons::add);
+    }
+    Optional<String> lacking = RestoreChoice.among(candidates, clockMillis).obstacle();
+    boolean isWithheld =
+        candidates.stream()
+            .flatMap(each -> each.backup().flatMap(BackupOffer::ranking).stream())
+            .anyMatch(BackupOffer.RankingInfo::isWithheld);
+    if (candidates.stream().noneMatch(Candidate::mayBootstrap)
+        && !(isWithheld && lacking.isPresent())) {
+      reasons.add(
+          "no cluster answers, and founding is not permitted"
+              + (areAllHere || isOverdue ? "; " + permissionAdvice() : ""));
+    }
+    // A newcomer with a leftover order may see only itself until DNS lists its cluster.
+    lacking.filter(any -> areAllHere || isOverdue).ifPresent(reasons::add);
+    if (candidates.stream().map(Candidate::id).distinct().count() < candidates.size()) {
+      reasons.add("two instances have copies of one data directory");
+    }
+    return reasons;
+  }
+
+  private String permissionAdvice() {
+    return "if a cluster runs at other addresses, add them to the seeds; "
+        + (candidates.stream().anyMatch(each -> each.backup().isPresent())
+            ? Text.format(
+                "to restore the backup, append @%s to restore-from",
+                RestoreRequest.tomorrow(clockMillis))
+            : bootstrapAdvice(backupListing, clockMillis));
+  }
+
+  /** An instance whose seeds did not arrive must not become an empty cluster of its own. */
+  static Optional<String> withoutSeeds(
+      ManagedSettings settings, BackupView backups, long clockMillis) {
+    if (settings.bootstrapUntilMillis() == ManagedSettings.BOOTSTRAP_NEVER
+        || settings.mayBootstrap(clockMillis)) {
+      return Optional.empty();
+    }
+    String facts =
+        "waiting, because this instance is empty and has no seeds, the date of found has passed, and ";
+    if (backups.backupListing().isEmpty()) {
+      return Optional.of(facts + "backup-dir, which may have backups, has not answered yet");
+    }
+    BackupListing backupListing = backups.backupListing().get();
+    String evidence =
+        settings.hasSecret()
+            ? "it has a cluster secret"
+            : backupListing.backups().isEmpty()
+                ? backupListing.failure()
+                : "backup-dir has backups";
+    return evidence.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            facts
+                + evidence
+                + "; to join a cluster, set seeds; "
+                + bootstrapAdvice(backupListing, clockMillis));
+  }
+
+  /** The settings that permit a new cluster. */
+  private static String bootstrapAdvice(BackupListing backupListing, long clockMillis) {
+    return Text.format(
+        "to restore a backup, set restore-from=%s@%s%s; to begin a new, empty cluster, set"
+            + " found=%2$s",
+        backupListing.backups().isEmpty() ? "PATH" : backupListing.directory(),
+        RestoreRequest.tomorrow(clockMillis),
+        backupListing.newest().map(it -> " (the newest is of " + it.origin() + ")").orElse(""));
+  }
+
+  private Optional<String> because(String fact, String advice) {
+    return Optional.of(isOverdue ? fact + "; " + advice : fact);
+  }
+}

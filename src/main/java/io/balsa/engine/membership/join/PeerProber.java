@@ -1,0 +1,301 @@
+package io.balsa.engine.membership.join;
+
+import io.balsa.engine.Outbox;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.identity.PeerGate;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.DiscoveryResult;
+import io.balsa.engine.membership.probe.JoinGrants;
+import io.balsa.engine.membership.probe.JoinSettings;
+import io.balsa.engine.membership.probe.JoinStep;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.PeerQuestion;
+import io.balsa.engine.membership.probe.ProbeTracker;
+import io.balsa.engine.membership.recovery.BackupView;
+import io.balsa.engine.membership.recovery.LostQuorum;
+import io.balsa.storage.Identity;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a running managed member in touch with its cluster. It never admits: the caller drives it
+ * for as long as the member runs.
+ *
+ * <p>Without a leader it asks all in sight, because every address that it knows may have changed;
+ * in a large fleet, as often as {@link ProbeThrottle} allows. It also follows {@link Referrals},
+ * because the leader need not be in sight. The transport dials each member that answers, and that
+ * one calls back. If the cluster has forgotten it, it enrolls again with its data. A member that
+ * only has to catch up, as in the queue for a snapshot, asks a large fleet once, and then few.
+ *
+ * <p>With a leader it asks only the seeds at which no member is listed. They may lead to another
+ * cluster, or to a member that cannot be reached at its advertised address. The transport then uses
+ * the seed's address, and {@link AddressCheck} warns.
+ *
+ * <p>When no member in sight has a leader, {@link LostQuorum} decides.
+ */
+public final class PeerProber implements Joining {
+  private static final long PAUSE_MILLIS = 1_000;
+  private static final long FOREIGN_NANOS = 10_000_000_000L;
+
+  private final JoinSettings joinSettings;
+  private final ManagedSettings settings;
+  private final Identity identity;
+  private final PeerGate gate;
+  private final Outbox out;
+  private final ProbeTracker probes;
+  private final Referrals referrals;
+  private final AddressCheck addresses;
+  private final ProbeThrottle rounds;
+  private final Set<String> knownAliases = new TreeSet<>(); // Other addresses of members that work.
+  private String addressWarning = "";
+  private boolean wasSample; // Whether the last round left out some seeds for their number.
+  private List<String> seeds = List.of(); // Those of the last round.
+  private boolean hasDescribed; // Whether the last round looked for members.
+  private boolean wasLeaderless; // When the last round began.
+  private boolean hasProbedAll; // Since it last had a leader.
+  private Map<Long, List<String>> reportedUrls = Map.of();
+  private OptionalLong probedNanos = OptionalLong.empty();
+  private final LostQuorum lost;
+  private int enrolments;
+
+  /**
+   * For a member whose transport runs. One thread, which need not be that of the gate.
+   *
+   * @param out takes the addresses that were found, and advice for the status
+   */
+  public PeerProber(
+      JoinSettings joinSettings,
+      ManagedSettings settings,
+      Identity identity,
+      PeerGate gate,
+      Outbox out,
+      BackupView backups,
+      LongSupplier clockMillis) {
+    this.joinSettings = joinSettings;
+    this.settings = settings;
+    this.identity = identity;
+    this.gate = gate;
+    this.out = out;
+    this.probes = new ProbeTracker(joinSettings);
+    this.referrals = new Referrals(joinSettings);
+    this.addresses = new AddressCheck(joinSettings, identity.memberId());
+    this.rounds = new ProbeThrottle(identity.memberId());
+    this.lost = new LostQuorum(settings, backups, clockMillis, out::toReplica);
+  }
+
+  @Override
+  public boolean needsDiscovery(long nowNanos) {
+    return !gate.joinHandler().pulse().isLed()
+        || probedNanos.isEmpty()
+        || nowNanos - probedNanos.getAsLong() >= FOREIGN_NANOS;
+  }
+
+  @Override
+  public JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
+    // Any other address may have gone to another team, and is not asked in every round. So only
+    // the seeds tell of foreign clusters, and of the survivors of a lost quorum.
+    Map<String, PeerAnswer> ofSeeds = new LinkedHashMap<>(answers);
+    ofSeeds.keySet().retainAll(seeds);
+    if (!wasSample) {
+      probes.recordRound(ofSeeds, nowNanos);
+    }
+    for (PeerAnswer answer : ofSeeds.values()) {
+      if (answer instanceof ClusterDescription cluster
+          && cluster.clusterId() != identity.clusterId()
+          && cluster.pulse().token().equals(settings.token())) {
+        gate.sawForeign(cluster, nowNanos);
+      }
+    }
+    Map<String, ClusterDescription> ours = ours(answers);
+    Optional<ClusterDescription> outline = gate.joinHandler().outline();
+    Optional<ClusterDescription> newest =
+        Referrals.newest(Stream.concat(outline.stream(), ours.values().stream()).toList());
+    PeerInput.Pulse own = gate.joinHandler().pulse();
+    List<String> sponsors =
+        ours.keySet().stream().filter(url -> ours.get(url).pulse().isLed()).toList();
+    if (own.isLed() || !sponsors.isEmpty()) {
+      lost.sawLeader();
+    } else if (!wasSample) {
+      Optional<JoinStep> step =
+          outline.flatMap(self -> lost.next(self, probes, answers.values(), discovered, nowNanos));
+      if (step.isPresent()) {
+        return step.get();
+      }
+    }
+    if (hasDescribed && (own.isLed() || !ours.isEmpty())) {
+      reportAddresses(ours, outline.filter(any -> own.isLed()));
+    }
+    if (hasDescribed && newest.isPresent()) {
+      addresses.recordRound(answers, newest.get(), gate.wasCalled(), nowNanos);
+      knownAliases.addAll(addresses.aliases());
+      warn(addresses.warning());
+    }
+    boolean isSearching = wasLeaderless; // Most elections are over after one round.
+    wasLeaderless = !own.isLed();
+    if (!isSearching) {
+      rounds.postponeFull(nowNanos);
+      rounds.resetPauses();
+      hasProbedAll = false;
+    }
+    if (own.isLed()) {
+      return needsDiscovery(nowNanos)
+          ? describe(PAUSE_MILLIS, unlistedUrls(discovered, nowNanos), List.of(), "")
+          : probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, List.of(), "");
+    }
+    long self = identity.memberId();
+    // A removed member is told so by the peers that it now dials.
+    if (sponsors.isEmpty()
+        || sponsors.stream()
+            .map(ours::get)
+            .anyMatch(
+                cluster -> cluster.member(self).isPresent() || cluster.removed().contains(self))) {
+      List<String> discoveredUrls = DiscoveredJoining.urlsOf(discovered.others(joinSettings));
+      return hasProbedAll && !sponsors.isEmpty() && discoveredUrls.size() > ProbeThrottle.FEW
+          ? probeWhileCatchingUp(discoveredUrls, sponsors.get(0), newest.orElseThrow(), nowNanos)
+          : search(discoveredUrls, newest.filter(any -> isSearching), nowNanos);
+    }
+    if (own.hadLeader()) {
+      return new JoinStep.Forgotten();
+    }
+    return probe(
+        PAUSE_MILLIS,
+        new PeerQuestion.Enroll(
+            identity.clusterId(), joinSettings.name(), joinSettings.peerUrls(), self, false, false),
+        List.of(sponsors.get(enrolments++ % sponsors.size())),
+        "the cluster has forgotten this member, enrolling again");
+  }
+
+  /**
+   * A round without a leader.
+   *
+   * @param referrer lists further members to ask
+   */
+  private JoinStep search(
+      List<String> discoveredUrls, Optional<ClusterDescription> referrer, long nowNanos) {
+    boolean isFull = mustProbeAll() || rounds.isFullDue(discoveredUrls, nowNanos);
+    if (isFull) {
+      rounds.postponeFull(nowNanos);
+      hasProbedAll = true;
+    }
+    List<String> asked = isFull ? discoveredUrls : rounds.sample(discoveredUrls);
+    JoinStep step =
+        describe(
+            isFull ? PAUSE_MILLIS : rounds.samplePauseMillis(PAUSE_MILLIS),
+            asked,
+            referrer.map(cluster -> referrals.next(cluster, asked)).orElse(List.of()),
+            lost.line());
+    wasSample = !isFull;
+    return step;
+  }
+
+  /**
+   * A round while the cluster has a leader that this member has not caught up with. If many such
+   * members kept searching, their TLS handshakes would starve the snapshots that they wait for.
+   *
+   * @param sponsor the address of a member that has a leader
+   */
+  private JoinStep probeWhileCatchingUp(
+      List<String> discoveredUrls, String sponsor, ClusterDescription cluster, long nowNanos) {
+    rounds.postponeFull(nowNanos);
+    List<String> referred = new ArrayList<>(List.of(sponsor)); // It need not be a seed.
+    referred.addAll(referrals.next(cluster, List.of(sponsor)));
+    JoinStep step =
+        describe(
+            rounds.fullPauseMillis(discoveredUrls, PAUSE_MILLIS), List.of(), referred, lost.line());
+    wasSample = true;
+    return step;
+  }
+
+  /** A voter that has just returned must find a successor before it elects a leader beside it. */
+  private boolean mustProbeAll() {
+    boolean isLearner =
+        gate.joinHandler()
+            .outline()
+            .filter(self -> self.learners().contains(identity.memberId()))
+            .isPresent();
+    return lost.isDeciding() || !(isLearner || gate.joinHandler().pulse().hadLeader());
+  }
+
+  /** The answers of this cluster's members, by URL. */
+  private Map<String, ClusterDescription> ours(Map<String, PeerAnswer> answers) {
+    Map<String, ClusterDescription> ours = new LinkedHashMap<>();
+    answers.forEach(
+        (url, answer) -> {
+          if (answer instanceof ClusterDescription cluster
+              && cluster.clusterId() == identity.clusterId()) {
+            ours.put(url, cluster);
+          }
+        });
+    return ours;
+  }
+
+  /**
+   * The addresses in sight at which no present member is listed. Where members advertise host
+   * names, that is all of them, so a large fleet asks each only until it is explained.
+   */
+  private List<String> unlistedUrls(DiscoveryResult discovered, long nowNanos) {
+    probedNanos = OptionalLong.of(nowNanos);
+    Set<String> known = gate.joinHandler().presentUrls();
+    List<String> discoveredUrls = DiscoveredJoining.urlsOf(discovered.others(joinSettings));
+    knownAliases.retainAll(discoveredUrls.size() > ProbeThrottle.FEW ? discoveredUrls : List.of());
+    return discoveredUrls.stream()
+        .filter(url -> !known.contains(url) && !knownAliases.contains(url))
+        .toList();
+  }
+
+  /**
+   * Tells the transport where members have answered.
+   *
+   * @param current present if this member's list is up to date, so that others are not dialled
+   */
+  private void reportAddresses(
+      Map<String, ClusterDescription> ours, Optional<ClusterDescription> current) {
+    Map<Long, List<String>> now = new TreeMap<>();
+    ours.forEach(
+        (url, cluster) ->
+            now.computeIfAbsent(cluster.memberId(), id -> new ArrayList<>()).add(url));
+    now.remove(identity.memberId());
+    current.ifPresent(cluster -> now.keySet().removeIf(id -> cluster.member(id).isEmpty()));
+    if (!now.equals(reportedUrls)) {
+      reportedUrls = now;
+      out.toPeers(new PeerInput.Sighted(now));
+    }
+  }
+
+  private void warn(String now) {
+    if (!now.equals(addressWarning)) {
+      addressWarning = now;
+      out.toReplica(new ReplicaInput.AddressesChecked(now));
+    }
+  }
+
+  private JoinStep describe(
+      long pauseMillis, List<String> discoveredUrls, List<String> referred, String line) {
+    List<String> urls =
+        Stream.of(discoveredUrls, referred, addresses.probes()).flatMap(List::stream).toList();
+    JoinStep step = probe(pauseMillis, ProbeTracker.DESCRIBE, urls, line);
+    seeds = discoveredUrls;
+    hasDescribed = true;
+    return step;
+  }
+
+  private JoinStep probe(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
+    seeds = urls;
+    hasDescribed = false;
+    wasSample = false;
+    return probes
+        .probe(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line)
+        .warningIf(!lost.line().isEmpty());
+  }
+}

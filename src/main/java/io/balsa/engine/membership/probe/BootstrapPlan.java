@@ -1,0 +1,106 @@
+package io.balsa.engine.membership.probe;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.Fnv1a;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry.Profile;
+import io.balsa.engine.membership.ChangePlanner;
+import io.balsa.engine.membership.FailureDomain;
+import io.balsa.storage.Identity;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The first state of a managed cluster, on which its founders agree.
+ *
+ * @param voters ordered by id; other instances enroll afterwards
+ * @param restores whether it begins with the backup of its only voter
+ */
+public record BootstrapPlan(List<BootstrapPlan.Founder> voters, boolean restores) {
+  /** One of the first voters. */
+  public record Founder(MemberInfo member, Profile profile) {
+    void encode(ByteWriter writer) {
+      member.encode(writer);
+      profile.encode(writer);
+    }
+
+    static Founder decode(ByteReader reader) throws MalformedException {
+      return new Founder(MemberInfo.decode(reader), Profile.decode(reader));
+    }
+  }
+
+  public BootstrapPlan {
+    voters = List.copyOf(voters);
+  }
+
+  /** The one with the backup founds alone, so that no other needs the file. */
+  public static BootstrapPlan restoredBy(Candidate holder) {
+    return new BootstrapPlan(List.of(holder.self()), true);
+  }
+
+  /**
+   * That of an empty cluster; the same for the same candidates, in any order. The zones take turns,
+   * and within them the nodes.
+   */
+  public static BootstrapPlan of(Collection<Candidate> candidates) {
+    int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
+    int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
+    int odd = candidates.size() - 1 + candidates.size() % 2;
+    // An instance of release 0.5.0 neither names a node nor reads any, and must come to the same
+    // plan.
+    boolean hasNodes = candidates.stream().noneMatch(each -> each.node().isEmpty());
+    Function<Candidate, FailureDomain> place =
+        each -> new FailureDomain(each.self().profile().zone(), hasNodes ? each.node() : "");
+    List<Candidate> rest = new ArrayList<>(candidates);
+    List<Candidate> chosen = new ArrayList<>();
+    while (chosen.size() < Math.min(target, Math.max(odd, instancesMin))) {
+      Comparator<FailureDomain> crowding =
+          FailureDomain.leastCrowdedBy(chosen.stream().map(place).toList());
+      Candidate next =
+          Collections.min(
+              rest, Comparator.comparing(place, crowding).thenComparingLong(Candidate::id));
+      rest.remove(next);
+      chosen.add(next);
+    }
+    chosen.sort(Comparator.comparingLong(Candidate::id));
+    return new BootstrapPlan(chosen.stream().map(Candidate::self).toList(), false);
+  }
+
+  /** As random as the founders' ids. */
+  public long clusterId() {
+    ByteWriter writer = new ByteWriter(256);
+    encode(writer);
+    return ChangePlanner.idOf(Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()));
+  }
+
+  /** The highest cluster version that all founders know. */
+  public int clusterVersion() {
+    return voters.stream().mapToInt(founder -> founder.profile().release()).min().orElseThrow();
+  }
+
+  /** Whether the member with this identity is one of the founders. */
+  public boolean includes(Identity identity) {
+    return identity.clusterId() == clusterId()
+        && voters.stream().anyMatch(founder -> founder.member().id() == identity.memberId());
+  }
+
+  void encode(ByteWriter writer) {
+    writer.varint(voters.size());
+    voters.forEach(founder -> founder.encode(writer));
+    writer.bool(restores);
+  }
+
+  static BootstrapPlan decode(ByteReader reader) throws MalformedException {
+    List<Founder> voters = new ArrayList<>();
+    for (int left = reader.count(Long.BYTES); left > 0; left--) {
+      voters.add(Founder.decode(reader));
+    }
+    return new BootstrapPlan(voters, reader.bool());
+  }
+}

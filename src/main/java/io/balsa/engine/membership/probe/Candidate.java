@@ -1,0 +1,224 @@
+package io.balsa.engine.membership.probe;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Names;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.LogSummary;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.ChangePlanner;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.raft.message.EntryId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a managed process answers to {@link PeerQuestion.Describe} while it runs as no member.
+ *
+ * @param self under the id that it has, or wants
+ * @param run drawn by the process, which tells copies of a directory apart
+ * @param mayBootstrap whether its settings permit a founding at this time
+ * @param hasData whether its directory has had a member. Then there is a cluster, and nobody founds
+ * @param plan the founding that it agrees to
+ * @param backup present if a new cluster must begin with a backup
+ * @param recovery of its settings. A running survivor reads it here, and so needs no restart
+ * @param node the machine that it runs on; empty for none, and from release 0.5.0
+ * @param log present while a member with data waits for the outcome of a recovery, and so does not
+ *     vote
+ */
+public record Candidate(
+    BootstrapPlan.Founder self,
+    long run,
+    String token,
+    int instancesMin,
+    int voters,
+    boolean mayBootstrap,
+    boolean hasData,
+    Optional<BootstrapPlan> plan,
+    Optional<BackupOffer> backup,
+    Optional<RecoveryRequest> recovery,
+    String node,
+    Optional<StoredLog> log)
+    implements PeerAnswer {
+
+  /** The log of a waiting member, which the survivors compare with their own logs. */
+  public record StoredLog(long clusterId, EntryId last, LogSummary summary) {}
+
+  /** A process with these settings. */
+  public static Candidate of(
+      JoinSettings joinSettings, ManagedSettings settings, long id, long run, boolean hasData) {
+    MemberInfo member = new MemberInfo(id, joinSettings.name(), joinSettings.peerUrls(), List.of());
+    return new Candidate(
+        new BootstrapPlan.Founder(
+            member, new RosterEntry.Profile(settings.zone(), ClusterVersion.LATEST)),
+        run,
+        settings.token(),
+        settings.instancesMin(),
+        settings.voters(),
+        false,
+        hasData,
+        Optional.empty(),
+        Optional.empty(),
+        settings.recovery(),
+        settings.node(),
+        Optional.empty());
+  }
+
+  /** The same process with another permission and plan. */
+  public Candidate with(boolean permitted, Optional<BootstrapPlan> agreed) {
+    return new Candidate(
+        self,
+        run,
+        token,
+        instancesMin,
+        voters,
+        permitted,
+        hasData,
+        agreed,
+        backup,
+        recovery,
+        node,
+        log);
+  }
+
+  public Candidate withBackup(Optional<BackupOffer> offer) {
+    return new Candidate(
+        self,
+        run,
+        token,
+        instancesMin,
+        voters,
+        mayBootstrap,
+        hasData,
+        plan,
+        offer,
+        recovery,
+        node,
+        log);
+  }
+
+  public Candidate withLog(StoredLog stored) {
+    return new Candidate(
+        self,
+        run,
+        token,
+        instancesMin,
+        voters,
+        mayBootstrap,
+        hasData,
+        plan,
+        backup,
+        recovery,
+        node,
+        Optional.of(stored));
+  }
+
+  /** Describes a member that reports its log, as if it ran without a leader. */
+  public Optional<ClusterDescription> asSurvivor() {
+    return log.map(
+        stored ->
+            new ClusterDescription(
+                stored.clusterId(),
+                id(),
+                List.of(self.member()),
+                Set.of(),
+                Set.of(),
+                Set.of(),
+                new PeerInput.Pulse(
+                    token,
+                    0,
+                    false,
+                    false,
+                    stored.last(),
+                    recovery,
+                    Optional.of(stored.summary()),
+                    Optional.empty())));
+  }
+
+  public long id() {
+    return self.member().id();
+  }
+
+  public String name() {
+    return self.member().name();
+  }
+
+  /** The highest cluster version that it knows. */
+  public int release() {
+    return self.profile().release();
+  }
+
+  /** Whether it must leave its id to this other process, which has the same. */
+  public boolean yieldsIdTo(Candidate other) {
+    return other.id() == id() && other.run < run;
+  }
+
+  /** For the data directory and the network. Later releases may append to it. */
+  public Bytes encode() {
+    ByteWriter writer = new ByteWriter(256);
+    self.encode(writer);
+    writer.fixed64(run).text(token).varint(instancesMin).varint(voters);
+    writer.bool(mayBootstrap).bool(hasData).bool(plan.isPresent());
+    plan.ifPresent(bootstrapPlan -> bootstrapPlan.encode(writer));
+    writer.bool(backup.isPresent());
+    backup.ifPresent(offer -> offer.encode(writer));
+    writer.text(recovery.map(RecoveryRequest::toString).orElse(""));
+    Optional<BackupOffer.RankingInfo> ranking = backup.flatMap(BackupOffer::ranking);
+    if (!node.isEmpty() || ranking.isPresent() || log.isPresent()) {
+      writer.text(node).bool(ranking.isPresent());
+      ranking.ifPresent(it -> it.encode(writer));
+    }
+    log.ifPresent(
+        stored ->
+            writer
+                .bool(true)
+                .fixed64(stored.clusterId())
+                .fixed64(stored.last().term())
+                .fixed64(stored.last().index())
+                .bytes(stored.summary().encode()));
+    return writer.toBytes();
+  }
+
+  /** Reads what {@link #encode} wrote. */
+  public static Candidate decode(Bytes bytes) throws MalformedException {
+    ByteReader reader = new ByteReader(bytes);
+    Candidate candidate =
+        new Candidate(
+            BootstrapPlan.Founder.decode(reader),
+            reader.fixed64(),
+            reader.text(),
+            (int) reader.varint(),
+            (int) reader.varint(),
+            reader.bool(),
+            reader.bool(),
+            reader.bool() ? Optional.of(BootstrapPlan.decode(reader)) : Optional.empty(),
+            reader.bool() ? Optional.of(BackupOffer.decode(reader)) : Optional.empty(),
+            RecoveryRequest.parse(reader.text()),
+            reader.remaining() > 0 ? reader.text() : "",
+            Optional.empty());
+    if (ChangePlanner.isReserved(candidate.id())
+        || !Names.isName(candidate.self.member().name())
+        || candidate.voters < 1
+        || candidate.instancesMin < 1
+        || candidate.self.profile().release() < ClusterVersion.MANAGED) {
+      throw new MalformedException("candidate: id, name, release or a count is out of range");
+    }
+    if (reader.remaining() > 0 && reader.bool()) {
+      BackupOffer.RankingInfo ranking = BackupOffer.RankingInfo.decode(reader);
+      candidate = candidate.withBackup(candidate.backup.map(offer -> offer.withRanking(ranking)));
+    }
+    return reader.remaining() > 0 && reader.bool()
+        ? candidate.withLog(
+            new StoredLog(
+                reader.fixed64(),
+                new EntryId(reader.fixed64(), reader.fixed64()),
+                LogSummary.decode(reader.bytes())))
+        : candidate;
+  }
+}

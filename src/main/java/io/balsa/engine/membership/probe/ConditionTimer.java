@@ -1,0 +1,20 @@
+package io.balsa.engine.membership.probe;
+
+/** How long something has been true in every round of questions. */
+public final class ConditionTimer {
+  private long sinceNanos;
+  private long millis = -1; // While it is false.
+
+  public void update(boolean isTrue, long nowNanos) {
+    sinceNanos = millis < 0 ? nowNanos : sinceNanos;
+    millis = isTrue ? (nowNanos - sinceNanos) / 1_000_000 : -1;
+  }
+
+  public boolean isTrue() {
+    return millis >= 0;
+  }
+
+  public boolean hasLasted(long leastMillis) {
+    return millis >= leastMillis;
+  }
+}

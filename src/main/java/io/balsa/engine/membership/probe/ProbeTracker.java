@@ -1,0 +1,192 @@
+package io.balsa.engine.membership.probe;
+
+import io.balsa.data.Text;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.membership.probe.PeerAnswer.Cause;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The rounds of questions of one {@code Joining}: tells an absent peer from a slow one, and gives
+ * up on discovery that stays down.
+ */
+public final class ProbeTracker {
+  public static final PeerQuestion DESCRIBE = new PeerQuestion.Describe();
+  public static final long DISCOVERY_PAUSE_MILLIS = 500;
+
+  // A member closes its port for a moment when it goes from starting to running.
+  private static final int MISSES_MIN = 3;
+  private static final long TIMEOUT_MILLIS_MIN = 3_000;
+  private static final long TIMEOUT_MILLIS_MAX = 12_000;
+  private static final long DISCOVERY_NANOS_MAX = 120_000_000_000L;
+
+  private record Misses(Cause cause, int inRow) {}
+
+  private final JoinSettings settings;
+  private final Map<String, Misses> misses = new TreeMap<>();
+  private Map<String, PeerAnswer> answers = Map.of();
+  private long timeoutMillis = TIMEOUT_MILLIS_MIN;
+  private boolean hasBegun;
+  private long beganNanos;
+  private long nowNanos;
+  private long discoveredNanos; // When discovery last worked, or the first round.
+
+  public ProbeTracker(JoinSettings settings) {
+    this.settings = settings;
+  }
+
+  /** Takes the answers of a round. */
+  public void recordRound(Map<String, PeerAnswer> round, long now) {
+    if (!hasBegun) {
+      hasBegun = true;
+      beganNanos = now;
+      discoveredNanos = now;
+    }
+    nowNanos = now;
+    answers = round;
+    misses.keySet().retainAll(round.keySet());
+    boolean isAnswered = false;
+    boolean isSlow = false;
+    for (Map.Entry<String, PeerAnswer> answer : round.entrySet()) {
+      Misses before = misses.remove(answer.getKey());
+      if (answer.getValue() instanceof PeerAnswer.None none && none.cause() != Cause.EMPTY) {
+        int inRow = before != null && before.cause() == none.cause() ? before.inRow() + 1 : 1;
+        misses.put(answer.getKey(), new Misses(none.cause(), inRow));
+        isSlow |= none.cause() == Cause.SLOW;
+      } else {
+        isAnswered = true;
+      }
+    }
+    if (isSlow && !isAnswered) { // It may be this process that is slow.
+      timeoutMillis = Math.min(2 * timeoutMillis, TIMEOUT_MILLIS_MAX);
+    }
+  }
+
+  public long elapsedNanos() {
+    return nowNanos - beganNanos;
+  }
+
+  /** The answers of one type in the last round. */
+  public <T extends PeerAnswer> List<T> answers(Class<T> type) {
+    return answers.values().stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  /** Returns the {@code recover} values that the instances have reported in the last round. */
+  public List<RecoveryRequest> recoveryRequests() {
+    return Stream.concat(
+            answers(ClusterDescription.class).stream().map(member -> member.pulse().order()),
+            answers(Candidate.class).stream().map(Candidate::recovery))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** The URLs at which the last round gave one of these answers. */
+  public List<String> urlsOf(List<? extends PeerAnswer> given) {
+    return answers.keySet().stream().filter(url -> given.contains(answers.get(url))).toList();
+  }
+
+  /**
+   * Why a peer with these URLs may still be a member with data; empty once it has answered, or is
+   * known to be absent.
+   */
+  public Optional<PeerAnswer.None> doubt(List<String> urls) {
+    if (urls.stream().anyMatch(url -> answers.containsKey(url) && !misses.containsKey(url))) {
+      return Optional.empty();
+    }
+    for (String url : urls) {
+      if (!(answers.get(url) instanceof PeerAnswer.None none)) {
+        return Optional.of(new PeerAnswer.None(Cause.ABSENT, "peer " + url + ": not asked yet"));
+      }
+      if (none.cause() == Cause.SLOW || none.cause() == Cause.UNTRUSTED || !isRepeated(url)) {
+        return Optional.of(none);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether a process had its port open in the last round, but gave no answer. */
+  public boolean mayHideData() {
+    return misses.values().stream()
+        .anyMatch(miss -> miss.cause() == Cause.SLOW || miss.cause() == Cause.UNTRUSTED);
+  }
+
+  /** Whether a peer with these URLs has said that it waits without data. */
+  public boolean isEmpty(List<String> urls) {
+    return urls.stream()
+        .anyMatch(
+            url -> answers.get(url) instanceof PeerAnswer.None none && none.cause() == Cause.EMPTY);
+  }
+
+  /** Whether several rounds have failed at this URL for the same cause. */
+  public boolean isRepeated(String url) {
+    return misses.containsKey(url) && misses.get(url).inRow() >= MISSES_MIN;
+  }
+
+  /** Why an enrolment has failed; empty if it has not. */
+  public static String refusalOf(Map<String, PeerAnswer> answers) {
+    return answers.values().stream()
+        .map(
+            answer ->
+                answer instanceof PeerAnswer.Enrolled enrolled
+                    ? enrolled.refusal()
+                    : answer instanceof PeerAnswer.None none ? none.detail() : "")
+        .collect(Collectors.joining());
+  }
+
+  /** The next round. */
+  public JoinStep.ProbeRound probe(
+      long pauseMillis,
+      PeerQuestion question,
+      List<String> urls,
+      JoinGrants.Callee granting,
+      String waitingFor) {
+    // An enrolment takes longer than the asked member waits for its log.
+    long extraMillis = question instanceof PeerQuestion.Enroll ? PeerQuestion.ENROLL_MILLIS : 0;
+    return new JoinStep.ProbeRound(
+        pauseMillis,
+        question,
+        urls.stream().distinct().toList(),
+        timeoutMillis + extraMillis,
+        granting,
+        waitingFor,
+        Optional.empty(),
+        /* needsOperator= */ false,
+        /* conflict= */ "");
+  }
+
+  /**
+   * Waits or refuses while discovery is down; empty if it works.
+   *
+   * @param state of the data directory, for the message
+   */
+  public Optional<JoinStep> withoutDiscovery(
+      DiscoveryResult discovered, String state, JoinGrants.Callee granting) {
+    if (discovered.failure().isEmpty()) {
+      discoveredNanos = nowNanos;
+      return Optional.empty();
+    }
+    if (discovered.isTransient() && nowNanos - discoveredNanos <= DISCOVERY_NANOS_MAX) {
+      String line = Text.format("waiting for discovery reason=\"%s\"", discovered.failure());
+      return Optional.of(probe(DISCOVERY_PAUSE_MILLIS, DESCRIBE, List.of(), granting, line));
+    }
+    return Optional.of(
+        new JoinStep.Refused(
+            Text.format(
+                "data directory %s %s, and Hazelcast cannot find the other members: %s",
+                settings.dataDir(), state, discovered.failure())));
+  }
+
+  /** The refusal of an id that an earlier start has declined. */
+  public JoinStep.Refused declinedEarlier(long id) {
+    return new JoinStep.Refused(
+        Text.format(
+            "data directory %s is empty, and an earlier start found that member %s (%x) has been running before, or that its cluster exists already:"
+                + " restore the directory, or add the member to that cluster as a new one;"
+                + " if the cluster is gone for good, delete the file \"%s\" in the directory",
+            settings.dataDir(), settings.name(), id, JoinStep.DECLINED_FILE));
+  }
+}

@@ -1,0 +1,133 @@
+package io.balsa.engine.membership.recovery;
+
+import io.balsa.data.Text;
+import io.balsa.engine.Lineage;
+import io.balsa.engine.RestoreRequest;
+import io.balsa.engine.membership.probe.BackupOffer;
+import io.balsa.engine.membership.probe.BackupOffer.State;
+import io.balsa.engine.membership.recovery.BackupListing.ListedBackup;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the backup that one instance's {@code restore-from} stands for. A directory stands for the
+ * end of its only history. A file stands for itself, until the cluster that this order made of it
+ * has left backups.
+ *
+ * @param token of the instance
+ * @param ownBackups what its {@code backup-dir} has
+ */
+public record BackupSelection(
+    RestoreRequest request,
+    String token,
+    BackupListing ownBackups,
+    BackupFiles files,
+    long clockMillis) {
+  private static final int LISTED_MAX = 8;
+
+  /** Waits for the files. */
+  public BackupOffer offer() {
+    BackupOffer found = files.list(request.path()).map(this::ofDirectory).orElseGet(this::ofFile);
+    BackupOffer.RankingInfo ranking = found.ranking().orElseThrow();
+    return request.isExpired(clockMillis) && !ranking.isWithheld()
+        ? expired(ranking.isFile())
+        : found;
+  }
+
+  /** A file that was named long ago is rarely the newest backup. */
+  private BackupOffer expired(boolean isFile) {
+    return BackupOffer.withheld(
+        request,
+        isFile,
+        Text.format(
+            "the date of %s has passed in UTC; to restore, set %s; to begin an empty cluster, remove restore-from",
+            request,
+            request.suggestedSetting(
+                isFile && ownBackups.newest().isPresent() ? ownBackups.directory() : request.path(),
+                clockMillis)));
+  }
+
+  private BackupOffer ofDirectory(BackupListing backupListing) {
+    List<ListedBackup> ends = backupListing.historyEnds(token);
+    if (ends.size() == 1) {
+      ListedBackup end = ends.get(0);
+      List<Long> ancestors =
+          end.label().lineage().links().stream().map(Lineage.Link::predecessor).toList();
+      return files
+          .verify(end.path())
+          .withRanking(
+              new BackupOffer.RankingInfo(request, false, false, end.takenMillis(), ancestors, ""));
+    }
+    BackupOffer lacking =
+        !backupListing.failure().isEmpty()
+            ? BackupOffer.notReady(State.UNUSABLE, backupListing.failure())
+            : ends.isEmpty()
+                ? BackupOffer.notReady(State.MISSING, request.path() + " has no scheduled backup")
+                : BackupOffer.notReady(State.UNUSABLE, choices(ends));
+    return lacking.withRanking(BackupOffer.RankingInfo.of(request, false));
+  }
+
+  private String choices(List<ListedBackup> ends) {
+    return Text.format(
+        "%s has %d histories that do not follow from one another; name the file to restore, the latest first: %s",
+        request.path(),
+        ends.size(),
+        ends.stream()
+            .limit(LISTED_MAX)
+            .map(
+                end ->
+                    Text.format(
+                        "%s (%s)", request.suggestedSetting(end.path(), clockMillis), end.origin()))
+            .collect(Collectors.joining("; ")));
+  }
+
+  private BackupOffer ofFile() {
+    BackupOffer found = files.verify(request.path());
+    if (!found.isReady()) {
+      boolean isFile = found.state() != State.MISSING || request.path().endsWith(".db");
+      return found.withRanking(BackupOffer.RankingInfo.of(request, isFile));
+    }
+    Optional<ListedBackup> newer =
+        ownBackups.newestPerCluster().stream().filter(it -> stemsFrom(it, found)).findFirst();
+    if (newer.isPresent() && !request.isAlways()) {
+      return BackupOffer.withheld(
+          request,
+          true,
+          Text.format(
+              "%s has been restored by this restore-from value before, and newer backups have"
+                  + " followed; to restore the newest backup, set %s (%s); to discard the newer"
+                  + " writes, set %s",
+              request.path(),
+              request.suggestedSetting(newer.get().path(), clockMillis),
+              newer.get().origin(),
+              request.suggestedSetting(request.path(), clockMillis)));
+    }
+    long takenMillis = files.takenMillis(request.path());
+    Optional<ListedBackup> later =
+        newer.or(() -> ownBackups.newest().filter(it -> it.takenMillis() > takenMillis));
+    return found.withRanking(
+        new BackupOffer.RankingInfo(request, true, false, takenMillis, List.of(), caution(later)));
+  }
+
+  private boolean stemsFrom(ListedBackup backup, BackupOffer file) {
+    return backup.label().lineage().links().stream()
+        .anyMatch(
+            link ->
+                link.wasRequestedBy(request)
+                    && link.predecessor() == file.clusterId()
+                    && link.revision() == file.revision());
+  }
+
+  private String caution(Optional<ListedBackup> newer) {
+    if (newer.isPresent()) {
+      return Text.format(
+          "restore-from=%s ignores newer backups; the newest is %s (%s)",
+          request, newer.get().path(), newer.get().origin());
+    }
+    // The backup directory may be what the disaster has taken.
+    return ownBackups.failure().isEmpty()
+        ? ""
+        : "restore-from proceeds without checking for newer backups: " + ownBackups.failure();
+  }
+}

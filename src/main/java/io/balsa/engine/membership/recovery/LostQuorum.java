@@ -1,0 +1,146 @@
+package io.balsa.engine.membership.recovery;
+
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RecoveryRequest;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.ConditionTimer;
+import io.balsa.engine.membership.probe.DiscoveryResult;
+import io.balsa.engine.membership.probe.JoinStep;
+import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.probe.ProbeTracker;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * What a running managed member does while no member in sight has a leader. It tells a person how
+ * to recover, carries out a {@link RecoveryRequest} that names it, and follows a {@link
+ * SuccessorCluster}. A cluster with a leader follows none.
+ */
+public final class LostQuorum {
+  private final ManagedSettings settings;
+  private final BackupView backups;
+  private final LongSupplier clockMillis;
+  private final Consumer<ReplicaInput> replica;
+  private final ConditionTimer leaderless = new ConditionTimer();
+  private final ConditionTimer requested = new ConditionTimer();
+  private final ConditionTimer doubted = new ConditionTimer();
+  private String advice = "";
+  private boolean hasSuccessor;
+
+  /**
+   * @param replica gets the advice for the status
+   */
+  public LostQuorum(
+      ManagedSettings settings,
+      BackupView backups,
+      LongSupplier clockMillis,
+      Consumer<ReplicaInput> replica) {
+    this.backups = backups;
+    this.clockMillis = clockMillis;
+    this.settings = settings;
+    this.replica = replica;
+  }
+
+  /** Ends a round in which a member had a leader. */
+  public void sawLeader() {
+    Stream.of(leaderless, requested, doubted).forEach(timer -> timer.update(false, 0));
+    hasSuccessor = false;
+    advise("");
+  }
+
+  /**
+   * Ends any other round. Returns a step if the member must stop.
+   *
+   * @param probes has the answers of the seeds
+   * @param answers of all that were asked
+   */
+  public Optional<JoinStep> next(
+      ClusterDescription self,
+      ProbeTracker probes,
+      Collection<PeerAnswer> answers,
+      DiscoveryResult discovered,
+      long nowNanos) {
+    leaderless.update(true, nowNanos);
+    List<ClusterDescription> ofSeeds = probes.answers(ClusterDescription.class);
+    Optional<SuccessorCluster> successorCluster = successorCluster(self, ofSeeds);
+    hasSuccessor = successorCluster.isPresent();
+    if (hasSuccessor) {
+      requested.update(false, nowNanos);
+      advise(successorCluster.get().advice());
+      // Lost voters that return must not get the time to elect a leader of their own.
+      return successorCluster
+          .filter(
+              it ->
+                  it.verdict() == SuccessorCluster.Verdict.FOLLOW
+                      && (isLost() || !self.pulse().hadLeader()))
+          .map(it -> new JoinStep.Replaced(it.cluster().clusterId()));
+    }
+    Survivors survivors =
+        Survivors.among(
+            self.clusterId(),
+            Stream.concat(Stream.of(self), ofSeeds.stream()).toList(),
+            Stream.concat(Stream.of(self), answers.stream()).toList());
+    List<RecoveryRequest> recoveryRequests = recoveryRequests(probes);
+    Optional<BackupListing> backupListing =
+        backups.backupListing(); // So that the listing is ready when advice is due.
+    advise(
+        isLost() ? survivors.advice(recoveryRequests, backupListing, clockMillis.getAsLong()) : "");
+    Optional<RecoveryRequest> own =
+        survivors.choose(recoveryRequests).filter(Survivors.requestFor(self)::equals);
+    requested.update(own.isPresent(), nowNanos);
+    doubted.update(
+        own.isPresent() && (probes.mayHideData() || !discovered.failure().isEmpty()), nowNanos);
+    // An instance that hangs may have a longer log, but must not prevent the recovery for ever.
+    boolean isInDoubt = doubted.isTrue() && !doubted.hasLasted(settings.voterTimeoutMillis());
+    return requested.hasLasted(settings.steadyMillis()) && !isInDoubt
+        ? own.map(request -> new JoinStep.Recover(request, survivors.commonVersion()))
+        : Optional.empty();
+  }
+
+  private Optional<SuccessorCluster> successorCluster(
+      ClusterDescription self, List<ClusterDescription> answers) {
+    List<Long> members = self.members().stream().map(MemberInfo::id).toList();
+    return self.pulse()
+        .log()
+        .map(
+            log ->
+                new SuccessorCluster.Predecessor(
+                    settings, self.clusterId(), members, log, self.pulse().service()))
+        .flatMap(own -> SuccessorCluster.find(own, answers));
+  }
+
+  /** Whether the member may be about to recover its cluster, or to give way to another. */
+  public boolean isDeciding() {
+    return hasSuccessor || requested.isTrue();
+  }
+
+  /** For the log: with users and without a quorum, nobody can log in to read the status. */
+  public String line() {
+    // When all instances restart, one is the last to stop, and one the first to start.
+    boolean isDue = leaderless.hasLasted(settings.voterTimeoutMillis());
+    return isDue && !advice.isEmpty() ? "no leader is known: " + advice : "";
+  }
+
+  /** Whether it is more than an election. */
+  private boolean isLost() {
+    return leaderless.hasLasted(settings.steadyMillis());
+  }
+
+  /** Of all instances in sight. New ones may have an order that the survivors' settings lack. */
+  private List<RecoveryRequest> recoveryRequests(ProbeTracker probes) {
+    return Stream.concat(settings.recovery().stream(), probes.recoveryRequests().stream()).toList();
+  }
+
+  private void advise(String now) {
+    if (!now.equals(advice)) {
+      advice = now;
+      replica.accept(new ReplicaInput.WayOut(now));
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.balsa.engine.membership.recovery;
+
+import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.RestoreRequest;
+import io.balsa.engine.membership.probe.BackupOffer;
+import io.balsa.engine.membership.probe.BackupOffer.RankingInfo;
+import io.balsa.engine.membership.probe.BackupOffer.State;
+import io.balsa.engine.membership.probe.Candidate;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Which of several empty instances restores its backup. Their orders may differ, as in a rollout
+ * that corrects one. Then one decides, and the others veto nothing: that with the later date, then
+ * a file before a directory, then that with the later backup.
+ *
+ * @param holder the instance that restores; empty if none has an order, or none can
+ * @param obstacle why none can
+ */
+public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
+  private static final Comparator<Candidate> BY_REVISION =
+      Comparator.<Candidate>comparingLong(each -> offer(each).revision())
+          .thenComparingLong(Candidate::id);
+
+  /** The same for the same candidates, in any order. */
+  public static RestoreChoice among(Collection<Candidate> candidates, long clockMillis) {
+    List<Candidate> offering =
+        candidates.stream()
+            .filter(each -> each.backup().isPresent())
+            .sorted(Comparator.comparingLong(Candidate::id))
+            .toList();
+    if (offering.isEmpty()) {
+      return new RestoreChoice(Optional.empty(), Optional.empty());
+    }
+    // An instance of release 0.5.0 takes all orders for one, and must come to the same plan.
+    if (candidates.stream().anyMatch(each -> each.release() < ClusterVersion.LINEAGE)
+        || offering.stream().anyMatch(each -> offer(each).ranking().isEmpty())) {
+      return ofOneRequest(offering);
+    }
+    Comparator<Candidate> byRank =
+        Comparator.<Candidate>comparingLong(each -> dateRank(ranking(each).request(), clockMillis))
+            .thenComparing(each -> ranking(each).isFile());
+    Candidate best = Collections.max(offering, byRank);
+    return ofOneRank(offering.stream().filter(each -> byRank.compare(each, best) == 0).toList());
+  }
+
+  /** A date that has not passed is a newer decision than a standing {@code always}. */
+  private static long dateRank(RestoreRequest request, long clockMillis) {
+    long until = request.untilMillis();
+    return request.isAlways() ? 0 : clockMillis < until ? until : until - Long.MAX_VALUE;
+  }
+
+  private static RestoreChoice ofOneRank(List<Candidate> top) {
+    Optional<Candidate> checking =
+        top.stream().filter(each -> offer(each).state() == State.CHECKING).findFirst();
+    if (checking.isPresent()) {
+      return blockedBy(checking.get());
+    }
+    List<RestoreChoice> choices =
+        top.stream()
+            .map(one -> top.stream().filter(other -> haveSameRequest(one, other)).toList())
+            .map(RestoreChoice::ofOneRequest)
+            .toList();
+    List<Candidate> holders = choices.stream().flatMap(each -> each.holder().stream()).toList();
+    if (holders.isEmpty()) {
+      return choices.get(0);
+    }
+    Candidate latest =
+        Collections.max(
+            holders,
+            Comparator.<Candidate>comparingLong(each -> ranking(each).takenMillis())
+                .thenComparing(BY_REVISION));
+    return bestOfCluster(holders, offer(latest).clusterId());
+  }
+
+  private static boolean haveSameRequest(Candidate one, Candidate other) {
+    return ranking(one).request().isSame(ranking(other).request());
+  }
+
+  /** Each instance may have other files at the same path. Only one needs the backup. */
+  private static RestoreChoice ofOneRequest(List<Candidate> offering) {
+    List<Candidate> ready = offering.stream().filter(each -> offer(each).isReady()).toList();
+    Optional<Candidate> lacking =
+        offering.stream()
+            .filter(each -> !offer(each).isReady())
+            .filter(each -> ready.isEmpty() || offer(each).state() != State.MISSING)
+            .max(Comparator.comparing(each -> offer(each).state()));
+    if (lacking.isPresent()) {
+      return blockedBy(lacking.get());
+    }
+    return ready.stream()
+        .filter(one -> ready.stream().allMatch(other -> includes(offer(one), offer(other))))
+        .findFirst()
+        .map(heir -> bestOfCluster(ready, offer(heir).clusterId()))
+        .orElseGet(() -> blocked(differentClusters(ready)));
+  }
+
+  private static boolean includes(BackupOffer one, BackupOffer other) {
+    return one.clusterId() == other.clusterId()
+        || one.ranking().filter(it -> it.ancestors().contains(other.clusterId())).isPresent();
+  }
+
+  private static RestoreChoice bestOfCluster(List<Candidate> ready, long clusterId) {
+    return new RestoreChoice(
+        ready.stream().filter(each -> offer(each).clusterId() == clusterId).max(BY_REVISION),
+        Optional.empty());
+  }
+
+  private static String differentClusters(List<Candidate> ready) {
+    return ready.stream()
+        .map(each -> Text.format("%s on %s", offer(each).detail(), each.name()))
+        .collect(
+            Collectors.joining(
+                ", ",
+                "the instances have backups of different clusters; name one file in restore-from, with a later date: ",
+                ""));
+  }
+
+  private static RestoreChoice blockedBy(Candidate instance) {
+    return blocked(
+        Text.format(
+            "restore-from is set on %s, but %s", instance.name(), offer(instance).detail()));
+  }
+
+  private static RestoreChoice blocked(String why) {
+    return new RestoreChoice(Optional.empty(), Optional.of(why));
+  }
+
+  private static BackupOffer offer(Candidate candidate) {
+    return candidate.backup().orElseThrow();
+  }
+
+  private static RankingInfo ranking(Candidate candidate) {
+    return offer(candidate).ranking().orElseThrow();
+  }
+}
