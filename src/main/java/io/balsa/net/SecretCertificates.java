@@ -214,7 +214,7 @@ public final class SecretCertificates {
   private final class Verifier extends X509ExtendedTrustManager {
     private void check(X509Certificate[] chain) throws CertificateException {
       if (chain == null || chain.length == 0 || !accepts(chain[0])) {
-        throw new CertificateException(OTHER_SECRET);
+        throw new OtherSecretException();
       }
     }
 

@@ -100,6 +100,22 @@ public final class TlsFailure {
                             || cause instanceof SslHandshakeTimeoutException));
   }
 
+  /** Returns whether this end rejected the handshake because the cluster secrets differ. */
+  public static boolean isOtherSecret(Throwable failure) {
+    return causes(failure).anyMatch(OtherSecretException.class::isInstance);
+  }
+
+  /** Returns whether the other end rejected the handshake. */
+  public static boolean isRejectedByOtherEnd(Throwable failure) {
+    return causes(failure)
+        .anyMatch(cause -> cause instanceof ClosedAfterHandshake || isAlert(cause));
+  }
+
+  // The JDK has no exception type for a received alert.
+  private static boolean isAlert(Throwable cause) {
+    return cause instanceof SSLException && String.valueOf(cause.getMessage()).contains(ALERT);
+  }
+
   private static boolean isClosedEarly(Throwable failure) {
     return failure instanceof VertxException && CLOSED.equals(failure.getMessage());
   }

@@ -195,18 +195,13 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
       return Optional.of(
           NO_SECRET + "; to join a cluster that does not have it yet, set insecure-peers=true");
     }
-    return TlsFailure.reason(failure)
-        .map(
-            reason ->
-                reason.contains(SecretCertificates.OTHER_SECRET)
-                    ? SecretCertificates.OTHER_SECRET
-                    : explain(reason));
-  }
-
-  private static String explain(String reason) {
-    if (!reason.contains("the other end")) {
-      return "it does not prove the cluster secret: " + reason;
+    if (TlsFailure.isOtherSecret(failure)) {
+      return Optional.of(SecretCertificates.OTHER_SECRET);
     }
-    return "it does not accept this member's cluster secret";
+    if (TlsFailure.isRejectedByOtherEnd(failure)) {
+      return Optional.of("it does not accept this member's cluster secret");
+    }
+    return TlsFailure.reason(failure)
+        .map(reason -> "it does not prove the cluster secret: " + reason);
   }
 }

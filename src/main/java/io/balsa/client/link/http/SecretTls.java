@@ -63,7 +63,7 @@ final class SecretTls {
     return TlsFailure.reason(failure)
         .map(
             reason ->
-                reason.contains(SecretCertificates.OTHER_SECRET)
+                TlsFailure.isOtherSecret(failure)
                     ? reason
                         + ", or a CA's certificate: seeds must name a peer port with this secret"
                     : "it is not a peer port with a cluster secret: " + reason)
