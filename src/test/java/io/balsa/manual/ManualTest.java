@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ManualTest {
   private static final Set<String> LANGUAGES =
-      Set.of("sh", "console", "java", "xml", "yaml", "properties", "text");
+      Set.of("sh", "console", "java", "xml", "yaml", "properties", "text", "mermaid");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
   private static final Pattern FLAG = Pattern.compile("(?<![\\w-])--(?:from-|to-)?([a-z][a-z-]+)");
