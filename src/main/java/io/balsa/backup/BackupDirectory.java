@@ -28,27 +28,32 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The files in a backup directory or bucket, which other members may use too. Every call may hang.
+ * Lists, writes, pins and deletes the backup files in a directory or an S3 bucket. Pinning a backup
+ * protects it from automatic deletion.
+ *
+ * <p>Other members may use the same location at the same time. Every call blocks, and may hang if
+ * the file server does not respond.
  */
 final class BackupDirectory {
-  /** A writer gives up after this time, so a temporary file that is older has none. */
+  /** A writer gives up after this time, so any older temporary file has been abandoned. */
   static final long WRITE_MILLIS_MAX = 4 * 3_600_000;
 
   private static final Pattern TEMPORARY =
       Pattern.compile("balsa-[0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]{16}\\.tmp");
 
-  private static final long RESERVE_BYTES_MIN = 256 << 20; // Well above that of the log.
+  // Well above the free space that is reserved for the Raft log.
+  private static final long RESERVE_BYTES_MIN = 256 << 20;
 
-  /** Gives the parts of one backup. */
+  /** Supplies the contents of one backup, a part at a time. */
   interface Source {
     Reply.BackupPart next() throws StorageException;
   }
 
   /**
-   * Who writes a backup.
+   * Describes a backup to be written, and the member that writes it.
    *
-   * @param taken the time for its name
-   * @param reserveBytes must stay free if the directory is on the data disk
+   * @param taken the timestamp for the backup's file name
+   * @param reserveBytes the space that must stay free if the directory is on the data disk
    */
   record WriteRequest(long clusterId, long memberId, Instant taken, long reserveBytes) {
     static WriteRequest of(Reply.MemberStatus writer, Instant taken) {
@@ -60,7 +65,8 @@ final class BackupDirectory {
   }
 
   /**
-   * Opens the store on the thread that uses it, because the AWS SDK is slow to load, or missing.
+   * Opens the store lazily on the thread that uses it, because the AWS SDK is slow to load and may
+   * be missing.
    */
   interface Opener {
     BackupStore open() throws IOException;
@@ -80,7 +86,7 @@ final class BackupDirectory {
         () -> new DirectoryStore(files, directory.toAbsolutePath(), dataDir));
   }
 
-  /** Why a call has failed, for people. */
+  /** Describes a failure for log lines and warnings. */
   static String reason(Throwable failure) {
     return failure instanceof StorageException ? failure.getMessage() : failure.toString();
   }
@@ -93,7 +99,7 @@ final class BackupDirectory {
     return Listing.strayMarks(store.open().list(), clusterId);
   }
 
-  /** The log index of a backup's state; 0 if the file is gone or unreadable. */
+  /** Returns the applied index of a backup, or 0 if the file is missing or unreadable. */
   long appliedIndex(BackupName backup) throws BucketException {
     return appliedIndex(backup.fileName());
   }
@@ -108,12 +114,15 @@ final class BackupDirectory {
     }
   }
 
-  /** Whether it exists on the file system of the data directory. */
+  /** Returns whether the directory exists on the same file system as the data directory. */
   boolean isOnDataDisk() throws IOException {
     return store.open().isOnDataDisk();
   }
 
-  /** The newest comes last: after a crash it still shows that the others must be pinned. */
+  /**
+   * Pins all listed backups. The newest is pinned last, so that after a crash its revision still
+   * shows that pinning is unfinished.
+   */
   void pin(Listing listing, Progress progress) throws IOException, StorageException {
     for (BackupName backup : listing.all()) {
       progress.reached(0, 0);
@@ -121,18 +130,18 @@ final class BackupDirectory {
     }
   }
 
-  /** Marks a name as that of a last backup. False if it is marked already. */
+  /** Creates the marker file of a shutdown backup. Returns false if the marker already exists. */
   boolean mark(BackupName backup) throws IOException {
     return store.open().createEmpty(backup.fileName() + Listing.SHUTDOWN_MARK);
   }
 
-  /** Deletes a last backup, and only then its mark. */
+  /** Deletes a shutdown backup, and only then its marker file. */
   void deleteMarked(BackupName backup) throws IOException, StorageException {
     delete(backup.fileName());
     delete(backup.fileName() + Listing.SHUTDOWN_MARK);
   }
 
-  /** Writes a backup, which gets its name once it is durable and has been read back. */
+  /** Writes a backup. The file gets its final name only after it is durable and verified. */
   BackupName write(WriteRequest request, Source source, Progress progress)
       throws IOException, StorageException {
     try (Draft draft = new Draft(request)) {
@@ -142,7 +151,7 @@ final class BackupDirectory {
     }
   }
 
-  /** A temporary file, which is deleted on closing unless it has got its name. */
+  /** A backup in a temporary file. Closing the draft deletes the file unless it was renamed. */
   final class Draft implements AutoCloseable {
     private final WriteRequest request;
     private final String writer;
@@ -155,10 +164,11 @@ final class BackupDirectory {
       this.name = Text.format("%s%016x.tmp", writer, UUID.randomUUID().getLeastSignificantBits());
     }
 
-    /** Writes, syncs and verifies the file. Returns the name that fits it. */
+    /** Writes, syncs and verifies the file. Returns the final name for its contents. */
     BackupName fill(Source source, Progress progress) throws IOException, StorageException {
       BackupStore files = store.open();
-      // One process runs a member, and it writes one backup at a time.
+      // A member runs in one process and writes one backup at a time, so its other temporary files
+      // are leftovers.
       files.discard(TEMPORARY.asMatchPredicate().and(other -> other.startsWith(writer)));
       try (BackupStore.Output output = files.create(name, request.reserveBytes())) {
         exists = true;
@@ -196,7 +206,7 @@ final class BackupDirectory {
     do {
       part = source.next();
       Bytes data = part.data();
-      if (!data.isEmpty()) { // Before the first bytes, the rest is an estimate.
+      if (!data.isEmpty()) { // The remaining size is an estimate until the first bytes.
         digest.update(data.unsafeBuffer());
         output.write(data.unsafeBuffer(), part.remainingBytes());
       }
@@ -207,7 +217,7 @@ final class BackupDirectory {
     output.finish();
   }
 
-  /** Deletes the {@link Listing#surplus}, and returns what is left. */
+  /** Deletes the {@link Listing#surplus}, and returns the remaining backups. */
   Listing prune(BackupName verified, int kept, Progress progress)
       throws IOException, StorageException {
     for (BackupName old : list(verified.clusterId()).surplus(verified, kept)) {

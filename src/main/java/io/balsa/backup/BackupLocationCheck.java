@@ -5,8 +5,12 @@ import io.balsa.restore.BackupName;
 import java.util.Optional;
 
 /**
- * Whether the backups lie only on their writer's disk. The leader finds out, and followers take
- * over its verdict. A verdict stays until there is evidence against it. Pure.
+ * Detects whether backups are stored only on the disk of the member that wrote them, where they
+ * would be lost together with its data.
+ *
+ * <p>The leader checks whether its new backups also appear in a follower's backup directory.
+ * Followers adopt the leader's result. A result stands until there is evidence against it. This
+ * class performs no I/O and reads no clock.
  */
 final class BackupLocationCheck {
   private static final long GRACE_MILLIS_MIN = 5_000;
@@ -14,11 +18,12 @@ final class BackupLocationCheck {
 
   private final long graceMillis;
   private Place place = Place.UNKNOWN;
-  private BackupName seen; // The last one that a follower saw too; null for none.
-  private BackupName awaited; // The oldest one that no follower has seen yet; null for none.
+  private BackupName seen; // The last backup that a follower also saw, or null.
+  private BackupName awaited; // The oldest backup that no follower has seen yet, or null.
   private ClockReading awaitedSince;
   private boolean
-      hasFollowerReport; // Whether a follower with a backup directory has answered since.
+      // Whether a follower with a backup directory has responded during the current wait.
+      hasFollowerReport;
 
   BackupLocationCheck(long intervalMillis) {
     graceMillis = Math.max(GRACE_MILLIS_MIN, Math.min(GRACE_MILLIS_MAX, 3 * intervalMillis));
@@ -29,10 +34,11 @@ final class BackupLocationCheck {
   }
 
   /**
-   * This member leads. Without a follower to ask, only the file system can tell.
+   * Updates the result while this member is the leader. If no follower responds, the result depends
+   * only on whether the directory is on the data disk.
    *
-   * @param own its directory
-   * @param isAlone whether it has no follower, and expects none
+   * @param own the contents of this member's backup directory
+   * @param isAlone whether this member has no follower, and expects none
    */
   void updateAsLeader(Listing own, boolean isAlone, boolean isOnDataDisk, ClockReading now) {
     BackupName newest = own.newest().orElse(null);
@@ -51,15 +57,16 @@ final class BackupLocationCheck {
   }
 
   /**
-   * A follower has answered this leader.
+   * Handles a follower's report while this member is the leader.
    *
-   * @param followerNewest in the follower's directory
+   * @param followerNewest the newest backup in the follower's directory
    */
   void onFollowerReport(Listing own, Optional<BackupName> followerNewest, ClockReading now) {
     if (awaited == null) {
       return;
     }
-    if (!hasFollowerReport) { // It may have just started, and not have listed its directory yet.
+    // Restart the wait: the follower may have just started, and not listed its directory yet.
+    if (!hasFollowerReport) {
       hasFollowerReport = true;
       awaitedSince = now;
     }
@@ -80,7 +87,7 @@ final class BackupLocationCheck {
     return awaited != null && now.millisSince(awaitedSince) > graceMillis;
   }
 
-  /** This member does not lead. */
+  /** Stops waiting for followers, because this member is not the leader. */
   void updateAsFollower() {
     awaited = null;
   }

@@ -25,14 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one member's attempts, one at a time, and publishes what it knows. An attempt lists the
- * directory. On the leader it goes on to write a backup, if one is due.
+ * Drives one member's backup schedule, and publishes the resulting backup state for the member's
+ * status.
+ *
+ * <p>Every member periodically lists the backup directory. The leader then also writes a backup if
+ * one is due. Such a cycle is called an attempt, and only one attempt runs at a time.
  */
 final class BackupVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(BackupVerticle.class);
   private static final long TICK_MILLIS_MAX = 1_000;
   private static final long STALL_MILLIS_MAX = 60_000;
-  private static final long STOP_MILLIS_MAX = 1_000; // For a job to delete its temporary file.
+  // Gives a cancelled job time to delete its temporary file.
+  private static final long STOP_MILLIS_MAX = 1_000;
 
   private final BackupConfig config;
   private final BackupDirectory directory;
@@ -43,17 +47,18 @@ final class BackupVerticle extends VerticleBase {
   private final long pollMillis;
   private final Set<Long> pendingPeers = new HashSet<>();
   private ReplicaClient replica;
-  private MemberStatus status; // The newest one with a cluster; null before the first.
-  private Schedule schedule; // Of that cluster.
-  private BackupLocationCheck locationCheck; // Of that cluster.
+  private MemberStatus status; // The latest status that had a cluster ID; initially null.
+  private Schedule schedule; // Replaced when the cluster ID changes.
+  private BackupLocationCheck locationCheck; // Replaced when the cluster ID changes.
   private boolean isOnDataDisk;
   private long failures;
   private Future<?> tick = Future.succeededFuture();
   private Future<?> attempt = Future.succeededFuture();
-  private DirectoryJob<?> job; // The newest one; null before the first.
-  private DirectoryJob<?> stalled; // The last one that was counted as a failure.
-  private ClockReading peersPolledAt; // When the peers were last asked; null to ask them at once.
-  private long leaderWithoutReport; // The leader whose last answer had no backup state; 0 for none.
+  private DirectoryJob<?> job; // The most recent job; initially null.
+  private DirectoryJob<?> stalled; // The last job whose stall was counted as a failure.
+  private ClockReading peersPolledAt; // Null if the peers must be polled at once.
+  // The leader's ID if its last response had no backup state; otherwise 0.
+  private long leaderWithoutReport;
   private boolean isStopped;
 
   BackupVerticle(
@@ -97,7 +102,8 @@ final class BackupVerticle extends VerticleBase {
     if (tick.isComplete()) {
       Future<MemberStatus> status = fetchStatus();
       tick = status;
-      status.onSuccess(this::onStatus); // Not andThen: what it throws must reach the context.
+      // Unlike andThen, onSuccess reports the handler's exceptions to the context.
+      status.onSuccess(this::onStatus);
     }
   }
 
@@ -107,7 +113,8 @@ final class BackupVerticle extends VerticleBase {
   }
 
   private void onStatus(MemberStatus fresh) {
-    // A managed member may wait for its cluster, and a new cluster has no revision of its own yet.
+    // Skip while a managed member has no cluster yet, or while a new cluster has no revision of its
+    // own yet.
     if (isStopped || fresh.clusterId() == 0 || fresh.management().awaitsHistory()) {
       return;
     }
@@ -247,7 +254,10 @@ final class BackupVerticle extends VerticleBase {
 
   private record DirectoryScan(Listing listing, boolean isOnDataDisk) {}
 
-  /** Keeps to the cluster that it began with: a member may go on in another. */
+  /**
+   * Lists the directory once, and writes a backup if one is due. An attempt keeps its original
+   * cluster ID and schedule, because the member may join another cluster meanwhile.
+   */
   private final class Attempt {
     private final long clusterId = status.clusterId();
     private final Schedule clusterSchedule = schedule;
@@ -279,7 +289,7 @@ final class BackupVerticle extends VerticleBase {
           .compose(members -> fetchStatus())
           .transform(
               read -> {
-                // Ordinary during a start or an election, and no fault of the directory.
+                // This is normal during a start or an election, so it is not a directory failure.
                 isPostponed =
                     read.failed()
                         || read.result().clusterId() != clusterId
@@ -345,7 +355,9 @@ final class BackupVerticle extends VerticleBase {
     }
 
     /**
-     * @param failure null for none
+     * Records the outcome of the attempt.
+     *
+     * @param failure null if the attempt succeeded
      */
     private void end(Throwable failure) {
       if (isStopped || isPostponed) {

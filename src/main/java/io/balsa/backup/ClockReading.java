@@ -1,10 +1,11 @@
 package io.balsa.backup;
 
 /**
- * One moment on two clocks.
+ * Holds simultaneous readings of the wall clock and the monotonic clock.
  *
- * @param clockMillis the time of day, which survives restarts, but may be wrong or jump
- * @param monotonicMillis monotonic, and only good for differences
+ * @param clockMillis the wall-clock time, which is comparable across restarts but may be wrong or
+ *     jump
+ * @param monotonicMillis the monotonic time, which is only meaningful for measuring durations
  */
 record ClockReading(long clockMillis, long monotonicMillis) {
   long millisSince(ClockReading earlier) {

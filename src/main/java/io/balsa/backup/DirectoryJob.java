@@ -12,13 +12,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Work on the backup directory, on a daemon thread of its own. Any thread.
+ * Runs one blocking operation on the backup directory in its own daemon thread, so that a hung file
+ * server cannot block the member. This class is thread-safe.
  *
- * <p>The thread is never interrupted: that would close its file channel, and so make the caller
- * wait for the file system too. It ends at its next {@link #reached}.
+ * <p>A cancelled job ends at its next call of {@link #reached}. The thread is never interrupted: an
+ * interrupt would close its file channel, which would make the interrupting thread wait for the
+ * file system too.
  */
 final class DirectoryJob<T> implements Progress {
-  /** Blocks, and calls {@link #reached} between its steps. */
+  /** A blocking operation, which must call {@link #reached} between its steps. */
   interface Work<T> {
     T run(DirectoryJob<?> job) throws IOException, StorageException;
   }
@@ -55,12 +57,12 @@ final class DirectoryJob<T> implements Progress {
     return result;
   }
 
-  /** For how long it has made no progress; 0 once it has ended. */
+  /** Returns the time since the job last made progress, or 0 if it has ended. */
   long stalledMillis(ClockReading now) {
     return result.isDone() ? 0 : now.millisSince(progressed);
   }
 
-  /** As of its last progress. */
+  /** Returns the byte count of the job's latest progress report. */
   long doneBytes() {
     return doneBytes;
   }
@@ -89,7 +91,10 @@ final class DirectoryJob<T> implements Progress {
     }
   }
 
-  /** On the job's thread: waits for another thread, unless the job is cancelled. */
+  /**
+   * Waits for a result from another thread, unless the job is cancelled. Must be called on the
+   * job's thread.
+   */
   <R> R await(CompletableFuture<R> answer, long timeoutMillis) throws StorageException {
     awaited = answer;
     reached(0, 0);

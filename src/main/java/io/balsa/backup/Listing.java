@@ -9,14 +9,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The backups of one cluster in a directory, without pinned ones. Pure.
+ * Holds the names of one cluster's backups in a directory, and decides which backups may be
+ * deleted. It leaves out pinned backups, which a marker file protects from deletion. It performs no
+ * I/O.
  *
- * @param backups the scheduled ones, {@link BackupName#OLDEST_FIRST}
- * @param shutdownBackups those of stopping voters. They count neither for the schedule nor as
- *     history
+ * @param backups the scheduled backups, sorted {@link BackupName#OLDEST_FIRST}
+ * @param shutdownBackups the backups that voters took while stopping. They affect neither the
+ *     schedule nor the number of scheduled backups that are kept
  */
 record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
-  /** A file with a backup's name and this ending marks it as a last backup. */
+  /** The suffix of the marker file that identifies a backup as a shutdown backup. */
   static final String SHUTDOWN_MARK = ".last";
 
   static final Listing EMPTY = new Listing(List.of(), List.of());
@@ -39,7 +41,7 @@ record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
     return new Listing(byMark.get(false), byMark.get(true));
   }
 
-  /** The cluster's backups that have a {@link #SHUTDOWN_MARK} mark, but no file. */
+  /** Returns the cluster's backups whose {@link #SHUTDOWN_MARK} exists without the backup file. */
   static List<BackupName> strayMarks(List<String> fileNames, long clusterId) {
     return fileNames.stream()
         .filter(name -> name.endsWith(SHUTDOWN_MARK))
@@ -50,7 +52,7 @@ record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
         .toList();
   }
 
-  /** Both kinds, {@link BackupName#OLDEST_FIRST}. */
+  /** Returns the scheduled and shutdown backups, sorted {@link BackupName#OLDEST_FIRST}. */
   List<BackupName> all() {
     return Stream.concat(backups.stream(), shutdownBackups.stream())
         .sorted(BackupName.OLDEST_FIRST)
@@ -62,7 +64,7 @@ record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
     return newestUntil(Long.MAX_VALUE);
   }
 
-  /** The newest of those that are not dated later. */
+  /** Returns the newest scheduled backup whose timestamp is not after the given time. */
   Optional<BackupName> newestUntil(long clockMillis) {
     return backups.stream()
         .filter(backup -> backup.taken().toEpochMilli() <= clockMillis)
@@ -70,17 +72,21 @@ record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
   }
 
   /**
-   * Whether a backup has a higher revision. If a linearizable read after the listing gave {@code
-   * revision}, all these backups belong to an earlier cluster with the same ID: a manual cluster
-   * that is founded again begins at revision 1. They must be pinned before it overtakes them.
+   * Returns whether any backup has a revision above {@code revision}.
+   *
+   * <p>If that revision comes from a linearizable read after the listing, then all listed backups
+   * belong to an earlier cluster with the same ID. This happens when a cluster with manual
+   * membership is bootstrapped again, and restarts at revision 1. The backups must be pinned before
+   * the new cluster overtakes their revisions.
    */
   boolean isAheadOf(long revision) {
     return all().stream().anyMatch(backup -> backup.revision() > revision);
   }
 
   /**
-   * What may be deleted now that {@code verified} is durable, the oldest first. Only older backups
-   * count: of two members that both think they lead, one keeps the other's file.
+   * Returns the backups that may be deleted now that {@code verified} is durable, oldest first.
+   * Only older backups are considered, so two members that both believe they are the leader cannot
+   * delete each other's new file.
    */
   List<BackupName> surplus(BackupName verified, int kept) {
     List<BackupName> older =

@@ -6,14 +6,18 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Another member's {@link io.balsa.engine.request.Reply.BackupState}, from its status document. */
+/**
+ * Holds what another member reports about its backups, so that the leader and its followers can
+ * compare their views. It is parsed from the {@link io.balsa.engine.request.Reply.BackupState} in
+ * that member's JSON status.
+ */
 record PeerReport(
     Optional<BackupName> last,
     Optional<BackupName> newestInDirectory,
     Place place,
     String overdue,
     long clockMillis) {
-  /** Empty if the member has no backup directory, or does not know this cluster ID yet. */
+  /** Returns empty if the member has no backup directory, or does not know this cluster ID yet. */
   static Optional<PeerReport> of(JsonObject status, long clusterId) {
     JsonObject backups = status.getJsonObject("backups");
     if (backups == null || Long.parseUnsignedLong(status.getString("clusterId"), 16) != clusterId) {

@@ -9,8 +9,11 @@ import io.vertx.core.Future;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hands the replica's backup to a job, one part at a time. If the job hangs, the replica closes the
- * idle backup by itself, and so releases its history.
+ * Fetches a backup from the local replica, one part at a time, for the thread that writes the
+ * backup file.
+ *
+ * <p>If that thread hangs, the replica closes the idle backup by itself, and so releases the key
+ * history that it was retaining for the backup.
  */
 final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
   private static final long TIMEOUT_MILLIS = 30_000;
@@ -18,10 +21,12 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
   private final Context context;
   private final ReplicaClient replica;
   private final DirectoryJob<?> job;
-  private Reply.BackupPart previous; // Null before the first.
+  private Reply.BackupPart previous; // Null before the first part.
 
   /**
-   * @param context of {@code replica}
+   * Creates the source for one job.
+   *
+   * @param context the context on which {@code replica} must be called
    */
   ReplicaSource(Context context, ReplicaClient replica, DirectoryJob<?> job) {
     this.context = context;
@@ -29,7 +34,10 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
     this.job = job;
   }
 
-  /** Fails with the reason if the replica refuses. On the context of {@code replica}. */
+  /**
+   * Sends a request, and fails with the reason if the replica refuses it. Must be called on the
+   * context of {@code replica}.
+   */
   static <R extends Reply> Future<R> send(ReplicaClient replica, Request request, Class<R> type) {
     return replica
         .call(request, TIMEOUT_MILLIS)
@@ -54,7 +62,7 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
 
   private <R extends Reply> R call(Request request, Class<R> type) throws StorageException {
     CompletableFuture<R> reply = new CompletableFuture<>();
-    job.reached(0, 0); // A closed client must not open a backup.
+    job.reached(0, 0); // Throws if cancelled: a closed client must not open a backup.
     context.runOnContext(
         none ->
             send(replica, request, type).onComplete(reply::complete, reply::completeExceptionally));

@@ -3,7 +3,10 @@ package io.balsa.backup;
 import io.balsa.restore.BackupName;
 import java.util.Optional;
 
-/** When the next backup of one cluster is due, and when it is overdue. Pure. */
+/**
+ * Decides when a cluster's next backup is due, when to retry a failed attempt, and when to warn
+ * that a backup is overdue. This class performs no I/O, and the caller supplies the time.
+ */
 final class Schedule {
   private static final long POLL_MILLIS_MIN = 250;
   private static final long POLL_MILLIS_MAX = 30_000;
@@ -13,12 +16,12 @@ final class Schedule {
 
   private final long intervalMillis;
   private Listing listing = Listing.EMPTY;
-  private ClockReading listed; // Null before the first look.
-  private ClockReading began; // Of this member's last good backup; null before the first.
+  private ClockReading listed; // When the directory was last listed; initially null.
+  private ClockReading began; // When this member's last successful backup began, or null.
   private long tookMillis; // How long that backup took.
-  private BackupName last; // The last good one in any member's directory; null for none known.
-  private ClockReading learned; // When that became known.
-  private ClockReading dueSince; // Null unless the next one is due.
+  private BackupName last; // The newest known backup in any member's directory, or null.
+  private ClockReading learned; // When this member learned of that backup.
+  private ClockReading dueSince; // Null unless the next backup is due.
   private ClockReading failed; // Null unless the last attempt has failed.
   private long retryMillis;
   private String persistentFailure = ""; // Why attempts keep failing.
@@ -28,7 +31,7 @@ final class Schedule {
     this.intervalMillis = intervalMillis;
   }
 
-  /** How often a member lists its directory, and asks other members. */
+  /** Returns how often a member lists its directory and polls other members. */
   static long pollMillis(long intervalMillis) {
     return Math.max(POLL_MILLIS_MIN, Math.min(POLL_MILLIS_MAX, intervalMillis / 8));
   }
@@ -43,16 +46,19 @@ final class Schedule {
         || (isLeader && isDue(listing, now));
   }
 
-  /** Whether a leader that has found these backups must write the next. */
+  /** Returns whether the leader must write a new backup, given the backups that it has found. */
   boolean isDue(Listing found, ClockReading now) {
-    // A script may move each file away at once.
+    // The listing alone is not enough, because a script may move each file away at once.
     return (began == null || now.millisSince(began) >= intervalMillis)
         && current(found, now)
             .filter(backup -> age(backup, now.clockMillis()) < intervalMillis)
             .isEmpty();
   }
 
-  /** A file from the future must not put off backups until its time has come. */
+  /**
+   * Returns the newest backup that is not dated in the future, allowing for clock skew. A future
+   * date would otherwise postpone all backups until then.
+   */
   private Optional<BackupName> current(Listing found, ClockReading now) {
     return found.newestUntil(now.clockMillis() + skewMillisMax());
   }
@@ -84,7 +90,7 @@ final class Schedule {
     overdue = "";
   }
 
-  /** A follower knows of this backup, which may lie in another directory. */
+  /** Records a backup that a follower has reported, which may be in another directory. */
   void onFollowerReport(BackupName peerLast, ClockReading now) {
     if (age(peerLast, now.clockMillis()) >= -skewMillisMax()) {
       learn(peerLast, now);
@@ -95,7 +101,7 @@ final class Schedule {
     if (last == null || BackupName.OLDEST_FIRST.compare(backup, last) > 0) {
       last = backup;
       learned = now;
-      // Backups keep coming, even if each takes so long that the next is due when it appears.
+      // A new backup proves progress, even if it took so long that the next is already due.
       dueSince = null;
       overdue = age(backup, now.clockMillis()) <= ageMillisMax() ? "" : overdue;
     }
@@ -105,7 +111,7 @@ final class Schedule {
     return Optional.ofNullable(last);
   }
 
-  /** Ends an attempt. Returns whether the one before had failed. */
+  /** Records a successful attempt. Returns whether the previous attempt had failed. */
   boolean succeeded() {
     boolean hadFailed = failed != null;
     failed = null;
@@ -113,7 +119,10 @@ final class Schedule {
     return hadFailed;
   }
 
-  /** Ends an attempt. Returns whether it is the first failure in a row, which is no trouble yet. */
+  /**
+   * Records a failed attempt. Returns whether this is the first failure in a row, which does not
+   * yet count as persistent.
+   */
   boolean failed(String reason, ClockReading now) {
     boolean isFirst = failed == null;
     long retryMillisMax = Math.min(intervalMillis, RETRY_MILLIS_MAX);
@@ -123,7 +132,7 @@ final class Schedule {
     return isFirst;
   }
 
-  /** As {@link #failed}, for an attempt that hangs. That is trouble at once. */
+  /** Records a hung attempt like {@link #failed}, but treats the failure as persistent at once. */
   boolean stalled(String reason, ClockReading now) {
     boolean isFirst = failed(reason, now);
     persistentFailure = reason;
@@ -136,10 +145,10 @@ final class Schedule {
   }
 
   /**
-   * Takes over the leader's verdict. A leader that has just started has none yet, so only a recent
-   * backup clears the warning.
+   * Adopts the leader's overdue warning. A leader that has just started has no warning yet, so only
+   * a recent backup clears an existing warning.
    *
-   * @param leaderOverdue see {@link #overdue}
+   * @param leaderOverdue the leader's {@link #overdue} text
    */
   void onLeaderReport(
       Optional<BackupName> peerLast,
@@ -161,10 +170,10 @@ final class Schedule {
   }
 
   /**
-   * Finds out whether a backup is overdue. An old backup alone proves nothing after a start or a
-   * jump of the clock: the leader must have had its time, or keep failing.
+   * Decides whether a backup is overdue. After a start or a clock jump, an old backup alone proves
+   * nothing, so the leader must also have used up its grace period or keep failing.
    *
-   * @param reason why there is no backup, unless this member leads and has trouble
+   * @param reason why there is no backup. A leader that keeps failing reports its failure instead
    */
   void updateOverdue(boolean isLeader, String reason, ClockReading now) {
     long age =

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The scheduled backups of one member, from its start to its stop. Any thread. */
+/**
+ * Starts and stops a member's periodic backups, and reports their state and warnings. This is the
+ * member's entry point to the package. This class is thread-safe.
+ */
 public final class ScheduledBackups {
   private final Vertx vertx;
   private final Optional<BackupConfig> config;
@@ -23,11 +26,14 @@ public final class ScheduledBackups {
   private final Path dataDir;
   private final boolean expectsPeers;
   private volatile BackupState state = BackupState.UNKNOWN;
-  private volatile String deployment; // Null unless it runs.
+  private volatile String deployment; // Null until the verticle is deployed.
 
   /**
-   * @param config empty for a member without backups
-   * @param expectsPeers whether others are about to join a cluster that begins with one member
+   * Prepares the backups without starting them.
+   *
+   * @param config empty if backups are disabled
+   * @param expectsPeers whether other members are about to join a cluster that begins with one
+   *     member
    */
   public ScheduledBackups(
       Vertx vertx,
@@ -42,7 +48,7 @@ public final class ScheduledBackups {
     this.expectsPeers = expectsPeers;
   }
 
-  /** Does not wait for the backup directory. */
+  /** Starts the schedule, without waiting for the backup directory. */
   public Future<Void> start(Addresses addresses) {
     if (config.isEmpty()) {
       return Future.succeededFuture();
@@ -68,8 +74,8 @@ public final class ScheduledBackups {
   }
 
   /**
-   * For a stopping member, after {@link #stop}; empty for a member without backups. Its time runs
-   * from now.
+   * Prepares the shutdown backup, or returns empty if backups are disabled. Call this after {@link
+   * #stop}. The backup's time limit starts now.
    *
    * @param engine the addresses of the replica itself
    */
@@ -78,7 +84,7 @@ public final class ScheduledBackups {
         given -> new ShutdownBackup(context, engine, directory(given), ScheduledBackups::now));
   }
 
-  /** Opens the member's directories and buckets, also for a restore. */
+  /** Returns the factory that opens the member's directories and buckets. Restores use it too. */
   public BackupStores stores() {
     return stores;
   }
@@ -93,7 +99,7 @@ public final class ScheduledBackups {
     return deployment == null ? Future.succeededFuture() : vertx.undeploy(deployment);
   }
 
-  /** For the member's status; empty for a member without backups. */
+  /** Returns the backup state for the member's status, or empty if backups are disabled. */
   public Optional<BackupState> state() {
     return config.map(given -> state);
   }

@@ -21,18 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backup of a stopping member's own state, which needs no quorum. The caller asks {@link
- * #isDue}, and then may {@link #take} it, both on the context. Neither fails, and both together end
- * within {@link #MILLIS_MAX}.
+ * Takes a final backup while a member stops, so that the latest writes survive a shutdown of the
+ * whole cluster. It copies the member's local state, and so needs no quorum.
+ *
+ * <p>The caller checks {@link #isDue} and then calls {@link #take}, both on the Vert.x context.
+ * Failures are logged instead of returned. The two calls together complete within {@link
+ * #MILLIS_MAX}.
  */
 public final class ShutdownBackup {
-  /** The longest that a last backup delays a stop. */
+  /** The longest time by which a shutdown backup delays a stop. */
   public static final long MILLIS_MAX = 15_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownBackup.class);
-  private static final long CLEANUP_MILLIS = 1_000; // For a job to delete its temporary file.
+  // Gives a cancelled job time to delete its temporary file.
+  private static final long CLEANUP_MILLIS = 1_000;
   private static final long STALL_MILLIS_MIN = 5_000;
-  // A sync shows no progress, and gets the time that 10 MB/s would need.
+  // An fsync reports no progress, so it is allowed the time that it would need at 10 MB/s.
   private static final long SYNC_BYTES_PER_MILLI = 10_000;
   private static final long CHECK_MILLIS = 100;
 
@@ -55,7 +59,7 @@ public final class ShutdownBackup {
     this.began = clock.get();
   }
 
-  /** Asks the replica. */
+  /** Queries the replica for whether this member must take a shutdown backup. */
   public Future<Boolean> isDue() {
     return withReplica(
             replica ->
@@ -76,7 +80,7 @@ public final class ShutdownBackup {
         .compose(replica -> use.apply(replica).andThen(done -> replica.close()));
   }
 
-  /** Writes it, unless the directory has the state already, and logs the outcome. */
+  /** Writes the backup unless the directory already has this state, and logs the outcome. */
   public Future<Void> take() {
     return withReplica(
             replica -> {
@@ -101,7 +105,7 @@ public final class ShutdownBackup {
             });
   }
 
-  /** On the job's thread. */
+  /** Runs on the job's thread. */
   private Void save(ReplicaClient replica, DirectoryJob<?> job)
       throws IOException, StorageException {
     try (ReplicaSource source = new ReplicaSource(context, replica, job)) {
@@ -142,7 +146,7 @@ public final class ShutdownBackup {
     }
   }
 
-  /** Unlike a timer of Vert.x, it also works while Vert.x closes. */
+  /** Schedules an action. Unlike a Vert.x timer, this also works while Vert.x is closing. */
   @SuppressWarnings("FutureReturnValueIgnored") // The context reports what the action throws.
   private void after(long millis, Runnable action) {
     context

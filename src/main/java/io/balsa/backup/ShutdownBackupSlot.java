@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The place of one cluster's last backup in a directory. Several members may fill it at once,
- * without a lock, and the newest state stays. Every call may hang.
+ * Keeps a single shutdown backup per cluster in a backup directory. A shutdown backup is the final
+ * backup that a voter takes when the cluster stops. Several members may write theirs at once,
+ * without a lock, and the backup with the newest state is kept.
  *
- * <p>Changes of users and leases raise no revision, so the log index decides between backups of one
- * revision. A restore goes by their names alone, so the newer state must get the later time.
+ * <p>Changes to users and leases do not raise the revision, so the applied index breaks ties
+ * between backups of the same revision. A restore compares file names only, so the newer state must
+ * get the later timestamp in its name.
+ *
+ * <p>Every call blocks, and may hang.
  */
 final class ShutdownBackupSlot {
   private final BackupDirectory directory;
@@ -28,7 +32,10 @@ final class ShutdownBackupSlot {
     this.clusterId = clusterId;
   }
 
-  /** The newest backup of either kind, if it has this state or a later one. */
+  /**
+   * Returns the newest scheduled or shutdown backup, if its state is at least as new as the given
+   * state.
+   */
   Optional<BackupName> covering(long revision, long appliedIndex) throws IOException {
     Optional<BackupName> newest = newest();
     return newest.isPresent() && covers(newest.get(), revision, appliedIndex)
@@ -45,7 +52,10 @@ final class ShutdownBackupSlot {
         || (backup.revision() == revision && directory.appliedIndex(backup) >= appliedIndex);
   }
 
-  /** Writes a backup. Returns it, or a backup of another member that covers it by then. */
+  /**
+   * Writes a backup and returns it. If another member has meanwhile saved the same or a newer
+   * state, returns that member's backup instead.
+   */
   BackupName fill(
       BackupDirectory.WriteRequest request, BackupDirectory.Source source, Progress progress)
       throws IOException, StorageException {
@@ -58,8 +68,8 @@ final class ShutdownBackupSlot {
       if (existing.isPresent() && BackupName.OLDEST_FIRST.compare(existing.get(), backup) >= 0) {
         backup = secondAfter(existing.get());
       }
-      // The mark comes first, so that the file never counts as a scheduled backup. It also keeps
-      // two members from taking one name.
+      // Create the marker first, so that the file never counts as a scheduled backup. The marker
+      // also keeps two members from taking the same name.
       while (!directory.mark(backup)) {
         progress.reached(0, 0);
         backup = secondAfter(backup);
@@ -74,8 +84,8 @@ final class ShutdownBackupSlot {
   }
 
   /**
-   * Deletes all last backups but the one with the newest state. Of two members that fill the slot
-   * at once, at least one sees both files.
+   * Deletes all shutdown backups except the one with the newest state. If two members write at the
+   * same time, at least one of them sees both files.
    */
   void prune(Instant now, Progress progress) throws IOException, StorageException {
     List<BackupName> backups = directory.list(clusterId).shutdownBackups();
@@ -94,7 +104,7 @@ final class ShutdownBackupSlot {
       progress.reached(0, 0);
       directory.deleteMarked(old);
     }
-    // A recent mark without a file may be that of a member which is about to name its own.
+    // A recent marker without a backup may belong to a member that is about to rename its file.
     Instant abandoned = now.minus(Duration.ofMillis(BackupDirectory.WRITE_MILLIS_MAX));
     for (BackupName missing : directory.strayMarks(clusterId)) {
       if (missing.taken().isBefore(abandoned)) {

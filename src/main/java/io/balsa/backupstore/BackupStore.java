@@ -12,16 +12,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A directory or a bucket prefix that holds backups, and that several members use at once. Every
- * call blocks, and may hang.
+ * Reads and writes backup files, in either a directory or an S3 bucket. Several members may use the
+ * same location at once. Calls block, and may hang if the server does not respond.
  */
 public interface BackupStore {
   /** The size of a file, and when it was last written by the store's clock. */
   record Attributes(long bytes, Instant modified) {}
 
   /**
-   * A file that is being written from its first byte to its last. After a failure, close it and
-   * delete the file.
+   * Writes one file sequentially. After a failure, the caller must close it and delete the file.
    */
   interface Output extends Closeable {
     /** Appends the data, after which about {@code remainingBytes} will follow. */
@@ -30,7 +29,7 @@ public interface BackupStore {
     /** Makes the file complete and durable. */
     void finish() throws IOException, StorageException;
 
-    /** Tries to discard the matching files that are this much older than the present file. */
+    /** Tries to delete the matching files that are more than {@code age} older than this file. */
     void discardOlder(Predicate<String> names, Duration age) throws IOException;
   }
 
@@ -52,7 +51,9 @@ public interface BackupStore {
   /** Creates an empty file, and returns false if it exists already. */
   boolean createEmpty(String name) throws IOException;
 
-  /** Begins a file. If the store is on the data disk, that many bytes must stay free. */
+  /**
+   * Starts writing a file. If the store is on the data disk, {@code reserveBytes} must stay free.
+   */
   Output create(String name, long reserveBytes) throws IOException, StorageException;
 
   /** Renames a finished file. The new name never shows an incomplete file. */

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Opens the directories and buckets that a member uses for its backups. It loads no class of the
- * AWS SDK until it opens a bucket. Thread-safe.
+ * Opens the directories and S3 buckets that a member uses for its backups. The AWS SDK is optional,
+ * so none of its classes is loaded until a bucket is opened. This class is thread-safe.
  */
 public final class BackupStores {
   // Shared by all readers, because each instance reserves direct memory.
@@ -27,7 +27,7 @@ public final class BackupStores {
    * Opens a bucket prefix, or a directory for reading. It sends no request, but may load many
    * classes.
    *
-   * @param isCancelled ends the waits for a bucket
+   * @param isCancelled aborts any wait for an S3 response once it returns true
    */
   public BackupStore open(String location, BooleanSupplier isCancelled) throws BucketException {
     Optional<BucketUrl> url = BucketUrl.parse(location);

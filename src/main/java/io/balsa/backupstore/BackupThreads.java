@@ -1,6 +1,9 @@
 package io.balsa.backupstore;
 
-/** Starts the threads for work on a {@link BackupStore}, which may hang forever. */
+/**
+ * Starts daemon threads for calls to a {@link BackupStore}. Such calls may hang forever, so they
+ * must not occupy a shared thread or keep the JVM alive.
+ */
 public final class BackupThreads {
   private BackupThreads() {}
 

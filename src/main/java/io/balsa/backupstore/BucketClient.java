@@ -21,13 +21,14 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
 
 /**
- * Sends one member's S3 requests, through the application's client or through a client that it
- * creates at the first request. Thread-safe.
+ * Sends a member's S3 requests, with a timeout and support for cancellation. It uses the
+ * application's {@code S3Client} if one was supplied, and otherwise creates a client at the first
+ * request. This class is thread-safe.
  */
 final class BucketClient {
   /**
-   * Uploads omit the SDK's newer checksums, which many servers lack, also on a supplied client. A
-   * backup has its own checksum, and is read back.
+   * Disables the SDK's newer upload checksums, even on a supplied client, because many servers do
+   * not support them. A backup has its own checksum, and is verified after the upload.
    */
   static final Consumer<AwsRequestOverrideConfiguration.Builder> UPLOAD =
       request ->
@@ -42,7 +43,7 @@ final class BucketClient {
 
   private final Optional<AutoCloseable> supplied;
   private final AtomicBoolean hasWarnedOfCleanUp = new AtomicBoolean();
-  private DefaultCredentialsProvider credentials; // This and the next two are guarded by this.
+  private DefaultCredentialsProvider credentials; // These three fields are guarded by this.
   private S3Client own;
   private boolean isClosed;
 
@@ -108,7 +109,8 @@ final class BucketClient {
       Region region = region();
       credentials = DefaultCredentialsProvider.builder().build();
       own = create(region, /* usesPaths= */ false);
-      // Few other servers have a host name for each bucket, and the SDK has no setting for that.
+      // Use path-style URLs with a custom endpoint. Few servers outside AWS have a host name for
+      // each bucket, and the SDK has no external setting for path style.
       if (own.serviceClientConfiguration().endpointOverride().isPresent()) {
         own.close();
         own = create(region, /* usesPaths= */ true);
@@ -149,7 +151,7 @@ final class BucketClient {
     }
   }
 
-  /** Does not block, and leaves a supplied client open. */
+  /** Closes the member's own S3 client in the background. A supplied client stays open. */
   void close() {
     inBackground(this::closeOwn);
   }

@@ -7,14 +7,14 @@ import java.util.Optional;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * Explains the failures of S3 requests. It never quotes the server's own text, which may contain
- * the access key.
+ * Translates failed S3 requests into messages that tell the operator what to check. It never quotes
+ * the server's error text, which may contain the access key.
  */
 final class BucketErrors {
 
   private BucketErrors() {}
 
-  /** The permission is the IAM action that the failed request needs. */
+  /** Translates a failure. {@code permission} is the IAM action that the failed request needs. */
   static BucketException explain(Throwable failure, String permission) {
     Throwable root = Causes.root(failure);
     if (root instanceof BucketException explained) {

@@ -3,8 +3,8 @@ package io.balsa.backupstore;
 import java.io.IOException;
 
 /**
- * A bucket cannot be used. The message says what to check, and contains no credential and nothing
- * that varies between attempts.
+ * Signals that an S3 bucket cannot be used. The message tells the operator what to check. It
+ * contains no credentials, and nothing that varies between attempts.
  */
 public final class BucketException extends IOException {
   private static final long serialVersionUID = 1L;

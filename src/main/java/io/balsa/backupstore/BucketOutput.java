@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
- * Uploads an object while it holds only one part in memory. An object that fits into one part takes
- * a single request.
+ * Streams a backup to S3 as a multipart upload, with only one part in memory at a time. A backup
+ * that fits into one part is uploaded in a single request.
  */
 final class BucketOutput implements BackupStore.Output {
   private static final int PART_BYTES_MIN = 5 << 20; // S3's minimum for all parts but the last.

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.S3Response;
 
 /**
- * Keeps backups as the objects directly below a prefix of an S3 bucket. They have the same names
- * and bytes as the files in a directory.
+ * Stores backups as objects directly below a prefix of an S3 bucket. The objects have the same
+ * names and contents as the files in a backup directory.
  */
 final class BucketStore implements BackupStore {
   static final String PUT = "s3:PutObject";
@@ -42,8 +42,8 @@ final class BucketStore implements BackupStore {
   private final BooleanSupplier isCancelled;
 
   /**
-   * A listed object or upload. Its age is by the server's clock, and zero if the server does not
-   * tell it.
+   * A listed object or upload. Its age is measured by the server's clock, and is zero if the server
+   * does not report the time.
    */
   private record Listed(String name, Duration age, String uploadId) {}
 
@@ -198,8 +198,8 @@ final class BucketStore implements BackupStore {
   }
 
   /**
-   * Without conditional writes, two members may take one name. Their backups then have the same
-   * revision.
+   * Creates an empty object on a server that lacks conditional writes. Two members may then take
+   * the same name, but only for backups of the same revision.
    */
   private boolean createUnconditionally(String name) throws BucketException {
     if (list().contains(name)) {
@@ -230,7 +230,7 @@ final class BucketStore implements BackupStore {
   public void rename(String from, String to, Progress progress)
       throws IOException, StorageException {
     long bytes = attributes(from).bytes();
-    progress.reached(bytes, bytes); // The caller allows a step time in proportion to this size.
+    progress.reached(bytes, bytes); // The caller's stall timeout grows with this size.
     if (bytes <= COPY_BYTES) {
       send(
           PUT,
@@ -298,7 +298,7 @@ final class BucketStore implements BackupStore {
             upload -> names.test(upload.name()) || upload.name().matches("balsa-[^/]*\\.db")));
   }
 
-  /** Leftovers only cost storage, so a failure must not cost the backup. */
+  /** Deletes leftovers. They only waste storage, so a failure here must not fail the backup. */
   private void cleanUp(List<Listed> objects, Predicate<Listed> uploads) {
     try {
       for (Listed object : objects) {

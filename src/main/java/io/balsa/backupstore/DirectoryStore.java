@@ -18,7 +18,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Keeps backups in a local or mounted directory, which it creates for the first backup. */
+/**
+ * Stores backups as files in a local or mounted directory. The directory is created when the first
+ * backup is written.
+ */
 public final class DirectoryStore implements BackupStore {
   // On the data disk, the log's fsync may have to wait for these bytes.
   private static final long UNSYNCED_BYTES_MAX = 8 << 20;
@@ -102,7 +105,7 @@ public final class DirectoryStore implements BackupStore {
     try {
       files.delete(directory.resolve(name));
     } catch (NoSuchFileException e) {
-      // Another member was faster.
+      // Another member has already deleted the file.
     } catch (IOException e) {
       throw cannot("delete", e);
     }
@@ -121,7 +124,7 @@ public final class DirectoryStore implements BackupStore {
   }
 
   private static Object device(Path path) throws IOException {
-    // A file store needs the mount point, which is not to be found in a chroot.
+    // Prefer the device number: getFileStore needs the mount point, which a chroot hides.
     return path.getFileSystem().supportedFileAttributeViews().contains("unix")
         ? Files.getAttribute(path, "unix:dev")
         : Files.getFileStore(path);
@@ -132,7 +135,10 @@ public final class DirectoryStore implements BackupStore {
     return isOnDataDisk() || directory.toFile().getTotalSpace() == dataDir.toFile().getTotalSpace();
   }
 
-  /** The system's own reason, such as "Function not implemented", does not name the operation. */
+  /**
+   * Names the failed operation, which an operating system message such as "Function not
+   * implemented" omits.
+   */
   private static StorageException cannot(String operation, IOException failure) {
     String reason =
         failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
@@ -185,7 +191,8 @@ public final class DirectoryStore implements BackupStore {
     }
 
     /**
-     * The new file tells the time by the file server's clock, which has dated the other files too.
+     * Uses the new file's modification time as the current time, because the file server's clock
+     * has dated the other files too.
      */
     @Override
     public void discardOlder(Predicate<String> names, Duration age) throws IOException {
@@ -196,7 +203,7 @@ public final class DirectoryStore implements BackupStore {
             delete(other);
           }
         } catch (IOException | StorageException e) {
-          // Its writer has finished, or it belongs to another user. Neither may cost this backup.
+          // The file's writer has finished, or another user owns it. Neither must fail this backup.
         }
       }
     }

@@ -7,8 +7,8 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
- * One multipart upload, which begins with its first part. Closing it before it is complete aborts
- * it.
+ * Performs one S3 multipart upload. The upload starts when the first part is added, and is aborted
+ * if this object is closed before completion.
  */
 final class Multipart implements Closeable {
   // S3 allows 10,000 parts. The rest is a margin, because the size may be an estimate.

@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads an object like a file, by fetching it in blocks. A backup is read mostly in order, with a
- * few jumps to its index pages, so a small cache is enough.
+ * Reads an S3 object like a random-access file, by fetching blocks with range requests. A backup is
+ * read mostly sequentially, with a few jumps to its index pages, so a small block cache is enough.
  */
 final class RangeReader implements StoreFile {
   private static final int BLOCK_BYTES = 2 << 20;

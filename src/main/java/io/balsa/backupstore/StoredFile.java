@@ -3,9 +3,11 @@ package io.balsa.backupstore;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** One file in a {@link BackupStore}. Its string form is its path or URL. */
+/**
+ * Identifies one file in a backup directory or bucket. {@link #toString} returns its path or URL.
+ */
 public record StoredFile(BackupStore store, String name) {
-  /** Returns a file of this machine, for reading. */
+  /** Returns a local file, for reading. */
   public static StoredFile of(Path file) {
     Path directory = Objects.requireNonNullElse(file.getParent(), Path.of(""));
     return new StoredFile(

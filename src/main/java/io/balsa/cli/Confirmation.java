@@ -7,7 +7,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 
-/** Asks before a command destroys data. */
+/** Prompts the user for confirmation before a command destroys data. */
 final class Confirmation {
   static final String OPTION = "--yes";
   static final String HELP = "Do not ask for confirmation.";
@@ -16,7 +16,7 @@ final class Confirmation {
 
   private Confirmation() {}
 
-  /** Returns only if the user agrees. Without a terminal or a line to read, nobody does. */
+  /** Throws unless the user types "yes". Missing input counts as a refusal. */
   static void require(Streams streams, PrintWriter prompt) throws CommandException {
     prompt.print(Text.format("Type %s to continue: ", CONSENT));
     prompt.flush();

@@ -17,7 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa job}. */
+/**
+ * Implements {@code balsa job}, which lists, triggers, pauses and resumes the periodic jobs that
+ * Java clients schedule.
+ */
 @Command(name = "job", description = "List, run, pause and resume the jobs of Java clients.")
 final class JobCommand {
   private static final String NAME = "NAME";
@@ -114,7 +117,7 @@ final class JobCommand {
     return cluster.read(cluster.client()::jobReports);
   }
 
-  /** Needs no permission on other jobs. */
+  /** Reads only this job's keys, so that the user needs no permission on other jobs. */
   private static JobReport one(Cluster cluster, String name)
       throws CommandException, InterruptedException {
     List<KeyValue> keys = new ArrayList<>();

@@ -11,15 +11,21 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Jobs as lines for a terminal. Any text in them may have been written by any user. */
+/**
+ * Formats the state of scheduled jobs for a terminal. Names and messages are sanitized and
+ * truncated, because any user of the store may have written them.
+ */
 final class JobText {
   private static final String NONE = "-";
   private static final int INSTANCE_CHARACTERS_MAX = 80;
-  private static final int MESSAGE_CHARACTERS_MAX = 700; // A warning that quotes a whole message.
+  // Long enough for a warning that quotes a whole failure message.
+  private static final int MESSAGE_CHARACTERS_MAX = 700;
 
   private JobText() {}
 
-  /** A row for each job, and below them the warnings and the failures since the last success. */
+  /**
+   * Returns a row for each job, followed by the warnings and the last failure of each failing job.
+   */
   static List<String> table(List<JobReport> jobs) {
     Table table =
         new Table(
@@ -50,7 +56,7 @@ final class JobText {
     return lines;
   }
 
-  /** All that is known of one job. */
+  /** Returns the detailed view of one job. */
   static List<String> record(JobReport report) {
     JobInfo job = report.info();
     Table table = new Table("name", name(job));
@@ -71,12 +77,15 @@ final class JobText {
     return job.isPaused() ? "paused" : time(job.info().nextMillis());
   }
 
-  /** One warning, with the name of its job. */
+  /** Formats one warning, with the name of its job. */
   static String warning(JobInfo job, String kind) {
     return Text.format("job %s, %s: %s", name(job), kind, message(job.warnings().get(kind)));
   }
 
-  /** A client of 0.5.0 holds the lock without recording its run. */
+  /**
+   * Names the instance that runs the job. Falls back to the lock holder, because a 0.5.0 client
+   * holds the lock without recording its run.
+   */
   private static String runner(JobInfo job) {
     JobAttempt running = job.running();
     if (running == null) {

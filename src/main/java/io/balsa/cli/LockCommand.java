@@ -26,7 +26,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa lock}. */
+/**
+ * Implements {@code balsa lock}, which lists the holders and waiters of locks, semaphores and
+ * elections, and can force their release.
+ */
 @Command(
     name = "lock",
     description = "List and break the locks, semaphores and elections of Java clients.")
@@ -36,7 +39,7 @@ final class LockCommand {
   private static final String JSON_HELP = "Print JSON.";
   private static final String ELECTION = "--election";
   private static final String SEMAPHORE = "--semaphore";
-  // Before the name of a job. No lock's name has a slash, so the two cannot be confused.
+  // The prefix of a job's lock. Lock names have no slash, so they cannot be confused with jobs.
   private static final String JOB = "job/";
   private static final String JOB_LOCK = "lock/";
 
@@ -148,9 +151,9 @@ final class LockCommand {
   }
 
   /**
-   * The keys of each lock, oldest first. The locks of jobs count among the plain locks.
+   * Returns the keys of each lock, oldest first. Job locks are included with the plain locks.
    *
-   * @param name null for all
+   * @param name the lock's name, or null for all locks
    */
   private static Map<String, List<KeyValue>> locks(Cluster cluster, String root, String name)
       throws CommandException, InterruptedException {
@@ -187,9 +190,9 @@ final class LockCommand {
   }
 
   /**
-   * The keys with a prefix, by their locks.
+   * Reads the keys with a prefix, and groups them by lock.
    *
-   * @param lockOf gives the lock of a key, or null if it belongs to none
+   * @param lockOf returns the name of a key's lock, or null if the key belongs to no lock
    */
   private static Map<String, List<KeyValue>> queues(
       Cluster cluster, String prefix, UnaryOperator<String> lockOf)

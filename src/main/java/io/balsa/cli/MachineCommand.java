@@ -17,7 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa machine}. */
+/**
+ * Implements {@code balsa machine}, which lists, calls and removes the application's state
+ * machines, and retries or drops their failed timers.
+ */
 @Command(
     name = "machine",
     description = {
@@ -199,7 +202,10 @@ final class MachineCommand {
     return BalsaCommand.OK;
   }
 
-  /** A misspelt name must not look like a machine without parked timers. */
+  /**
+   * Checks first that the machine exists, so that a misspelt name does not look like a machine
+   * without parked timers.
+   */
   private static ParkedTimers parkedOf(Cluster cluster, String machine)
       throws CommandException, InterruptedException {
     if (cluster.read(cluster.client().admin()::machines).stream()
@@ -229,7 +235,7 @@ final class MachineCommand {
         : text.substring(0, text.offsetByCodePoints(0, CELL_CHARACTERS_MAX)) + "...";
   }
 
-  /** A slash would change the route, or the keys that are read. */
+  /** Rejects invalid names. A slash would change the HTTP route, or the keys that are read. */
   private static void checkName(String machine) throws BadSettingException {
     if (!Names.isName(machine)) {
       throw BadSettingException.of(NAME, machine, "must be " + Names.RULE);

@@ -6,11 +6,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The state machines that one member reports, as a table. */
+/** Formats the application state machines that a member reports as a table for a terminal. */
 final class MachineTable {
   private MachineTable() {}
 
-  /** Of the field {@code machines}, to which release 0.3.0 adds no counts. */
+  /** Formats the {@code machines} field of a response. Release 0.3.0 omits the counts. */
   static List<String> lines(JsonArray machines) {
     Table table =
         new Table(

@@ -15,16 +15,19 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Reads the parked timers of one machine from its keys, in the order of their names. */
+/**
+ * Reads a state machine's parked timers from the store, sorted by name. A timer is parked when its
+ * command has failed, and then waits for an operator to retry or drop it.
+ */
 final class ParkedTimers {
   private final Cluster cluster;
   private final Bytes reasons;
   private final Bytes commands;
 
   /**
-   * One of them.
+   * A parked timer, with the reason for its failure.
    *
-   * @param command as the machine's codec has encoded it
+   * @param command the timer's command, as encoded by the machine's codec
    */
   record Timer(String name, String reason, Buffer command) {}
 
@@ -41,7 +44,10 @@ final class ParkedTimers {
     return names;
   }
 
-  /** All are of one revision. Commands may be large, so only one page of them is in memory. */
+  /**
+   * Reads all timers at the same revision. Commands may be large, so only one page of them is in
+   * memory at a time.
+   */
   void forEach(Consumer<Timer> reader) throws CommandException, InterruptedException {
     Map<String, String> byName = new HashMap<>();
     long revision =
@@ -52,7 +58,10 @@ final class ParkedTimers {
         (name, item) -> reader.accept(new Timer(name, byName.get(name), item.value())));
   }
 
-  /** Passes each key with the prefix and its timer's name; returns the revision of the read. */
+  /**
+   * Passes each key with the prefix to the reader, together with its timer's name. Returns the
+   * revision of the read.
+   */
   private long read(Bytes prefix, RangeOptions range, BiConsumer<String, KeyValue> reader)
       throws CommandException, InterruptedException {
     range.setPrefix(Buffer.buffer(prefix.toArray())).setLimit(RangeOptions.LIMIT_MAX);

@@ -8,13 +8,16 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes a managed cluster for people. */
+/**
+ * Formats member states, zones and recent membership changes for command-line output. These exist
+ * only in managed mode, in which the cluster adds and removes members automatically.
+ */
 final class RosterText {
   private static final int STEPS_MAX = 5;
 
   private RosterText() {}
 
-  /** The state and zone in a member of {@code /v1/members}; empty in manual mode. */
+  /** Parses the state and zone of an item of {@code /v1/members}. Returns empty in manual mode. */
   static Optional<ManagedMember> of(JsonObject member) {
     return Optional.ofNullable(member.getString("state"))
         .map(
@@ -38,14 +41,14 @@ final class RosterText {
             .orElse("-"));
   }
 
-  /** Stands for the learners that a table leaves out. */
+  /** Returns the note that says how many learners a table leaves out. */
   static String hiddenLearners(long count) {
     return Text.format(
         "%d stopped or absent learner%s not shown: see balsa member list --all",
         count, count == 1 ? " is" : "s are");
   }
 
-  /** The last steps, the oldest first; no line if there are none. */
+  /** Formats the latest membership changes, oldest first. Returns no lines if there are none. */
   static List<String> steps(MemberStatus status) {
     List<MembershipStep> steps = status.steps();
     if (steps.isEmpty()) {

@@ -10,13 +10,18 @@ import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.net.ConnectException;
 
-/** Connects to the event bus port of a node, and sends nothing. Confined to the loop. */
+/**
+ * Tests whether a Vert.x node is listening on its event bus port, by opening a TCP connection and
+ * closing it without sending data.
+ *
+ * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
+ */
 final class BusProbe {
   private static final int CONNECT_MILLIS_MAX = 2_000;
 
   enum PortState {
     ACCEPTS,
-    /** Its host says that nobody listens there. */
+    /** The node's host refused the connection, so no process listens on the port. */
     REFUSES,
     NONE
   }
@@ -27,7 +32,7 @@ final class BusProbe {
     client = vertx.createNetClient(new NetClientOptions().setConnectTimeout(CONNECT_MILLIS_MAX));
   }
 
-  /** Never fails. */
+  /** Tries to connect to the node. The returned future never fails. */
   Future<PortState> probe(NodeInfo node) {
     return Future.succeededFuture()
         .compose(none -> client.connect(node.port(), node.host()))

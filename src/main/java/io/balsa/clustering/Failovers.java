@@ -14,22 +14,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands between the events of {@link Nodes} and Vert.x's HA, which fails over every entry that it
- * finds without a node. So Vert.x sees the entries of listed nodes, and orphans only under a lock
- * of the cluster. While an orphan is left, each node of its group tries again and again.
+ * Controls when Vert.x's high availability (HA) redeploys the verticles of a dead node, so that two
+ * nodes do not both redeploy them.
  *
- * <p>Runs on the thread of those events, unless a method says otherwise.
+ * <p>Each node has an HA entry that lists its verticles. The entry of a dead node is called an
+ * orphan, and Vert.x fails over every orphan that it sees. This class therefore intercepts the join
+ * and leave events of {@link Nodes}, and shows orphans to Vert.x only while it holds a cluster-wide
+ * lock. As long as an orphan remains, every node of its HA group keeps retrying.
+ *
+ * <p>Methods run on the thread that delivers those events, unless they say otherwise.
  */
 final class Failovers implements NodeListener {
   private static final Logger LOG = LoggerFactory.getLogger(Failovers.class);
 
-  // When a node without an entry leaves, Vert.x counts its quorum and looks for orphans.
+  // A fake node ID. Reporting that it has left makes Vert.x recheck its quorum and look for
+  // orphans.
   private static final String NO_NODE = "";
   private static final long LOCK_MILLIS = 10_000;
   private static final long PAUSE_MILLIS_MIN = 1_000;
   private static final long PAUSE_MILLIS_MAX = 8_000;
 
-  /** The nodes and the entries at one time. */
+  /** A snapshot of the node list and the HA entries. */
   private record View(List<String> ids, List<Stored> listed, List<Stored> orphans) {}
 
   private final PrivateLoop loop;
@@ -39,7 +44,7 @@ final class Failovers implements NodeListener {
   private final HaVerticles verticles;
   private final HaMap map;
   private final NodeListener vertx;
-  private Scheduler.Pending retry = Scheduler.Pending.NONE; // On the loop.
+  private Scheduler.Pending retry = Scheduler.Pending.NONE; // Used only on the private loop.
 
   Failovers(
       PrivateLoop loop,
@@ -68,7 +73,7 @@ final class Failovers implements NodeListener {
     update(NO_NODE, PAUSE_MILLIS_MIN);
   }
 
-  /** Any thread. */
+  /** Schedules a check of the quorum and of orphans. May be called on any thread. */
   void refresh() {
     nodes.inTurn(() -> update(NO_NODE, PAUSE_MILLIS_MIN));
   }
@@ -98,7 +103,10 @@ final class Failovers implements NodeListener {
     nodes.showing(ids, () -> map.withSnapshot(entries, event));
   }
 
-  /** Lets Vert.x deploy the orphans for which it chooses this node; true if there are none. */
+  /**
+   * Lets Vert.x deploy the orphans that it assigns to this node. Returns true if no orphans were
+   * left to fail over.
+   */
   private boolean failOver() {
     Lock lock =
         await(() -> locks.acquire("of the HA failover", store.keys().haLock(), LOCK_MILLIS));
@@ -128,7 +136,7 @@ final class Failovers implements NodeListener {
     return BlockingMap.await(loop.call(work));
   }
 
-  /** On the loop. */
+  /** Reads the current nodes and entries. Must be called on the private loop. */
   private Future<View> view() {
     if (verticles.isCutOff()) {
       return Future.succeededFuture(new View(List.of(), List.of(), List.of()));
@@ -136,7 +144,7 @@ final class Failovers implements NodeListener {
     return verticles.whileRunning(() -> store.all().compose(this::declareDead).map(this::view));
   }
 
-  /** Completes with the entries after that. */
+  /** Turns the entries of departed nodes into orphans, and completes with the updated entries. */
   private Future<Map<String, Stored>> declareDead(Map<String, Stored> all) {
     List<Future<Void>> declared =
         all.values().stream()

@@ -2,7 +2,10 @@ package io.balsa.clustering;
 
 import io.balsa.client.BalsaClient;
 
-/** Asks a managed member for its status until it has been ready once. */
+/**
+ * Tracks whether the cluster manager's Balsa member has become ready since its start. It polls the
+ * member's status, and stops at the first status that is ready. It is used with managed membership.
+ */
 final class FirstReadiness {
   private static final long SAMPLE_MILLIS = 200;
 
@@ -15,7 +18,7 @@ final class FirstReadiness {
     this.client = client;
   }
 
-  /** Any thread. Ends with the loop. */
+  /** Polls until the member is ready or the loop closes. May be called on any thread. */
   void poll() {
     loop.call(() -> loop.onLoop(client.admin().status()))
         .onComplete(
@@ -27,7 +30,7 @@ final class FirstReadiness {
             });
   }
 
-  /** Any thread. */
+  /** Returns whether the member has been ready at least once. May be called on any thread. */
   boolean isReached() {
     return isReached;
   }

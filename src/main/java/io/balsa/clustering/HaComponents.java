@@ -6,7 +6,13 @@ import io.vertx.core.spi.cluster.NodeListener;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Puts together the parts of a node whose Vert.x has HA enabled. */
+/**
+ * Creates and connects the objects with which the cluster manager supports Vert.x's high
+ * availability (HA), the feature that redeploys a failed node's verticles on another node.
+ *
+ * <p>{@link HaMap} records which node runs which verticles, {@link Failovers} coordinates
+ * takeovers, and {@link HaVerticles} stops the local verticles when this node is cut off.
+ */
 final class HaComponents implements HaVerticles.Host {
   private final PrivateLoop loop;
   private final Nodes nodes;
@@ -15,7 +21,7 @@ final class HaComponents implements HaVerticles.Host {
   private final Supplier<NodeInfo> info;
   private final HaVerticles verticles;
   private final HaMap map;
-  private volatile Failovers failovers; // Null until Vert.x listens.
+  private volatile Failovers failovers; // Null until Vert.x registers its node listener.
 
   HaComponents(
       PrivateLoop loop,
@@ -33,19 +39,22 @@ final class HaComponents implements HaVerticles.Host {
     this.map = new HaMap(loop, store, verticles);
   }
 
-  /** Any thread. */
+  /** Returns the map of HA entries for Vert.x. May be called on any thread. */
   Map<String, String> map() {
     return map;
   }
 
-  /** Takes the listener of Vert.x's HA. Any thread. */
+  /** Registers the node listener of Vert.x's HA. May be called on any thread. */
   void listener(NodeListener vertx, Locks locks) {
     failovers = new Failovers(loop, nodes, locks, store, verticles, map, vertx);
     nodes.listener(failovers);
-    failovers.refresh(); // An orphan may wait for the quorum that this node completes.
+    failovers.refresh(); // This node may complete the quorum that a pending failover needs.
   }
 
-  /** The node's own key has changed, perhaps only for a moment. On the loop. */
+  /**
+   * Rechecks the lease after this node's key has changed, however briefly. Must be called on the
+   * private loop.
+   */
   void ownKeyChanged() {
     verticles.check();
   }

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What Vert.x records for HA about one node: its group, and its verticles. Not changed. */
+/**
+ * Wraps the JSON document in which Vert.x's high availability (HA) records a node's HA group and
+ * deployed verticles. The document must not be modified.
+ */
 record HaEntry(JsonObject json) {
   private static final String VERTICLES = "verticles";
-  private static final String EVENT_BUS = "balsaEventBus"; // Vert.x ignores it.
+  private static final String EVENT_BUS = "balsaEventBus"; // Vert.x ignores this field.
 
-  /** One deployment. */
+  /** Describes one deployment of a verticle. */
   record Verticle(JsonObject json) {
     String id() {
       return json.getString("dep_id");
@@ -28,14 +31,14 @@ record HaEntry(JsonObject json) {
       return new DeploymentOptions(json.getJsonObject("options"));
     }
 
-    /** Whether the other may be this one, deployed again. */
+    /** Returns whether {@code other} may be a redeployment of this verticle. */
     boolean isLike(Verticle other) {
       return name().equals(other.name())
           && Objects.equals(options().getConfig(), other.options().getConfig());
     }
   }
 
-  /** Empty if the text is no such entry. */
+  /** Returns empty if the text is not a valid HA entry. */
   static Optional<HaEntry> parse(String text) {
     try {
       JsonObject json = new JsonObject(text);
@@ -63,7 +66,7 @@ record HaEntry(JsonObject json) {
     return verticles().stream().anyMatch(each -> verticle.id().equals(each.id()));
   }
 
-  /** Empty if the entry is of release 0.3.0. */
+  /** Returns the node's event bus address, or empty if release 0.3.0 wrote the entry. */
   Optional<NodeInfo> eventBus() {
     return json.getValue(EVENT_BUS) instanceof JsonObject address
         ? Nodes.parse(address.toBuffer())

@@ -8,12 +8,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Before a node joins, deletes the entries of each HA group that has no survivor. Its applications
- * start over and deploy their verticles, and a failover would deploy them a second time.
+ * Deletes the stale records of Vert.x high availability (HA) groups in which every node has died.
+ * It runs before a node joins. Restarted applications deploy their own verticles, so a failover
+ * from the old records would deploy them a second time.
  *
- * <p>A lease outlives its node, so a survivor is one whose port accepts a connection. A successor
- * on that port has already done this. A node that lives and is not reached writes its entry again.
- * Confined to the {@link PrivateLoop}.
+ * <p>A lease outlives its node, so a node counts as alive only if its event bus port accepts a
+ * connection. If a newer node has taken over that port, it has already done this cleanup. A node
+ * that is alive but unreachable writes its record again.
+ *
+ * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
  */
 record HaLeftovers(HaStore store, BusProbe probe) {
   Future<?> clear() {
@@ -23,13 +26,16 @@ record HaLeftovers(HaStore store, BusProbe probe) {
         .compose(groups -> Future.all(groups.values().stream().map(this::clear).toList()));
   }
 
-  /** Fails if an address cannot be read: that says nothing about its node. */
+  /**
+   * Deletes the group's entries unless one of its nodes is alive. Fails if an address cannot be
+   * read, because a failed read does not show that the node is dead.
+   */
   private Future<?> clear(List<Stored> group) {
     List<Future<Optional<NodeInfo>>> buses = group.stream().map(this::eventBus).toList();
     return Future.all(buses)
         .compose(
             read ->
-                // The first survivor settles it; the probe of a host that is gone takes its
+                // Stop at the first live node, because probing a vanished host takes the full
                 // timeout.
                 Future.any(buses.stream().map(bus -> requireAlive(bus.result())).toList())
                     .recover(noSurvivor -> Future.all(group.stream().map(store::delete).toList())));

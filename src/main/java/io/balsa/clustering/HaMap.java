@@ -12,8 +12,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The HA entries as Vert.x sees them. In its node listener, that is a snapshot which {@link
- * Failovers} has chosen. Blocks. Any thread.
+ * Implements the map in which Vert.x's high availability (HA) records the verticles of each node,
+ * keyed by node ID.
+ *
+ * <p>Reads normally go to the store. While Vert.x handles a node's join or departure, it reads a
+ * snapshot instead, which lets {@link Failovers} control which dead nodes it sees. Methods block,
+ * and this class is thread-safe.
  */
 final class HaMap extends AbstractMap<String, String> {
   private static final ThreadLocal<Map<String, String>> SNAPSHOT = new ThreadLocal<>();
@@ -68,7 +72,10 @@ final class HaMap extends AbstractMap<String, String> {
     return Collections.unmodifiableMap(copy).entrySet();
   }
 
-  /** A node that is cut off counts nobody for its quorum. */
+  /**
+   * Reads from the store, or returns the fallback while this node is cut off, so that Vert.x counts
+   * no nodes towards its quorum.
+   */
   private <T> T read(Supplier<Future<T>> work, T whileCutOff) {
     return BlockingMap.await(
         loop.call(
@@ -78,7 +85,7 @@ final class HaMap extends AbstractMap<String, String> {
                     : verticles.whileRunning(work)));
   }
 
-  /** Takes this node's entry, the only one that Vert.x writes. Does not return the previous one. */
+  /** Stores this node's entry, which is the only entry that Vert.x writes. Always returns null. */
   @Override
   public String put(String name, String text) {
     HaEntry entry =
@@ -92,7 +99,10 @@ final class HaMap extends AbstractMap<String, String> {
     return null;
   }
 
-  /** Vert.x closes, or has deployed the verticles of an orphan. Does not return the entry. */
+  /**
+   * Removes this node's entry when Vert.x closes, or an orphan once Vert.x has deployed its
+   * verticles. Always returns null.
+   */
   @Override
   public String remove(Object name) {
     BlockingMap.await(

@@ -18,23 +18,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The keys of Vert.x's HA. Each node has an entry under its ID. Once a node's key is gone, any
- * other node may <em>declare it dead</em>: one transaction renames the entry, which is an
- * <em>orphan</em> from then on, and leaves a <em>notice</em> for the node, should it come back. So
- * its verticles belong either to it or to a failover, never to both. Confined to the {@link
- * PrivateLoop}.
+ * Stores the state of Vert.x's high availability (HA) in Balsa keys. Each node has an entry that
+ * lists its verticles.
  *
- * @param client applies each write once
+ * <p>Once a node has dropped out of the node list, any other node may <em>declare it dead</em>. A
+ * single transaction renames the entry, which makes it an <em>orphan</em> that awaits failover, and
+ * writes a <em>notice</em> that the node will find if it returns. The verticles therefore belong
+ * either to the original node or to a failover, never to both.
+ *
+ * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
+ *
+ * @param client a client that applies each write only once
  */
 record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, String self) {
   /** The name of Vert.x's sync map. */
   static final String MAP = "__vertx.haInfo";
 
-  private static final String TAG = "string:"; // Of ValueCodec, which nodes of 0.3.0 use here.
+  // The type tag of ValueCodec, with which 0.3.0 nodes encode this map.
+  private static final String TAG = "string:";
   private static final String ORPHAN = "@";
   private static final long NOTICE_MILLIS = TimeUnit.DAYS.toMillis(30);
 
-  /** An entry, under the name of a node or of an orphan. */
+  /** An entry as read from the store. Its name is a node ID or the name of an orphan. */
   record Stored(String name, HaEntry entry, long modRevision) {
     boolean isOrphan() {
       return name.contains(ORPHAN);
@@ -42,10 +47,10 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
   }
 
   /**
-   * What became of this node's entry while it was away.
+   * This node's keys, which show whether it was declared dead while it was cut off.
    *
-   * @param lease of its node's key; null if that is missing
-   * @param notice the entry that was orphaned
+   * @param lease the lease of this node's key in the node list, or null if that key is missing
+   * @param notice a copy of the orphaned entry, if the node was declared dead
    */
   record OwnKeys(String lease, Optional<Stored> entry, Optional<Stored> notice) {}
 
@@ -69,7 +74,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
     return client.get(key(name)).map(item -> stored(name, item));
   }
 
-  /** By name, at one revision. */
+  /** Reads all entries at a single revision, keyed by name. */
   Future<Map<String, Stored>> all() {
     return client
         .scan(key(""))
@@ -86,9 +91,10 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
   }
 
   /**
-   * Writes this node's entry; false if it was declared dead, or the orphan is gone.
+   * Writes this node's entry. Completes with false if this node was declared dead, or if the orphan
+   * no longer exists.
    *
-   * @param inherited the name of an orphan whose verticles the entry now has; null for none
+   * @param inherited the name of an orphan whose verticles the entry now includes, or null
    */
   Future<Boolean> write(HaEntry entry, String inherited) {
     Txn txn =
@@ -105,7 +111,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
     return client.delete(key(self)).mapEmpty();
   }
 
-  /** Does nothing if the entry has changed. */
+  /** Deletes the entry, unless it has changed since it was read. */
   Future<Void> delete(Stored stored) {
     return client.txn(ifUnchanged(stored).then(Operation.delete(key(stored.name())))).mapEmpty();
   }
@@ -114,7 +120,10 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
     return new Txn().when(Condition.modRevisionIs(key(stored.name()), stored.modRevision()));
   }
 
-  /** Does nothing if the node is back, or another one was faster. */
+  /**
+   * Turns a node's entry into an orphan, unless the node has returned or another node has already
+   * done so.
+   */
   Future<Void> declareDead(Stored node) {
     Buffer value = value(node.entry());
     return expiry
@@ -153,7 +162,8 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
   }
 
   /**
-   * Writes the entry of a node that is back; false if it was declared dead since {@link #ownKeys}.
+   * Writes this node's entry after it has reconnected. Completes with false if the node was
+   * declared dead since the call of {@link #ownKeys}.
    */
   Future<Boolean> reinstate(HaEntry entry, OwnKeys ownKeys) {
     String notice = keys.haNotice(self);

@@ -20,23 +20,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's HA verticles. They are undeployed before its lease can expire. When the node is back,
- * those that no other node has taken are deployed again. Vert.x's own handling of a lost quorum
- * would deploy all of them again. Confined to the {@link PrivateLoop}.
+ * Undeploys this node's high availability (HA) verticles when the node is cut off from the cluster,
+ * before its lease can expire and other nodes take them over.
+ *
+ * <p>When the node reconnects, this class redeploys only the verticles that were not failed over.
+ * Vert.x's own handling of a lost quorum would redeploy all of them, and so create duplicates.
+ *
+ * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
  */
 final class HaVerticles {
   private static final Logger LOG = LoggerFactory.getLogger(HaVerticles.class);
   private static final long CHECK_MILLIS = 100;
   private static final long STOP_SECONDS_MAX = 60;
 
-  /** What it needs of its node. */
+  /** Gives access to the node on which the verticles run. */
   interface Host {
-    /** The ID of the lease that keeps the node listed for some time yet; else null. */
+    /**
+     * Returns the ID of the node's lease, or null if the node is unlisted or the lease may soon
+     * expire.
+     */
     String safeLease();
 
     NodeInfo eventBus();
 
-    /** The node has stopped its verticles, or is back. */
+    /** Called when the node has stopped its verticles, or has rejoined. */
     void quorumChanged();
   }
 
@@ -53,11 +60,14 @@ final class HaVerticles {
   private final Host host;
   private final List<Verticle> stopped = new ArrayList<>();
   private final List<Verticle> restarting = new ArrayList<>();
-  private final Set<Verticle> inherited = new HashSet<>(); // Still an orphan's, in the store.
+  // Verticles that a failover has deployed here, but that the store still lists under an orphan.
+  private final Set<Verticle> inherited = new HashSet<>();
   private final Set<Promise<?>> calls = new HashSet<>();
-  private List<Verticle> offered = List.of(); // By the orphans of the present failover.
-  private HaEntry reported; // By Vert.x; null until its HA has started.
-  private Future<Boolean> writing = Future.succeededFuture(); // One at a time, to keep their order.
+  // The verticles of the orphans in the current failover.
+  private List<Verticle> offered = List.of();
+  private HaEntry reported; // The latest entry from Vert.x; null until its HA has started.
+  // The latest write. Writes are chained to keep their order.
+  private Future<Boolean> writing = Future.succeededFuture();
   private State state = State.RUNNING;
   private String lease;
 
@@ -77,7 +87,10 @@ final class HaVerticles {
     return reported.group();
   }
 
-  /** Runs work on the store. It fails as soon as the node is cut off, and so blocks nobody. */
+  /**
+   * Runs a store operation. The result fails as soon as the node is cut off, so that no caller
+   * stays blocked.
+   */
   <T> Future<T> whileRunning(Supplier<Future<T>> work) {
     check();
     if (state != State.RUNNING) {
@@ -95,7 +108,9 @@ final class HaVerticles {
 
   // ---- The entry
 
-  /** Takes the entry from Vert.x. While the node is cut off, it is stored later. */
+  /**
+   * Stores the entry that Vert.x has reported. While the node is cut off, the write is deferred.
+   */
   Future<Void> report(HaEntry entry) {
     if (reported == null) {
       lease = host.safeLease();
@@ -145,7 +160,10 @@ final class HaVerticles {
             });
   }
 
-  /** After a lost quorum, Vert.x lists a verticle under its old ID as well as its new one. */
+  /**
+   * Returns the verticles that are really deployed. After a lost quorum, Vert.x lists a verticle
+   * under both its old and its new ID.
+   */
   private List<Verticle> running() {
     Set<String> ids = application.owner().deploymentIDs();
     return reported.verticles().stream()
@@ -164,17 +182,20 @@ final class HaVerticles {
 
   // ---- Failovers to this node
 
-  /** Vert.x may deploy these from now on, until {@link #endFailover}. */
+  /** Records the verticles that Vert.x may take over from orphans until {@link #endFailover}. */
   void beginFailover(List<Verticle> ofOrphans) {
     offered = ofOrphans;
   }
 
-  /** Vert.x has deployed the verticles of this orphan. */
+  /** Moves an orphan's verticles into this node's entry, after Vert.x has deployed them. */
   Future<Void> inherit(String orphan) {
     return write(orphan);
   }
 
-  /** The next failover would deploy again what this one could not record. */
+  /**
+   * Ends a failover. If a takeover could not be stored, this node stops its verticles, because the
+   * next failover would deploy the inherited verticles again.
+   */
   void endFailover() {
     offered = List.of();
     if (!inherited.isEmpty()) {
@@ -194,7 +215,10 @@ final class HaVerticles {
     }
   }
 
-  /** Stops the verticles if other nodes can soon take them, or could have. */
+  /**
+   * Stops the verticles if the lease may soon expire or was replaced, because other nodes can then
+   * take them over.
+   */
   void check() {
     if (reported != null && (lease == null || !lease.equals(host.safeLease()))) {
       stop();
@@ -240,7 +264,7 @@ final class HaVerticles {
         .transform(earlier -> store.ownKeys())
         .compose(
             ownKeys -> {
-              lease = ownKeys.lease(); // Nobody can declare the node dead while that lives.
+              lease = ownKeys.lease(); // The node cannot be declared dead while this lease lives.
               if (lease == null || !lease.equals(host.safeLease())) {
                 return Future.succeededFuture(false);
               }

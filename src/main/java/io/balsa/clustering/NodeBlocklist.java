@@ -9,9 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes messages around a node whose port refuses connections, while its lease runs out. That
- * costs nothing if it is wrong, because no message could reach the node. Locks and HA need
- * certainty, and wait for the lease. Confined to the {@link PrivateLoop}.
+ * Stops routing event bus messages to a Vert.x node whose port refuses connections. A crashed node
+ * would otherwise remain a destination until its lease expires.
+ *
+ * <p>Blocking a live node by mistake is harmless, because no message could reach it anyway. Locks
+ * and failover must be certain that the node is dead, so they still wait for the lease.
+ *
+ * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
  */
 final class NodeBlocklist {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBlocklist.class);
@@ -31,7 +35,7 @@ final class NodeBlocklist {
     this.routes = routes;
   }
 
-  /** Vert.x connects to a node, perhaps because its last connection broke. */
+  /** Probes a node to which Vert.x is connecting, since the previous connection may have broken. */
   void connecting(String node) {
     if (probed.add(node)) {
       check(node);

@@ -17,8 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the leases of nodes that this one has replaced. No method fails: a lease that is not revoked
- * expires. Confined to the {@link PrivateLoop}.
+ * Revokes the leases of dead Vert.x nodes that this node has replaced, for example after a crash
+ * and restart. Their locks and event bus consumers then disappear before the leases would expire.
+ *
+ * <p>Failures are only logged, because a lease that is not revoked expires anyway. Use this class
+ * only on the cluster manager's event loop, {@link PrivateLoop}.
  */
 record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys, String self) {
   private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);
@@ -26,15 +29,21 @@ record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys
   private static final int READS_PER_TTL = 20;
   private static final int READS_MAX = 2 * READS_PER_TTL; // A dead node's lease is gone by then.
 
-  /** No two processes run one member, so another node that names this member is dead. */
+  /**
+   * Revokes the leases of other nodes that name the same Balsa member. They must be dead, because a
+   * member runs in only one process.
+   */
   Future<Void> retireByMember(String member) {
     return forEach(value -> Nodes.hasMember(value, member), this::revoke);
   }
 
   /**
-   * A node with the same address may be alive, on another host that has the same private address.
-   * Its consumers go now, or this node would get their messages; a living node writes them again.
-   * Its lease, and so its locks, go only after it has missed a renewal, which is not awaited.
+   * Retires other nodes that have this node's event bus address. Such a node may still be alive, on
+   * another host with the same private address.
+   *
+   * <p>Its consumers are deleted at once, because this node would otherwise receive their messages.
+   * A live node registers them again. Its lease, and with it its locks, is revoked in the
+   * background, and only after it has missed a renewal.
    */
   Future<Void> retireByAddress(NodeInfo own) {
     return forEach(
@@ -48,13 +57,17 @@ record Predecessors(Scheduler scheduler, InternalClient client, ClusterKeys keys
         });
   }
 
-  /** A lease must be overdue twice: right after an outage, that of a living node is overdue too. */
+  /**
+   * Revokes a lease whose renewal is overdue in two consecutive reads. One read is not enough,
+   * because right after an outage a live node's renewal is overdue too.
+   */
   private Future<Void> revokeIfSilent(KeyValue node, int readsLeft, boolean wasOverdue) {
     return client
         .leaseInfo(node.leaseId())
         .compose(
             lease -> {
-              // It is renewed after a third of its TTL. The remaining seconds are rounded down.
+              // A lease is renewed after a third of its TTL. The remaining seconds are rounded
+              // down.
               boolean isOverdue = 2 * (lease.remainingSeconds() + 1) <= lease.ttlSeconds();
               if (isOverdue && wasOverdue) {
                 return revoke(node);

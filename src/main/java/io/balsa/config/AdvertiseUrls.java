@@ -6,15 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the URLs that a member with fixed ports advertises. Configurations for etcd often have a
- * wildcard there. It is never advertised, because whoever dials it reaches their own host.
+ * Determines the client and peer URLs that a member with fixed ports advertises.
+ *
+ * <p>Configurations written for etcd often advertise a wildcard address such as {@code 0.0.0.0}.
+ * This class replaces or rejects a wildcard, because a caller that connects to it would reach its
+ * own host.
  */
 final class AdvertiseUrls {
   static final String LOOPBACK = "127.0.0.1";
 
   private AdvertiseUrls() {}
 
-  /** In place of a wildcard stands the host that it listens on, or else that of its peer URL. */
+  /**
+   * Returns the client URLs. An advertised wildcard is replaced by the listen host, or by the peer
+   * URL's host if the member also listens on a wildcard.
+   */
   static List<String> ofClients(Settings settings, List<String> peerUrls)
       throws BadSettingException {
     Optional<Setting> given = settings.find(Flag.ADVERTISE_CLIENT_URLS);
@@ -29,7 +35,10 @@ final class AdvertiseUrls {
     return withHost(given.get().endpoints(), host);
   }
 
-  /** By default the main listen URL. Only a sole founder may give a wildcard, for loopback. */
+  /**
+   * Returns the peer URLs, which default to the main listen URL. A wildcard is allowed only if the
+   * member bootstraps a cluster alone, and is then replaced by loopback.
+   */
   static List<String> ofPeers(Settings settings) throws BadSettingException {
     Optional<Setting> given = settings.find(Flag.INITIAL_ADVERTISE_PEER_URLS);
     if (given.isEmpty()) {

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The schedule of backups.
+ * Specifies where scheduled backups are written, how often, and how many are kept.
  *
- * @param location a directory or an S3 URL. It need not exist or work: a file server that hangs
- *     must not hold up the start
- * @param kept how many backups of one cluster stay in the directory
+ * @param location a directory or an S3 URL. It need not exist or be reachable, because a hung file
+ *     server must not delay the member's start
+ * @param kept how many backups of one cluster are kept
  */
 public record BackupConfig(String location, long intervalMillis, int kept) {
   static final Duration INTERVAL_MAX = Duration.ofDays(30);
@@ -45,7 +45,10 @@ public record BackupConfig(String location, long intervalMillis, int kept) {
     return Path.of(location);
   }
 
-  /** A member renames and deletes the folder {@code member}, and its variants. */
+  /**
+   * Rejects a backup directory inside the data directory's {@code member} or {@code member.*}
+   * folders, because the member renames and deletes those folders.
+   */
   private static void refuseAmongData(Setting directory, Setting dataDir)
       throws BadSettingException {
     Path data = dataDir.path().toAbsolutePath().normalize();

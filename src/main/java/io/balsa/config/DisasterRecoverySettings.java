@@ -8,7 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads {@link Flag#RESTORE_FROM} and {@link Flag#RECOVER}. */
+/**
+ * Parses the two disaster recovery settings. {@link Flag#RESTORE_FROM} requests a restore from a
+ * backup, and {@link Flag#RECOVER} requests a recovery from a surviving member after the quorum is
+ * lost.
+ */
 final class DisasterRecoverySettings {
   // A path may contain an @ too. Templates add a time of day to a date.
   private static final Pattern DATED =
@@ -20,12 +24,12 @@ final class DisasterRecoverySettings {
   private DisasterRecoverySettings() {}
 
   /**
-   * The two parts of {@link Flag#RESTORE_FROM}.
+   * The two parts of a {@link Flag#RESTORE_FROM} value: a path, and an optional expiry date.
    *
-   * @param date present if it has its own
+   * @param date empty if the value has no date
    */
   private record Parts(Setting path, Optional<String> date) {
-    /** What precedes the date in an example. */
+    /** Returns the text before the date in an error message's example. */
     String examplePrefix() {
       return examplePrefixOf(path.value());
     }
@@ -39,7 +43,7 @@ final class DisasterRecoverySettings {
     Matcher former = DATED.matcher(given.former());
     boolean wasDated = former.matches() && former.group(3) == null;
     Matcher dated = DATED.matcher(given.value());
-    // A bad date is refused only where release 0.5.0 has refused it.
+    // For compatibility, an invalid date is rejected only if release 0.5.0 rejected it too.
     boolean isDated = dated.matches() && (wasDated || FoundSetting.isValid(dated.group(2)));
     String path = isDated ? Spelling.withoutQuotes(dated.group(1)) : given.value();
     String formerPath = wasDated ? former.group(1) : given.former();
@@ -59,7 +63,9 @@ final class DisasterRecoverySettings {
   }
 
   /**
-   * @param foundsUntilMillis applies if it has no date of its own
+   * Returns the restore request, if the settings contain one.
+   *
+   * @param foundsUntilMillis the expiry time to use if the request has no date of its own
    */
   static Optional<RestoreRequest> restore(Settings settings, long foundsUntilMillis, Instant now)
       throws BadSettingException {
@@ -76,7 +82,7 @@ final class DisasterRecoverySettings {
         new RestoreRequest(parts.path().backupLocation(), untilMillis, parts.date().isPresent()));
   }
 
-  /** A date that is too far ahead, or something else in place of a date. */
+  /** Returns a message if the date is too far ahead, or is not a valid date. */
   static Optional<String> dateMistake(Setting restoreFrom, Instant now) throws BadSettingException {
     Parts parts = parts(restoreFrom);
     Optional<String> rule =
@@ -97,7 +103,7 @@ final class DisasterRecoverySettings {
     if (given.isEmpty()) {
       return Optional.empty();
     }
-    // It is copied from the middle of a sentence.
+    // Operators copy the value from a warning, perhaps with the name before it or a comma after it.
     String text = given.get().value().strip().replaceAll("^recover=|,$", "");
     return Optional.of(
         RecoveryRequest.parse(text)

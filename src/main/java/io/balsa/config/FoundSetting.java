@@ -14,7 +14,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads {@link Flag#FOUND}, the permission to found a cluster. */
+/**
+ * Parses the {@code found} setting ({@link Flag#FOUND}), which permits an instance to bootstrap a
+ * new cluster. Its value is {@code always}, or the last date on which bootstrapping is allowed. A
+ * date keeps a forgotten setting from creating a second cluster later.
+ */
 final class FoundSetting {
   private static final String EXAMPLE_PREFIX = Flag.FOUND.key() + "=";
   // YAML parsers and templates add a time of day to a date.
@@ -26,20 +30,20 @@ final class FoundSetting {
 
   private FoundSetting() {}
 
-  /** The end of the permission, as in {@link ManagedSettings#bootstrapUntilMillis}. */
+  /** Returns when the permission expires, as in {@link ManagedSettings#bootstrapUntilMillis}. */
   static long untilMillis(Setting found, Instant now) throws BadSettingException {
     return untilMillis(found, found.value().strip(), EXAMPLE_PREFIX, now);
   }
 
-  /** See {@link SettingsReview#mistakes}. */
+  /** Returns a message for {@link SettingsReview#mistakes} if the date is too far ahead. */
   static Optional<String> mistake(Setting found, Instant now) {
     return tooFarAhead(found.value().strip(), EXAMPLE_PREFIX, now).map(found::remark);
   }
 
   /**
-   * The same for a date within a setting.
+   * Returns the expiry time for a date that may be only a part of the setting's value.
    *
-   * @param prefix what precedes the date in an example
+   * @param prefix the text before the date in the error message's example
    */
   static long untilMillis(Setting found, String text, String prefix, Instant now)
       throws BadSettingException {
@@ -51,7 +55,7 @@ final class FoundSetting {
     return Math.max(ManagedSettings.BOOTSTRAP_NEVER, endMillis);
   }
 
-  /** Whether it is {@code always} or a date. */
+  /** Returns whether the text is {@code always} or a date. */
   static boolean isValid(String text) {
     return text.equalsIgnoreCase("always") || day(text).isPresent();
   }
@@ -60,7 +64,7 @@ final class FoundSetting {
     return "must be always, or a date as year-month-day, such as " + example(prefix, now);
   }
 
-  /** The mistake of a date that is too far ahead. It may be the clock that is wrong. */
+  /** Returns a message if the date is too far ahead. The cause may also be a wrong clock. */
   static Optional<String> tooFarAhead(String text, String prefix, Instant now) {
     LocalDate today = RestoreRequest.dayOf(now.toEpochMilli());
     return day(text)
@@ -97,7 +101,7 @@ final class FoundSetting {
     if (text.matches("[0-9]{8}")) {
       return LocalDate.parse(text, DateTimeFormatter.BASIC_ISO_DATE);
     }
-    // SnakeYAML makes a date a java.util.Date at midnight UTC, which prints itself in local time.
+    // SnakeYAML parses a date as a java.util.Date at midnight UTC, whose toString uses local time.
     return LocalDate.ofInstant(ZonedDateTime.parse(text, OF_JAVA_DATE).toInstant(), ZoneOffset.UTC);
   }
 }

@@ -6,16 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the settings that say where a member listens. A member that nobody has to find may take any
- * free port, and if it is embedded, none at all. No embedded member needs a client port.
+ * Parses and validates the URLs on which a member listens for clients and peers.
+ *
+ * <p>A port must be fixed if other settings tell clients or peers where to find the member.
+ * Otherwise the member may take any free port or, if it is embedded in an application, open no
+ * port. An embedded member can always do without a client port.
  */
 final class ListenUrls {
-  /** In place of the client URLs, or of the peer URL. */
+  /** The value that disables the client port or the peer port. */
   static final String NONE = "none";
 
   private ListenUrls() {}
 
-  /** Empty for {@link #NONE}. Of several peer URLs, the main one comes first. */
+  /** Returns the URLs, or an empty list for {@link #NONE}. The main peer URL comes first. */
   static List<Endpoint> of(Settings settings, Flag listening) throws BadSettingException {
     Setting setting = settings.get(listening);
     boolean isNone = settings.isEmbedded() && setting.value().strip().equalsIgnoreCase(NONE);
@@ -37,7 +40,7 @@ final class ListenUrls {
     List<Flag> needFixed = List.of(advertising, Flag.INITIAL_CLUSTER, Flag.FOUNDERS);
     boolean isManaged = ManagedConfig.isChosen(settings);
     if (listening == Flag.LISTEN_CLIENT_URLS && (isNone || isManaged)) {
-      needFixed = List.of(advertising); // Its peers need only its peer URL.
+      needFixed = List.of(advertising); // Peers need only the member's peer URL.
     } else if (isManaged) {
       Flag source = MemberConfig.byHazelcast(settings) ? Flag.DISCOVERY : Flag.SEEDS;
       needFixed = List.of(advertising, source, Flag.INITIAL_CLUSTER);
@@ -53,8 +56,8 @@ final class ListenUrls {
   }
 
   /**
-   * Sorts peer URLs. The first decides whether the port counts as exposed, and peers are told its
-   * address, so loopback comes last.
+   * Sorts peer URLs so that the main URL comes first. The main URL is advertised to peers and
+   * decides whether the port counts as exposed, so loopback URLs come last.
    */
   static List<Endpoint> mainFirst(List<Endpoint> urls, List<Endpoint> advertised) {
     return urls.stream()
@@ -64,7 +67,9 @@ final class ListenUrls {
         .toList();
   }
 
-  /** Whether the member listens there, on ports that are known before it starts. */
+  /**
+   * Returns whether there is at least one URL, and all ports are known before the member starts.
+   */
   static boolean areFixed(List<Endpoint> urls) {
     return !urls.isEmpty() && urls.stream().noneMatch(url -> url.port() == Endpoint.ANY_PORT);
   }

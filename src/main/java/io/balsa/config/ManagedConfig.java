@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The configuration of {@code membership=managed}.
+ * Parses and holds the settings of {@code membership=managed}, the mode in which instances discover
+ * each other and the cluster adds and removes members automatically.
  *
- * @param seeds peer URLs, whose host names may each stand for many instances; empty with Hazelcast,
- *     and for an instance that is alone
+ * @param seeds the peer URLs at which to look for other instances. One host name may resolve to
+ *     many instances. The list is empty with Hazelcast discovery, and for a standalone instance
  */
 public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
-  // Without NODE: scripts around a manual member may have a variable of that name for other ends.
+  // The settings that require managed mode. NODE is left out, because the scripts of a manual
+  // member may use a variable of that name for another purpose.
   private static final List<Flag> OWN_FLAGS =
       List.of(
           Flag.SEEDS,
@@ -44,9 +46,10 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
   }
 
   /**
-   * Whether the settings ask for this mode.
+   * Returns whether the settings select managed mode.
    *
-   * @throws BadSettingException if they do not, but have a setting that needs it
+   * @throws BadSettingException if they select manual mode but include a setting that requires
+   *     managed mode
    */
   static boolean isChosen(Settings settings) throws BadSettingException {
     if (settings.get(Flag.MEMBERSHIP).oneOf(Membership.class) == Membership.MANAGED) {
@@ -61,11 +64,11 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
   }
 
   /**
-   * Reads the settings of this mode.
+   * Reads the settings of managed mode.
    *
-   * @param settings with the {@link ManagedDefaults}
-   * @param peerUrls the advertised ones; empty without a peer URL
-   * @param mistakes of the {@link SettingsReview}
+   * @param settings the settings after {@link ManagedDefaults} were added
+   * @param peerUrls the advertised peer URLs; empty if the member has none
+   * @param mistakes the mistakes that {@link SettingsReview} has found
    */
   static ManagedConfig of(
       Settings settings,
@@ -127,7 +130,10 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
     return seeds;
   }
 
-  /** Each of several instances without seeds would found a cluster of its own. */
+  /**
+   * Requires loopback peer URLs for an instance without seeds. If several such instances were
+   * deployed, each would bootstrap its own cluster.
+   */
   static void checkLoopback(Settings settings) throws BadSettingException {
     checkLoopback(
         settings.get(Flag.LISTEN_PEER_URLS), ListenUrls.of(settings, Flag.LISTEN_PEER_URLS));
@@ -183,10 +189,11 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
   }
 
   /**
-   * The founders that the same settings name without this mode, which a converted cluster had. It
-   * has no members if they name none, or not this member.
+   * Returns the initial cluster that these settings would define in manual mode. A cluster that was
+   * converted to managed mode was bootstrapped with those members. The result has no members if the
+   * settings list none, or omit this member.
    *
-   * @param given without the {@link ManagedDefaults}
+   * @param given the settings before {@link ManagedDefaults} were added
    */
   static InitialCluster formerFounders(Settings given) throws BadSettingException {
     InitialCluster none =

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Fills in the name and the addresses of a managed member, so that all instances can have the same
- * settings.
+ * Derives a member's default name, listen URL and advertised URLs from its host. It applies to
+ * {@code membership=managed}, so that all instances of an application can share one configuration.
  */
 final class ManagedDefaults {
   private static final String ALL_INTERFACES = "0.0.0.0";
@@ -22,7 +22,7 @@ final class ManagedDefaults {
     this.host = host;
   }
 
-  /** A copy of {@code given} with the defaults of this host. Blocks for name lookups. */
+  /** Returns a copy of {@code given} with this host's defaults. Blocks for DNS lookups. */
   static Settings withDefaults(Settings given, ThisHost host) throws BadSettingException {
     ManagedDefaults defaults = new ManagedDefaults(given.copy(), host);
     defaults.add();
@@ -41,13 +41,13 @@ final class ManagedDefaults {
     List<Endpoint> seeds =
         SeedsSetting.read(settings, new Endpoint(tls, standard.host(), standard.port()));
     List<String> peers = MemberConfig.byHazelcast(settings) ? hazelcastHosts() : hosts(seeds);
-    // Multicast, a Hazelcast file and the application's Hazelcast name no hosts.
+    // No hosts are known with multicast, a Hazelcast file or the application's own Hazelcast.
     boolean areRemote =
         peers.isEmpty()
             ? MemberConfig.byHazelcast(settings)
             : !peers.stream().allMatch(ThisHost::isLoopback);
     if (areRemote && settings.given(Flag.LISTEN_PEER_URLS).isEmpty()) {
-      // Identical instances listen where they look for each other.
+      // Identically configured instances must listen on the port that the seeds name.
       boolean isOnePort = seeds.stream().map(Endpoint::port).distinct().count() == 1;
       int port =
           isOnePort && settings.given(Flag.INITIAL_ADVERTISE_PEER_URLS).isEmpty()
@@ -111,8 +111,9 @@ final class ManagedDefaults {
   }
 
   /**
-   * The peer in a list that stands for this address alone, since certificates are for names. A
-   * single name does not count: it stands for all instances, even while there is only one.
+   * Returns the peer name that resolves to only this address, or else the address itself. A name is
+   * preferred because certificates are issued for names. A list with a single name is ignored: that
+   * name stands for all instances, even while only one exists.
    */
   private String nameOf(String address, List<String> peers) {
     return peers.stream()

@@ -8,10 +8,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a {@code file:} URL as a path, and recognises texts that only look like a path. */
+/**
+ * Checks path settings for values that were probably not meant as local paths, such as remote URLs
+ * or unexpanded placeholders. It also converts {@code file:} URLs to paths.
+ */
 final class PathSpelling {
   private static final boolean IS_WINDOWS = File.separatorChar == '\\';
-  // With a host, as in file://nas/backups, it is no local path.
+  // Does not match a URL with a remote host, such as file://nas/backups.
   private static final Pattern FILE_URL =
       Pattern.compile("(?is)file:(?://(?:localhost)?(?=/)|(?!//))(.+)");
   private static final Pattern REMOTE = Pattern.compile("(?is)([^/\\\\]{2,}:/|classpath:).*");
@@ -22,7 +25,7 @@ final class PathSpelling {
 
   private PathSpelling() {}
 
-  /** The path of a {@code file:} URL; any other text as it is. */
+  /** Returns the path of a {@code file:} URL, and any other text unchanged. */
   static String local(String text) {
     Matcher url = FILE_URL.matcher(text);
     if (!url.matches()) {
@@ -41,7 +44,7 @@ final class PathSpelling {
     }
   }
 
-  /** Why nobody can have meant this text as a path, with the cure. */
+  /** Returns the problem and its remedy if the text is clearly not meant as a local path. */
   static Optional<String> mistake(String text) {
     String path = local(text);
     if (REMOTE.matcher(path).matches()) {
@@ -52,7 +55,7 @@ final class PathSpelling {
     return localMistake(path);
   }
 
-  /** As {@link #mistake}, for a setting that may also name a bucket. */
+  /** Works like {@link #mistake}, but also accepts the URL of a bucket. */
   static Optional<String> backupMistake(String text) {
     if (BucketUrl.parse(text).isPresent()) {
       return localMistake(text);
@@ -81,7 +84,7 @@ final class PathSpelling {
         : Optional.empty();
   }
 
-  /** Why a text that is taken for a path may not have been meant as one. */
+  /** Returns a warning if the text is a valid path but may be unintended, such as {@code none}. */
   static Optional<String> doubt(String text) {
     if (SWITCH.matcher(text).matches()) {
       return Optional.of(

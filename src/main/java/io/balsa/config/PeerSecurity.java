@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What protects the peer port, beside certificates.
+ * Holds the shared secrets with which members authenticate each other, and records whether the
+ * settings leave the peer port unprotected. Certificates are held separately, in {@link PeerTls}.
  *
- * @param secrets the first is presented, and all are accepted; empty without a cluster secret
- * @param formerSecrets what release 0.5.0 reads from the same text; empty if that is the same, or
- *     if it refuses the text
- * @param allowsPlainText whether the team has accepted unauthenticated peers
- * @param exposure why the settings leave the port open, and the cure; empty if they do not, or if
- *     that is accepted
+ * @param secrets the cluster secrets, if any. A member presents the first and accepts all of them
+ * @param formerSecrets the secrets as release 0.5.0 parses the same text; empty if it gets the same
+ *     result or rejects the text
+ * @param allowsPlainText whether the operator has allowed unauthenticated peers
+ * @param exposure a warning that says why the port is unprotected and how to protect it; empty if
+ *     the port is protected or the operator has accepted the risk
  */
 public record PeerSecurity(
     List<String> secrets,

@@ -5,11 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the cluster secrets from their setting or their file. No message quotes one. */
+/**
+ * Reads and validates the cluster secrets, with which members authenticate each other. They come
+ * from {@code cluster-secret} or {@code cluster-secret-file}. Error messages never quote a secret.
+ */
 final class SecretSetting {
   static final String COMMAND = "openssl rand -base64 32";
 
-  // Whoever connects can guess offline.
+  // A secret must be long, because anyone who can connect can then test guesses offline.
   private static final int CHARACTERS_MIN = 32;
   private static final int SECRETS_MAX = 8;
   private static final int FILE_BYTES_MAX = 64 << 10;
@@ -19,11 +22,12 @@ final class SecretSetting {
   private SecretSetting() {}
 
   /**
-   * What the setting says.
+   * The parsed secrets, and the problems that were found in them.
    *
-   * @param current in the order given
+   * @param current the secrets, in the order given
    * @param former see {@link PeerSecurity#formerSecrets}
-   * @param mistakes as in {@link SettingsReview}, like {@code doubts}
+   * @param mistakes see {@link SettingsReview#mistakes}
+   * @param doubts see {@link SettingsReview#doubts}
    */
   record Secrets(
       List<String> current, List<String> former, List<String> mistakes, List<String> doubts) {
@@ -33,7 +37,7 @@ final class SecretSetting {
     }
   }
 
-  /** The one setting that has the secrets. */
+  /** Returns whichever of the two secret settings is given, and throws if both are. */
   static Optional<Setting> source(Settings settings) throws BadSettingException {
     Optional<Setting> text = settings.given(Flag.CLUSTER_SECRET);
     Optional<Setting> file = settings.given(Flag.CLUSTER_SECRET_FILE);

@@ -6,7 +6,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the secrets in the text of their setting or their file. */
+/**
+ * Extracts the list of cluster secrets from a setting's value or a file's contents. It tolerates
+ * the syntax that is often pasted along with them, such as quotes, comments or a leading {@code
+ * SECRET=}.
+ */
 final class SecretText {
   // Files that were concatenated may have a byte-order mark each.
   private static final Pattern LINE_END = Pattern.compile("[\\r\\n\\uFEFF]");
@@ -14,7 +18,7 @@ final class SecretText {
   private static final Pattern ASSIGNMENT =
       Pattern.compile("(?i)^(export\\s+)?([a-z]+[-_.]){0,8}(cluster)?secret\\s*[=:]\\s*(?=\\S)");
   private static final Pattern BRACKETED = Pattern.compile("(?s)\\[(.*,.*)]");
-  // After a # without a space, a single word may be a random secret.
+  // A # followed directly by a single word is not a comment, because it may be a random secret.
   private static final Pattern COMMENT_LINE = Pattern.compile("(?s)#+|#.*\\s.*");
 
   private static final Pattern WORDS_TO_REPLACE =
@@ -28,7 +32,10 @@ final class SecretText {
 
   private SecretText() {}
 
-  /** Without comments, a leading {@code NAME=}, and the quotes or brackets around a list. */
+  /**
+   * Returns the secrets, without comments, a leading {@code NAME=}, or the quotes or brackets
+   * around a list.
+   */
   static List<String> secrets(String text) {
     String lines =
         LINE_END
@@ -43,7 +50,10 @@ final class SecretText {
             .flatMap(SEPARATOR::splitAsStream));
   }
 
-  /** As release 0.5.0 read them: it removed only the quotes around each. */
+  /**
+   * Returns the secrets as release 0.5.0 parsed them. It removed only the quotes around each
+   * secret.
+   */
   static List<String> formerSecrets(String text) {
     return items(SEPARATOR.splitAsStream(text));
   }
@@ -52,7 +62,10 @@ final class SecretText {
     return parts.map(Spelling::unquoted).filter(each -> !each.isEmpty()).toList();
   }
 
-  /** Quotes around a single secret stay, because they protect the white space in it. */
+  /**
+   * Removes the quotes or brackets around a list. Quotes around a single secret stay, because they
+   * protect its white space.
+   */
   private static String unwrapped(String list) {
     String text = list.strip();
     String inner = SEPARATOR.matcher(text).find() ? Spelling.withoutQuotes(text) : text;
@@ -76,14 +89,17 @@ final class SecretText {
     return line;
   }
 
-  /** In {@code a, #b} the second secret begins with a #. */
+  /** Returns whether a # begins a list item instead of a comment, as in {@code a, #b}. */
   private static boolean beginsItem(String line, int at) {
     return line.substring(0, at).stripTrailing().endsWith(",")
         && at + 1 < line.length()
         && !Character.isWhitespace(line.charAt(at + 1));
   }
 
-  /** Why nobody can have meant this text as one secret. It does not quote the text. */
+  /**
+   * Returns the problem if the text is clearly not meant as a single secret. The result does not
+   * quote the text.
+   */
   static Optional<String> mistake(String secret) {
     if (Spelling.isPlaceholder(secret) || WORDS_TO_REPLACE.matcher(secret).find()) {
       return Optional.of("is a placeholder, which others can guess");

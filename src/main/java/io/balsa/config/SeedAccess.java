@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a client reaches the members on their peer port. It reads its settings as they do, so that
- * both can be given the same text.
+ * Holds the seed addresses and cluster secrets with which a client connects to the members' peer
+ * ports. The client parses these settings as the members do, so both can be given the same values.
  *
- * @param secrets the first is presented, and all are accepted
+ * @param secrets the cluster secrets. The client presents the first and accepts all of them
  */
 public record SeedAccess(List<Endpoint> seeds, List<String> secrets) {
   private static final Endpoint DEFAULT_PEER = new Endpoint(false, "localhost", 2380);
 
   /**
-   * Reads the settings, and the file if there is one.
+   * Reads the settings, and the secret file if one is given.
    *
-   * @param secretNames how to give a secret, for the message if there is none
+   * @param secretNames the settings to suggest in the error message if no secret is given
    */
   public static SeedAccess read(
       Setting seeds, Optional<Setting> secret, Optional<Setting> secretFile, String secretNames)

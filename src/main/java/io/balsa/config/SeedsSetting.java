@@ -5,16 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads {@link Flag#SEEDS}, or in its absence the URLs of {@link Flag#INITIAL_CLUSTER}. */
+/**
+ * Parses the seeds, which are the addresses at which an instance looks for its peers. They come
+ * from {@link Flag#SEEDS} or, if that is not set, from the URLs in {@link Flag#INITIAL_CLUSTER}.
+ */
 final class SeedsSetting {
   private static final int SEEDS_MAX = 256;
 
   private SeedsSetting() {}
 
   /**
-   * Empty if neither is set.
+   * Returns the seeds, or an empty list if neither setting is given.
    *
-   * @param own has the scheme and the port for seeds without them
+   * @param own supplies the default scheme and port
    */
   static List<Endpoint> read(Settings settings, Endpoint own) throws BadSettingException {
     Optional<Setting> seeds = settings.given(Flag.SEEDS);

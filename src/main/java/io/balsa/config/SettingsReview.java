@@ -11,12 +11,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Objections to settings that have a meaning, and that release 0.5.0 has taken. Each is a line for
- * the operator with the setting, the reason and the cure. None quotes a secret.
+ * Finds settings that can be parsed but are probably wrong, such as a path with an unexpanded
+ * placeholder. They are not simply rejected, because release 0.5.0 accepted them.
  *
- * @param mistakes nobody can have meant these. No cluster may be founded with one. A member that
- *     has data or joins only warns, and keeps the meaning that the value has had
- * @param doubts these may have been meant, and are only warnings
+ * <p>Each finding is a line for the operator that gives the setting, the problem and the remedy. No
+ * finding quotes a secret.
+ *
+ * @param mistakes findings about values that are clearly unintended. They prevent bootstrapping a
+ *     new cluster. A member that has data or joins a cluster only warns, and interprets the value
+ *     as before
+ * @param doubts findings about values that may be intended. They only cause warnings
  */
 public record SettingsReview(List<String> mistakes, List<String> doubts) {
   public SettingsReview {
@@ -78,7 +82,7 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
                     "the data stays in %s, where an earlier release has put it; to use %s, stop the member and move that directory there",
                     shown(used), shown(meant))));
       }
-      // Another value would leave the data behind.
+      // Correcting only the setting would leave the data behind in the old directory.
       path(
           directory,
           PathSpelling.mistake(directory.value()),
@@ -100,14 +104,17 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
       }
     }
 
-    /** All instances must use one directory, so an old one is only pointed out. */
+    /**
+     * Reviews a backup location. If release 0.5.0 read the value as another directory, this only
+     * warns and does not keep that directory, because all instances must use the same location.
+     */
     private void backups(Setting setting) throws BadSettingException {
       if (setting.bucket().isPresent()) {
         return;
       }
       path(setting, PathSpelling.backupMistake(setting.value()), "");
       Optional<Path> former = setting.formerPath();
-      // An absolute path may be on a file server that hangs.
+      // Do not access an absolute path, because it may be on a hung file server.
       if (former.isPresent()
           && (former.get().isAbsolute()
               ? !setting.former().equals(setting.former().strip())
@@ -145,7 +152,10 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
           .ifPresent(mistakes::add);
     }
 
-    /** A number that would be too large in seconds can only mean milliseconds. */
+    /**
+     * Warns of a duration whose unit is ambiguous. A plain number that would be too large in
+     * seconds can only mean milliseconds, so it causes no warning.
+     */
     void duration(Flag flag, Duration max) {
       Setting duration = settings.get(flag);
       duration

@@ -10,9 +10,14 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The spellings that all sources of settings share. They depend on the text alone. */
+/**
+ * Handles quotes, placeholders and durations in the values of settings. Command-line flags,
+ * environment variables, YAML files and embedded options share these rules. The results depend only
+ * on the text.
+ */
 final class Spelling {
-  // Any character may belong to a password. SecretText reads the secrets.
+  // These values are not unquoted: a password may contain any character, and SecretText parses the
+  // secrets.
   private static final Set<Flag> VERBATIM =
       EnumSet.of(
           Flag.KEYSTORE_PASSWORD,
@@ -20,7 +25,8 @@ final class Spelling {
           Flag.PEER_KEYSTORE_PASSWORD,
           Flag.PEER_TRUSTSTORE_PASSWORD,
           Flag.CLUSTER_SECRET);
-  // Up to release 0.5.0, a pair of quotes was a valid value for these. It must not become absent.
+  // Up to release 0.5.0, an empty pair of quotes was a valid value for these settings. Unquoting
+  // must not turn it into an absent value.
   private static final Set<Flag> NEVER_EMPTIED =
       EnumSet.of(Flag.NAME, Flag.DATA_DIR, Flag.BACKUP_DIR);
 
@@ -42,21 +48,21 @@ final class Spelling {
 
   private Spelling() {}
 
-  /** The setting that a flag, a YAML key or an option of an embedded member gives. */
+  /** Creates a setting from a flag, a YAML key or an embedded member's option. */
   static Setting ofText(Flag flag, String origin, String typed) {
     if (VERBATIM.contains(flag)) {
       return new Setting(origin, typed, true);
     }
     String value = withoutQuotes(typed);
-    // The token must stay the same as that of members of earlier releases.
+    // The token keeps its quotes, so that it matches the token of members on earlier releases.
     boolean keepsQuotes =
         flag == Flag.INITIAL_CLUSTER_TOKEN || (value.isBlank() && NEVER_EMPTIED.contains(flag));
     return new Setting(origin, keepsQuotes ? typed.strip() : value, true, typed);
   }
 
-  /** The setting that a variable gives. Its value is empty if the variable is. */
+  /** Creates a setting from an environment variable. An empty variable gives an empty value. */
   static Setting ofVariable(Flag flag, String typed) {
-    // Version 0.1.0 took quotes for a part of the token, which must be the same on all members.
+    // Release 0.1.0 treated quotes as part of the token, which must be the same on all members.
     String value = flag == Flag.INITIAL_CLUSTER_TOKEN ? typed.strip() : unquoted(typed);
     boolean isSecret = flag == Flag.CLUSTER_SECRET && !value.isEmpty();
     return new Setting(flag.variable(), isSecret ? typed : value, true, value);
@@ -71,12 +77,15 @@ final class Spelling {
     return value.matches("(?s)\".*\"|'.*'") ? value.substring(1, value.length() - 1) : value;
   }
 
-  /** The same, but not for a list of quoted items such as {@code "a","b"}. */
+  /** Works like {@link #unquoted}, but keeps the quotes of a list such as {@code "a","b"}. */
   static String withoutQuotes(String text) {
     return ENCLOSED.matcher(text.strip()).matches() ? unquoted(text) : text.strip();
   }
 
-  /** Whether a shell, a template or a person should have replaced the whole text. */
+  /**
+   * Returns whether the whole text is a placeholder that a shell, a template or an operator should
+   * have replaced.
+   */
   static boolean isPlaceholder(String text) {
     return PLACEHOLDER.matcher(text).matches();
   }
@@ -87,8 +96,8 @@ final class Spelling {
   }
 
   /**
-   * The milliseconds of a duration with units, such as {@code 1d} or {@code 1m30s}, or in ISO 8601,
-   * such as {@code PT1H}; negative if it is not one. Case is ignored.
+   * Converts a duration to milliseconds, or returns a negative number if it is invalid. It accepts
+   * units, as in {@code 1d} or {@code 1m30s}, and ISO 8601, as in {@code PT1H}. Case is ignored.
    */
   static long durationMillis(String duration) {
     String text = duration.toLowerCase(Locale.ROOT).replaceFirst("^\\+", "");

@@ -7,10 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The data directory and the defaults of a member for a test. Any thread. */
+/**
+ * Provides a temporary data directory and default settings for a throwaway member in a test. With
+ * these defaults the member starts quickly and opens no ports. This class is thread-safe.
+ */
 public final class TemporaryStore {
   private static final long QUOTA_BYTES = 128 << 20; // A small log is preallocated sooner.
-  private static final long HEARTBEAT_MILLIS = 20; // The member leads from its first tick.
+  // The member becomes leader at its first tick, so a short tick speeds up the start.
+  private static final long HEARTBEAT_MILLIS = 20;
 
   private final Path directory;
 
@@ -23,7 +27,7 @@ public final class TemporaryStore {
     }
   }
 
-  /** By the names of an embedded member's options. */
+  /** Returns the default settings, keyed by the option names of an embedded member. */
   public Map<String, Object> defaults() {
     return Map.of(
         Flag.DATA_DIR.property(),

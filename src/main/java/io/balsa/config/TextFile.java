@@ -9,13 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 
-/** Reads a file that a setting names, in UTF-8 or UTF-16. */
+/** Reads the text file to which a setting points, and detects whether it is UTF-8 or UTF-16. */
 final class TextFile {
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   private TextFile() {}
 
-  /** Without its byte-order mark. */
+  /** Returns the file's text without its byte-order mark. */
   static String read(Setting file, int bytesMax) throws BadSettingException {
     try {
       Path path = file.file();
@@ -39,7 +39,10 @@ final class TextFile {
     return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
   }
 
-  /** By the first character, which is a byte-order mark or ASCII (YAML 1.2, section 5.2). */
+  /**
+   * Detects the encoding from the first character, which must be a byte-order mark or ASCII (YAML
+   * 1.2, section 5.2).
+   */
   private static Charset charset(byte[] content) {
     int first = content.length < 2 ? -1 : content[0] & 0xff;
     int second = content.length < 2 ? -1 : content[1] & 0xff;

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the operating system knows about the machine or container. All methods may block. Tests
- * override them.
+ * Looks up the host name and network addresses of the local machine or container, from which a
+ * member derives its default name and URLs. The lookups may block. Tests override them.
  */
 class ThisHost {
   private static final int DISCARD_PORT = 9;
@@ -69,15 +69,15 @@ class ThisHost {
       }
       return addresses;
     } catch (SocketException e) {
-      return addresses; // The caller asks for an advertised URL if none will do.
+      return addresses; // Without a usable address, the caller requires an advertised URL.
     }
   }
 
   /**
-   * The address at which peers reach this host: the one that routes to them, or else the first
-   * site-local one, or else any that is not loopback.
+   * Returns the address at which peers can reach this host. It prefers the source address of the
+   * route to a peer, then the first site-local address, and then any address other than loopback.
    *
-   * @param peers names or IP addresses
+   * @param peers host names or IP addresses
    */
   final Optional<String> addressFor(List<String> peers) {
     List<InetAddress> resolved = new ArrayList<>();
@@ -86,7 +86,7 @@ class ThisHost {
       resolved.addAll(found);
       Optional<InetAddress> routed =
           found.stream()
-              .filter(each -> !each.isLoopbackAddress()) // Debian maps the own name to 127.0.1.1.
+              .filter(each -> !each.isLoopbackAddress()) // Debian maps the host name to 127.0.1.1.
               .sorted(Comparator.comparing(each -> !(each instanceof Inet4Address)))
               .flatMap(each -> routeTo(each).stream())
               .findFirst();

@@ -6,12 +6,13 @@ import io.balsa.net.TlsSources;
 import io.balsa.net.UnusableTlsException;
 
 /**
- * The setting for a certificate, a key or CAs, with the setting for its password. It reports an
- * unusable file under the name that the operator gave it.
+ * Pairs a certificate, private key or CA setting with its password setting, and loads the file. If
+ * the file is unusable, the error names the setting that the operator used.
  *
- * @param setting null if it is not given, as is {@code password}
- * @param passwordOption null for a key file, which has no password
- * @param supplied what the application supplies in place of a file; null for nothing
+ * @param setting the file's setting, or null if it is not given
+ * @param passwordOption the name of the password option; null for a key file, which has no password
+ * @param password the password's setting, or null if it is not given
+ * @param supplied the TLS material that the application supplies instead of a file, or null
  */
 record TlsInput(
     String option, Setting setting, String passwordOption, Setting password, TlsSource supplied) {
@@ -36,7 +37,7 @@ record TlsInput(
     return new TlsSources(certificate.source(), key.source(), authorities.source());
   }
 
-  /** Reads and checks all three. */
+  /** Reads and validates the certificate, the key and the CAs. */
   static TlsMaterial read(TlsInput certificate, TlsInput key, TlsInput authorities)
       throws BadSettingException {
     TlsSources sources = sources(certificate, key, authorities);
@@ -58,6 +59,6 @@ record TlsInput(
 
   @Override
   public String toString() {
-    return option; // Never the password.
+    return option; // Must not reveal the password.
   }
 }

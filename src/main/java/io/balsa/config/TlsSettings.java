@@ -6,14 +6,17 @@ import io.balsa.net.TlsSources;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the certificate settings of a port. */
+/**
+ * Reads and validates the certificate, key and CA settings of the client port and the peer port.
+ */
 final class TlsSettings {
   private TlsSettings() {}
 
   static Optional<TlsSources> ofClients(Settings settings) throws BadSettingException {
     TlsInput ca = input(settings, Flag.TRUSTED_CA_FILE, Flag.TRUSTSTORE_PASSWORD);
     Setting auth = settings.get(Flag.CLIENT_CERT_AUTH);
-    // An SSL bundle that also serves other purposes cannot leave out its trust store.
+    // Ignore a supplied trust store if client certificates are switched off. An SSL bundle that
+    // also serves other purposes cannot leave out its trust store.
     if (ca.supplied() != null && auth.given() && !auth.bool()) {
       ca = new TlsInput(ca.option(), null, null, null, null);
     }
@@ -26,12 +29,15 @@ final class TlsSettings {
         auth);
   }
 
-  /** Also beside an http URL, so that a member can dial those that already use https. */
+  /**
+   * Reads the peer certificate. It is allowed with an http peer URL too, so that the member can
+   * connect to peers that already use https.
+   */
   static Optional<TlsSources> ofPeers(Settings settings) throws BadSettingException {
     return ofPeers(settings, Flag.PEER_CERT_FILE, Flag.PEER_KEY_FILE);
   }
 
-  /** The separate certificate for dialling other members, with the peers' authorities. */
+  /** Reads the separate certificate for connecting to other members, together with the peer CAs. */
   static Optional<TlsSources> ofPeerClients(Settings settings) throws BadSettingException {
     if (settings.find(Flag.PEER_CLIENT_CERT_FILE).isEmpty()
         && settings.find(Flag.PEER_CLIENT_KEY_FILE).isEmpty()) {
@@ -73,7 +79,8 @@ final class TlsSettings {
     if (isUsed && !cert.isGiven()) {
       throw urls.refused("needs " + cert.option() + " and " + key.option() + " for https");
     }
-    // The operator of a certificate without an https URL believes that TLS is on.
+    // Reject a certificate for a client port without https: the operator would believe that TLS is
+    // on.
     for (TlsInput file : List.of(cert, key, ca)) {
       if (file.isGiven() && !isUsed && listening == Flag.LISTEN_CLIENT_URLS) {
         throw file.refused("needs an https URL in " + listening.option());

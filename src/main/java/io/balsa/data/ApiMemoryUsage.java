@@ -6,11 +6,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * What a member's APIs have booked of its memory budget. Each keeps its own limits; the replica
- * only adds the figures to its status. Any thread.
+ * Adds up the memory that a member's client APIs have reserved from its memory budget, so that the
+ * replica can report it in the member's status. Each API enforces its own limits. This class is
+ * thread-safe.
  */
 public final class ApiMemoryUsage {
-  /** Bytes of the shares of the same names. */
+  /** The bytes that are reserved in each share of the memory budget. */
   public record ReservedBytes(long connections, long requests, long answers, long watches) {
     private ReservedBytes plus(ReservedBytes other) {
       return new ReservedBytes(
@@ -24,24 +25,30 @@ public final class ApiMemoryUsage {
   private final List<Supplier<ReservedBytes>> accounts = new CopyOnWriteArrayList<>();
   private final AtomicLong collected = new AtomicLong();
 
-  /** Adds an account, which may be asked on any thread. */
+  /** Registers the supplier of one API's usage. The supplier may be called on any thread. */
   public void add(Supplier<ReservedBytes> account) {
     accounts.add(account);
   }
 
-  /** The sum of all accounts. */
+  /** Returns the total usage of all registered APIs. */
   public ReservedBytes total() {
     return accounts.stream()
         .map(Supplier::get)
         .reduce(new ReservedBytes(0, 0, 0, 0), ReservedBytes::plus);
   }
 
-  /** The longest response in one piece. It may exceed an embedded member's whole budget. */
+  /**
+   * Returns the size limit for a response that is assembled in memory. The limit may exceed an
+   * embedded member's whole budget.
+   */
   public static long collectedBytesMax(long heapBytes) {
     return heapBytes / 4;
   }
 
-  /** Books a part of a large response that is assembled in one piece; negative to release it. */
+  /**
+   * Reserves memory for a part of a large response that is assembled in memory. A negative count
+   * releases memory.
+   */
   public void addCollected(long bytes) {
     collected.addAndGet(bytes);
   }

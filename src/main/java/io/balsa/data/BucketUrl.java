@@ -16,7 +16,10 @@ public record BucketUrl(String bucket, String key) {
   private static final Pattern FORM =
       Pattern.compile("(?i)s3://([a-z0-9][a-z0-9._-]*)(/[^?\\p{Cntrl}]*)?");
 
-  /** Returns empty for any other text, including a URL with credentials, a port or a query. */
+  /**
+   * Parses an S3 URL. Returns empty for any other text, including a URL with credentials, a port or
+   * a query.
+   */
   public static Optional<BucketUrl> parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {

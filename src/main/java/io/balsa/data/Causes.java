@@ -1,6 +1,9 @@
 package io.balsa.data;
 
-/** Walks the causes of an exception. The walk is bounded, because causes may form a cycle. */
+/**
+ * Finds the root cause of an exception. The search depth is limited, because causes may form a
+ * cycle.
+ */
 public final class Causes {
   private static final int DEPTH_MAX = 20;
 

@@ -3,16 +3,19 @@ package io.balsa.data;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** The numbers of counters and latches: 64 bits with a sign, as decimal text. */
+/**
+ * Parses, formats and adds the values of distributed counters and latches. These values are signed
+ * 64-bit integers, stored as decimal text.
+ */
 public final class Decimals {
-  /** The length of the longest. */
+  /** The length of the longest value, including its sign. */
   public static final int BYTES_MAX = 20;
 
   private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,19}");
 
   private Decimals() {}
 
-  /** Empty if the bytes are something else. */
+  /** Returns empty if the bytes are not a decimal number that fits in 64 bits. */
   public static OptionalLong parse(Bytes value) {
     String text = value.length() <= BYTES_MAX ? value.asUtf8().orElse("") : "";
     try {
@@ -28,7 +31,7 @@ public final class Decimals {
     return Bytes.utf8(Long.toString(number));
   }
 
-  /** The sum for a latch, which stops at zero. A negative number counts as zero. */
+  /** Adds to a latch's count, which never drops below zero. A negative count is treated as zero. */
   public static long sumUntilZero(long number, long delta) {
     return Math.max(0, Math.max(0, number) + delta);
   }

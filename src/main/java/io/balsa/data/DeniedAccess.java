@@ -7,11 +7,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/** Says why this process cannot use a file, and what to do about it. */
+/**
+ * Turns a file permission error into a message that names the file's owner and suggests a fix, such
+ * as a {@code chown} command.
+ */
 public final class DeniedAccess {
   private DeniedAccess() {}
 
-  /** The file to which access was denied, if that caused the failure. Does not block. */
+  /** Returns the file to which access was denied, if that caused the failure. Does not block. */
   public static Optional<Path> deniedFile(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof AccessDeniedException denied && denied.getFile() != null) {
@@ -21,7 +24,10 @@ public final class DeniedAccess {
     return Optional.empty();
   }
 
-  /** The file itself if this user can see it, or else the nearest directory above it. Blocks. */
+  /**
+   * Returns the file if it is visible to this user, or else its nearest visible ancestor. This
+   * method blocks.
+   */
   public static Path obstacle(Path denied) {
     Path path = denied;
     while (!Files.exists(path) && path.toAbsolutePath().getParent() != null) {
@@ -46,9 +52,11 @@ public final class DeniedAccess {
   }
 
   /**
-   * One line with the obstacle, its owner and the cure. Blocks.
+   * Returns one line that gives the inaccessible path, its owner and the remedy. This method
+   * blocks.
    *
-   * @param directory must belong to this user as a whole, unlike the directories above it
+   * @param directory the directory tree that this user must own. Its ancestors may belong to other
+   *     users
    */
   public static String explain(Path denied, Path directory) {
     Path path = obstacle(denied).toAbsolutePath().normalize();
@@ -78,7 +86,7 @@ public final class DeniedAccess {
       String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
       return isOwner && mode.startsWith(Files.isDirectory(path) ? "rwx" : "rw");
     } catch (IOException | UnsupportedOperationException e) {
-      return true; // Windows has no modes.
+      return true; // Windows has no POSIX permissions.
     }
   }
 

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Work on a whole tree of files. Blocks. */
+/** Deletes directory trees recursively, with blocking I/O. */
 public final class Directories {
   private Directories() {}
 
-  /** Deletes a directory with all that is in it, if it exists. Follows no links. */
+  /** Deletes a directory and its contents, if it exists. Does not follow symbolic links. */
   public static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;

@@ -9,12 +9,17 @@ import java.security.Signature;
 import java.util.Base64;
 
 /**
- * Shows that the sender of an HTTP request has the private key of the connection's client
- * certificate: a signature of a fixed text, in Base64. A browser presents its certificate for any
- * page, and a proxy for any client, but neither of them signs for those.
+ * Creates and verifies an HTTP header which proves that a request's sender holds the private key of
+ * the connection's client certificate. The header contains the Base64 signature of a fixed text.
+ *
+ * <p>The TLS handshake alone is not enough, because a browser presents its certificate on behalf of
+ * any web page, and a proxy on behalf of any client. Neither would create this signature for them.
  */
 public final class KeyProof {
-  /** The request header. Not {@code Authorization}, which older members would take for a token. */
+  /**
+   * The name of the header. Older members would mistake an {@code Authorization} header for a
+   * token.
+   */
   public static final String HEADER = "balsa-key-proof";
 
   // Neither a TLS handshake nor a JWT signs such a text.
@@ -22,7 +27,7 @@ public final class KeyProof {
 
   private KeyProof() {}
 
-  /** Signs the text. */
+  /** Returns the proof for a private key. */
   public static String of(PrivateKey key) throws GeneralSecurityException {
     Signature signature = signature(key);
     signature.initSign(key);
@@ -38,7 +43,7 @@ public final class KeyProof {
       signature.update(TEXT);
       return signature.verify(Base64.getDecoder().decode(proof));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      return false; // Of another length or curve, or not Base64.
+      return false; // The proof is not Base64, or is for another key length or curve.
     }
   }
 

@@ -4,22 +4,24 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rule of the queues whose calls have deadlines: a call is begun only if it has the time that
- * such calls have lately taken. Otherwise it is refused, while that is still certain. Without this
- * rule an overloaded queue always begins the call that is about to expire, and acknowledges none.
+ * Decides whether a queued call can still finish before its deadline, based on how long recent
+ * calls took. Without this check, an overloaded queue would always start the call that is about to
+ * expire, and no call would finish in time.
  *
- * <p>A call may always be begun in the first half of its time, so no estimate can stop a queue.
+ * <p>A call with too little time left is refused before it starts, so its caller knows that it had
+ * no effect. A call may always start during the first half of its timeout, so a high estimate
+ * cannot stall the queue.
  */
 public final class ServiceTime {
   private static final int SAMPLES = 8;
-  // For the refusal, or the result, to reach the caller.
+  // The time allowed for the refusal or the result to reach the caller.
   private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final long[] samples = new long[SAMPLES];
   private int next;
   private long neededNanos = MARGIN_NANOS; // Negative if it must be computed.
 
-  /** A call has been served, in this time after it left the queue. */
+  /** Records how long a call took after it left the queue. */
   public void add(long nanos) {
     samples[next] = nanos;
     next = (next + 1) % SAMPLES;
@@ -27,16 +29,19 @@ public final class ServiceTime {
   }
 
   /**
-   * Whether a call may still be begun.
+   * Returns whether a call may still start.
    *
-   * @param leftNanos until its deadline
-   * @param waitedNanos since it was made
+   * @param leftNanos the time until the call's deadline
+   * @param waitedNanos the time since the call was made
    */
   public boolean allows(long leftNanos, long waitedNanos) {
     return leftNanos > 0 && (waitedNanos <= leftNanos || leftNanos >= neededNanos());
   }
 
-  /** By the second longest sample: a single stall says nothing about the next call. */
+  /**
+   * Estimates the time that a call needs. It uses the second longest sample, because a single stall
+   * says nothing about the next call.
+   */
   private long neededNanos() {
     if (neededNanos < 0) {
       long[] sorted = samples.clone();

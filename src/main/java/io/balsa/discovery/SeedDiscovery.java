@@ -20,15 +20,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Finds peers behind a list of seeds. A host name stands for all its addresses.
+ * Discovers peers by resolving a configured list of seed hosts through DNS. Every address of a host
+ * name counts as a possible peer.
  *
- * <p>It has no timer: a call of {@link #sightings} returns the last answers, and starts new lookups
- * if those are a second old. So a member that needs no addresses sends no queries. Any thread.
+ * <p>There is no timer. {@link #sightings} returns the cached results, and starts new lookups if
+ * the results are about a second old. A member that needs no addresses therefore sends no DNS
+ * queries. This class is thread-safe.
  */
 public final class SeedDiscovery implements Discovery {
   private static final String THREADS = "balsa-seed-lookup";
   private static final int THREADS_MAX = 4; // A lookup may wait for a dead name server.
-  // Below a second, so that a caller with a timer of one second never skips a turn.
+  // Just below a second, so that a caller that polls once a second triggers a lookup every time.
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -69,14 +71,17 @@ public final class SeedDiscovery implements Discovery {
         System::nanoTime);
   }
 
-  /** One for each address, named after it. */
+  /** Returns one peer for each resolved address, with the address as its name. */
   @Override
   public List<Sighting> sightings() {
     seeds.forEach(Seed::refresh);
     return seeds.stream().flatMap(seed -> seed.sightings().stream()).distinct().toList();
   }
 
-  /** Names the seeds without addresses. {@link #sightings} still has those of the others. */
+  /**
+   * Names the seeds that do not resolve. {@link #sightings} still returns the addresses of the
+   * other seeds.
+   */
   @Override
   public Optional<String> failure() {
     List<String> hosts =
@@ -91,7 +96,7 @@ public final class SeedDiscovery implements Discovery {
     return true;
   }
 
-  /** Starts no more lookups, and gives the threads back. */
+  /** Stops starting lookups, and releases the worker threads. */
   public Future<Void> close() {
     isClosed = true;
     return release.get();
@@ -113,7 +118,7 @@ public final class SeedDiscovery implements Discovery {
             .sorted(Comparator.comparing(Endpoint::host))
             .toList();
     return seed.tls() && isOneHost
-        ? List.of(sighting(urls.get(0), seed)) // Its certificate is for the name.
+        ? List.of(sighting(urls.get(0), seed)) // The certificate is issued for the host name.
         : urls.stream().map(url -> sighting(url, url)).toList();
   }
 

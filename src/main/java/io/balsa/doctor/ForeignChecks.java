@@ -16,7 +16,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Of clusters whose members call each other, and are refused. */
+/**
+ * Diagnoses two separate clusters whose members try to connect to each other and are refused. This
+ * happens when a peer URL points to the wrong cluster, or when the same initial members have
+ * bootstrapped twice.
+ */
 final class ForeignChecks {
   static final String NAME = "foreign-cluster";
 
@@ -26,7 +30,10 @@ final class ForeignChecks {
 
   private ForeignChecks() {}
 
-  /** Members of both clusters have answered. Clusters that have no contact are no finding here. */
+  /**
+   * Reports the conflict when members of both clusters have responded to the doctor. Clusters that
+   * are not in contact with each other are ignored.
+   */
   static Optional<Finding> twoClusters(ClusterFacts facts, Tools tools) {
     List<List<Report>> all = clusters(facts.reports());
     List<List<Report>> clusters =
@@ -52,7 +59,7 @@ final class ForeignChecks {
             remedy(facts, isFoundedTwice)));
   }
 
-  /** Only one of the clusters has answered. */
+  /** Reports evidence of another cluster when only one cluster has responded to the doctor. */
   static List<Finding> foreignCluster(ClusterFacts facts, Tools tools) {
     List<Foreign> foreign =
         facts.reports().stream().flatMap(report -> report.foreign().stream()).distinct().toList();
@@ -99,12 +106,15 @@ final class ForeignChecks {
             report ->
                 links(report, member.id()).anyMatch(ForeignChecks::isRefused)
                     || (facts.report(member).isEmpty()
-                        && !member.isManaged() // Its name says nothing.
+                        && !member.isManaged() // A managed member's name proves nothing.
                         && report.foreign().stream()
                             .anyMatch(foreign -> foreign.name().equals(member.label()))));
   }
 
-  /** No step is a command: only a person knows which writes may be lost. */
+  /**
+   * Returns the repair steps. None is a ready-made command, because only an operator can decide
+   * which writes may be lost.
+   */
   private static List<Step> remedy(ClusterFacts facts, boolean isFoundedTwice) {
     List<Step> steps = new ArrayList<>();
     if (!isFoundedTwice) {
@@ -152,7 +162,10 @@ final class ForeignChecks {
             .collect(Collectors.joining(" and ")));
   }
 
-  /** Groups the reports. IDs alone do not tell two foundings by the same founders apart. */
+  /**
+   * Groups the reports by cluster. IDs alone are not enough, because the same initial members get
+   * the same ID if they bootstrap twice.
+   */
   static List<List<Report>> clusters(List<Report> reports) {
     List<List<Report>> clusters = new ArrayList<>();
     for (Report report : reports) {
@@ -169,7 +182,7 @@ final class ForeignChecks {
     if (!one.peerClusterId().equals(other.peerClusterId())) {
       return true;
     }
-    // After a cure, a new member has the name of a foreign one that is still reported.
+    // After a repair, a new member has the name of a foreign member that is still being reported.
     boolean areConnected = isConnected(one, other) || isConnected(other, one);
     return !areConnected && (reportsAsForeign(one, other) || reportsAsForeign(other, one));
   }
@@ -186,7 +199,10 @@ final class ForeignChecks {
                                     || reportsAsForeign(second, first)));
   }
 
-  /** Members of earlier releases report no foreign members, only the refusals that they get. */
+  /**
+   * Returns whether the report shows contact with the candidate as a member of another cluster.
+   * Earlier releases do not list foreign members, so refused connections count too.
+   */
   private static boolean reportsAsForeign(Report report, Report candidate) {
     return report.foreign().contains(new Foreign(candidate.peerClusterId(), candidate.name()))
         || (!report.peerClusterId().equals(candidate.peerClusterId())

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes steps for a reader who has only the application, and so the JDK API and the settings. */
+/**
+ * Phrases the doctor's repair steps as calls of the {@code io.balsa.jdk} API or as manual actions.
+ * It serves users who embed Balsa in an application and do not have the command-line tool.
+ */
 public record JavaCalls() implements Tools {
   @Override
   public Tools at(String url) {

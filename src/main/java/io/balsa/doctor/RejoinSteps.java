@@ -6,17 +6,20 @@ import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The steps by which a member gets its data from the others. */
+/**
+ * Builds the instructions with which an operator adds a broken or removed member to its cluster
+ * again. The member joins as a new member, and gets its data from its peers.
+ */
 final class RejoinSteps {
   static final String AS_EXISTING = "initial-cluster-state=existing";
 
   private RejoinSteps() {}
 
   /**
-   * For a member that has lost its data. It needs a new id, because it would vote without what it
-   * has forgotten.
+   * Returns the steps that replace a member which has lost its data. The member needs a new ID,
+   * because it would otherwise vote despite having forgotten its log and votes.
    *
-   * @param dataDirs where it had them, with the member stopped; they are kept under another name
+   * @param dataDirs the stopped member's data directories, whose data is kept under another name
    */
   static List<Step> replace(ClusterFacts facts, Tools given, Member member, List<String> dataDirs) {
     Tools tools = given.atOtherMember(facts, member.id());
@@ -26,7 +29,7 @@ final class RejoinSteps {
     return steps;
   }
 
-  /** For a member that is not in the cluster any more. */
+  /** Returns the steps that add a member which is no longer in the cluster. */
   static List<Step> join(ClusterFacts facts, Tools tools, Member member, List<String> dataDirs) {
     List<Step> steps = new ArrayList<>();
     dataDirs.stream().map(tools::moveAside).forEach(steps::add);

@@ -8,14 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the steps that depend on what the reader has: the command line, or only the JDK API. All
- * other steps must suit both readers, so they spell a setting as {@code name=value}.
+ * Phrases the doctor's repair steps for the tools that the user has: either the {@code balsa}
+ * command line, or only the Java API.
+ *
+ * <p>Steps that are written elsewhere must suit both kinds of user, so they spell a setting as
+ * {@code name=value}.
  */
 public sealed interface Tools permits Commands, JavaCalls {
-  /** The same tools, directed at the member with this client URL. */
+  /** Returns tools whose steps address the member with this client URL. */
   Tools at(String url);
 
-  /** The same tools, directed at a member that answers and is not this one, best the leader. */
+  /**
+   * Returns tools whose steps address a reachable member other than {@code member}, preferably the
+   * leader.
+   */
   default Tools atOtherMember(ClusterFacts facts, String member) {
     Comparator<Report> isLeader =
         Comparator.comparing(report -> report.leader().equals(report.id()));
@@ -32,22 +38,23 @@ public sealed interface Tools permits Commands, JavaCalls {
 
   Step promote(Member member);
 
-  /** Keeps a stopped member's data under another name. */
+  /** Returns the step that keeps a stopped member's data under another name. */
   Step moveAside(String dataDir);
 
   /**
-   * Turns the data of a stopped survivor into a cluster; empty if only the setting can do that.
+   * Returns the step that turns a stopped survivor's data into a cluster, or empty if the user must
+   * use a setting instead.
    *
-   * @param dataDir empty if it is unknown
+   * @param dataDir the survivor's data directory; empty if it is unknown
    */
   Optional<Step> recover(String dataDir);
 
-  /** Finds out why a member does not start. */
+  /** Returns the step that shows why a member does not start. */
   Step explainFailedStart();
 
-  /** Lists the parked timers of these machines, and retries or drops them. */
+  /** Returns the steps that list the parked timers of these machines, and retry or drop them. */
   List<Step> unpark(List<String> machines);
 
-  /** Names what deletes the keys and timers of a machine. */
+  /** Returns the command or request that deletes a machine's keys and timers. */
   String machineRemoval();
 }

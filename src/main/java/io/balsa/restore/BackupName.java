@@ -15,12 +15,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file name of a scheduled backup. A file gets it only after it has been verified.
+ * Formats and parses the file name of an automatic backup, which contains the cluster ID, the time
+ * and the revision. A file gets such a name only after it has been verified.
  *
- * @param taken by its writer's clock, in whole seconds
+ * @param taken when the backup was taken, by its writer's clock and in whole seconds
  */
 public record BackupName(long clusterId, Instant taken, long revision) {
-  /** A backup is pinned while a file has its name with this ending. */
+  /**
+   * The suffix of the marker file that pins a backup, which protects it from automatic deletion.
+   */
   public static final String PIN = ".keep";
 
   private static final DateTimeFormatter TIME =
@@ -36,7 +39,7 @@ public record BackupName(long clusterId, Instant taken, long revision) {
     taken = taken.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Empty for the name of any other file. */
+  /** Returns empty if the file name is not that of a backup. */
   public static Optional<BackupName> parse(String fileName) {
     Matcher parts = FORM.matcher(fileName);
     if (!parts.matches()) {
@@ -48,7 +51,7 @@ public record BackupName(long clusterId, Instant taken, long revision) {
                   Long.parseUnsignedLong(parts.group(1), 16),
                   TIME.parse(parts.group(2), Instant::from),
                   Long.parseLong(parts.group(3))))
-          .filter(name -> name.fileName().equals(fileName)); // Not 30 February, nor r007.
+          .filter(name -> name.fileName().equals(fileName)); // Rejects 30 February and r007.
     } catch (DateTimeException e) {
       return Optional.empty();
     }

@@ -27,8 +27,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lists and verifies the backups in directories and buckets. A file is read only once, unless it
- * changes or could not be read. One thread at a time; waits for the disk.
+ * Lists and verifies the backups in directories and S3 buckets, so that a member can choose one to
+ * restore. Results are cached, so repeated checks of a file read it again only if it has changed or
+ * could not be read.
+ *
+ * <p>Methods block on I/O, and this class is not thread-safe.
  */
 public final class BackupSource implements BackupFiles {
   private record Stamp(String file, BackupStore.Attributes attributes) {}
@@ -39,7 +42,10 @@ public final class BackupSource implements BackupFiles {
   private Stamp verified; // Null before the first file.
   private BackupOffer offer;
 
-  /** The listener follows the reading of a whole backup, and may end it. */
+  /**
+   * Creates a source. {@code progress} is notified while a whole backup is read, and may abort the
+   * read.
+   */
   public BackupSource(BackupStores stores, Progress progress) {
     this.stores = stores;
     this.progress = progress;
@@ -104,8 +110,9 @@ public final class BackupSource implements BackupFiles {
   }
 
   /**
-   * A file that cannot be read has no lineage, so an operator must choose. A failed request proves
-   * nothing about the file.
+   * Reads a backup's header. An unreadable file gets an empty header without lineage, so an
+   * operator must choose the backup. A failed S3 request throws instead, because it proves nothing
+   * about the file.
    */
   private Header headerOf(StoredFile file) throws BucketException {
     try {

@@ -16,8 +16,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Compares {@code balsa.autoconfigure} with the beans that AOT processing has fixed, before any of
- * them is created. It is no bean itself, because a build without that property has none of Balsa's.
+ * Fails the start, or warns, if {@code balsa.autoconfigure} differs between Spring's ahead-of-time
+ * (AOT) build and run time. AOT processing fixes the set of beans, so a later change of the
+ * property would be silently ignored.
+ *
+ * <p>The check runs before any bean is created. It is an initializer rather than a bean, because a
+ * build without the property contains none of Balsa's beans.
  */
 final class AotSwitchCheck
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -42,11 +46,11 @@ final class AotSwitchCheck
       } else if (!Role.CLIENT.isNamed(value)) {
         warn(value, "with client");
       }
-    } else if (hasAutoConfiguration(beans)) { // For the application's own store.
+    } else if (hasAutoConfiguration(beans)) { // The application defines its own store.
       if (!isOn) {
         warn(value, "with Balsa's auto-configuration");
       }
-    } else if (isOn && AutoConfigurationPackages.has(beans)) { // Not in a library's own context.
+    } else if (isOn && AutoConfigurationPackages.has(beans)) { // Skips a library's own context.
       if (new BalsaProperties(environment).isManaged()
           && beans.getBeanNamesForType(BalsaMember.class, true, false).length > 0) {
         throw refused(
@@ -57,7 +61,7 @@ final class AotSwitchCheck
     }
   }
 
-  /** The application's own bean may have the same name. */
+  /** Checks which class defines the bean, because an application's bean may have the same name. */
   private static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, String name) {
     if (beans.containsBeanDefinition(name)
         && beans.getBeanDefinition(name) instanceof RootBeanDefinition definition) {

@@ -4,9 +4,12 @@ import java.util.Optional;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Records which bean each thread is creating, so that a new routine can be attributed to its bean.
- * All contexts share the record, because a child context's bean may cause the creation of a bean in
- * the parent.
+ * Tracks which Spring bean each thread is currently creating. When a bean starts a routine (a
+ * background job or leader task) during its creation, the routine can then be attributed to that
+ * bean.
+ *
+ * <p>All application contexts share one stack per thread, because creating a bean in a child
+ * context may create a bean in the parent.
  */
 record BeanCreation(ConfigurableListableBeanFactory beans, String name, BeanCreation outer) {
   private static final ThreadLocal<BeanCreation> INNERMOST = new ThreadLocal<>();

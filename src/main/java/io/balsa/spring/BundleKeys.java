@@ -15,12 +15,16 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** The key and the trust store of one of Spring's SSL bundles, which follow its updates. */
+/**
+ * Supplies Balsa with the private key and trust store of a Spring Boot SSL bundle, and reloads them
+ * whenever Spring updates the bundle.
+ */
 final class BundleKeys {
   private static final Logger LOG = LoggerFactory.getLogger(BundleKeys.class);
-  private static final int CAUSES_MAX = 2; // Down to "keystore password was incorrect".
+  // Deep enough to reach "keystore password was incorrect".
+  private static final int CAUSES_MAX = 2;
 
-  /** Either is null if the bundle lacks it. */
+  /** The contents of a bundle. A component is null if the bundle lacks it. */
   private record Stores(PrivateKeyEntry key, KeyStore trusted) {}
 
   private final String name;
@@ -56,12 +60,17 @@ final class BundleKeys {
     return keys;
   }
 
-  /** The key with its chain; null if the bundle has no key store. */
+  /**
+   * Returns a supplier of the key and its certificate chain, or null if the bundle has no key
+   * store.
+   */
   Supplier<PrivateKeyEntry> certificate() {
     return current.key() == null ? null : () -> current.key();
   }
 
-  /** The same for a port, which cannot do without. */
+  /**
+   * Works like {@link #certificate}, but throws if there is no key, which a listening port needs.
+   */
   Supplier<PrivateKeyEntry> requiredCertificate() {
     if (current.key() == null) {
       throw refused("has no key store");
@@ -69,12 +78,15 @@ final class BundleKeys {
     return certificate();
   }
 
-  /** Null if the bundle has none. */
+  /** Returns a supplier of the trust store, or null if the bundle has none. */
   Supplier<KeyStore> trustStore() {
     return current.trusted() == null ? null : () -> current.trusted();
   }
 
-  /** Must not throw: Spring would skip the bundle's other users, such as the web server. */
+  /**
+   * Reloads the bundle. This must not throw, or Spring would skip the bundle's other users, such as
+   * the web server.
+   */
   private void update(SslBundle bundle) {
     try {
       current = read(bundle);
@@ -89,7 +101,7 @@ final class BundleKeys {
     try {
       keys = bundle.getStores().getKeyStore();
       trusted = bundle.getStores().getTrustStore();
-    } catch (RuntimeException e) { // Spring loads them only now.
+    } catch (RuntimeException e) { // Spring loads the stores lazily.
       throw unusable(e);
     }
     if (keys == null && trusted == null) {

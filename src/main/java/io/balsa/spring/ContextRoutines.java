@@ -21,11 +21,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Collects the routines of one application context, and starts its {@link Routine} beans when the
+ * Ties routines (background jobs and leader tasks) to the life cycle of a Spring application
+ * context. It collects the context's routines, and starts its {@link Routine} beans once the
  * context has started. {@link ContextShutdown} stops them.
  *
- * <p>A context has all routines of its own stores. Of a parent context's store, it has only the
- * routines that are its beans, or that its beans have created during their initialization.
+ * <p>A context owns all routines of the stores that it defines. If a store belongs to a parent
+ * context, the child owns only the routines that are its beans, or that its beans created during
+ * their initialization.
  */
 final class ContextRoutines
     implements InstantiationAwareBeanPostProcessor,
@@ -81,7 +83,7 @@ final class ContextRoutines
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    collect(bean); // The product of a FactoryBean passes only here.
+    collect(bean); // This is the only callback for the product of a FactoryBean.
     if (name != null) {
       BeanCreation.end(beans, name);
     }
@@ -106,7 +108,10 @@ final class ContextRoutines
     }
   }
 
-  /** Returns false for a known store, and for a proxy, whose target is a bean of its own. */
+  /**
+   * Starts tracking a store's new routines. Returns false if the store is already tracked, or is a
+   * proxy, whose target is a separate bean.
+   */
   private boolean observe(BalsaStore store) {
     if (AopUtils.isAopProxy(store) || !stores.add(store)) {
       return false;
@@ -126,7 +131,7 @@ final class ContextRoutines
 
   // ---- Starting and stopping
 
-  /** Spring starts its {@code @Scheduled} methods on the same event. */
+  /** Starts the routines, on the same event on which Spring starts {@code @Scheduled} methods. */
   @Override
   public void onApplicationEvent(ContextRefreshedEvent event) {
     if (event.getApplicationContext().equals(context)) {
@@ -164,14 +169,18 @@ final class ContextRoutines
   }
 
   /**
-   * Spring destroys beans in reverse order, so the beans that follow the first routine go first.
+   * Requests a destruction callback only for the beans that are created after the first routine.
+   * That is enough, because Spring destroys beans in reverse order.
    */
   @Override
   public boolean requiresDestruction(Object bean) {
     return !hasStarted && !isEmpty();
   }
 
-  /** A context whose start fails destroys its singletons without any event. */
+  /**
+   * Stops the routines if the context fails to start. Spring then destroys the singletons without
+   * publishing any event.
+   */
   @Override
   public void postProcessBeforeDestruction(Object bean, String name) {
     if (!hasStarted

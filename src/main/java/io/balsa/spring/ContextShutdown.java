@@ -12,11 +12,15 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Begins Balsa's shutdown as soon as the context begins to close: members announce their stop, and
- * routines are cancelled. As the first lifecycle bean to stop, it then waits for the routines'
- * work. The stores stay open until they are destroyed, after the web server has drained.
+ * Begins Balsa's graceful shutdown as soon as the Spring context begins to close. Members announce
+ * to the cluster that they are stopping, and routines (background jobs and leader tasks) are
+ * cancelled.
  *
- * <p>A context that is only stopped suspends its routines, but announces nothing.
+ * <p>This is the first lifecycle bean to stop, and it waits for the routines to finish. The stores
+ * stay open until Spring destroys them, after the web server has drained.
+ *
+ * <p>If the context is stopped but not closed, the routines are suspended and the members announce
+ * nothing.
  */
 final class ContextShutdown
     implements ApplicationListener<ApplicationContextEvent>, Ordered, SmartLifecycle {
@@ -49,7 +53,10 @@ final class ContextShutdown
     }
   }
 
-  /** No phase is higher than the default, so only a dependency puts this bean before the others. */
+  /**
+   * Makes this bean depend on all other lifecycle beans, so that it stops first. A phase cannot
+   * achieve that, because the default phase is already the highest.
+   */
   private void stopBeforeOtherLifecycles() {
     for (String name : context.getBeanNamesForType(SmartLifecycle.class, false, false)) {
       if (!name.equals(BEAN)) {
@@ -83,7 +90,7 @@ final class ContextShutdown
     return false;
   }
 
-  /** The application's own listeners may block. */
+  /** Runs this listener first, because the application's listeners may block. */
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;

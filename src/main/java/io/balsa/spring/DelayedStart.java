@@ -11,8 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back the routine of one {@code @Bean} method until the context has started. The delay has a
- * limit, because the application may wait for that routine while it starts. Thread-safe.
+ * Delays a routine (a background job or leader task) that a {@code @Bean} method returns until the
+ * application context has started. Events that the routine published earlier might reach no
+ * listener.
+ *
+ * <p>The delay is limited, because the application may wait for the routine during startup. This
+ * class is thread-safe.
  */
 final class DelayedStart {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedStart.class);

@@ -26,22 +26,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Gauges of the store's jobs, which are listed in the background, so that a scrape never waits for
- * Balsa. Without a current list all gauges are NaN.
+ * Publishes the state of scheduled jobs as Micrometer gauges. A background thread samples the jobs,
+ * so a scrape never waits for Balsa. All gauges are NaN while there is no recent successful sample.
  */
 final class JobMetrics implements MeterBinder, AutoCloseable {
   static final List<String> WARNINGS = List.of("failing", "missed", "overdue", "blocked");
 
-  private static final int JOBS_MAX = 200; // That have gauges of their own.
+  private static final int JOBS_MAX = 200; // Limits how many jobs get their own gauges.
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(10);
   private static final Duration INTERVAL_PER_JOB = Duration.ofMillis(60);
-  // Each refusal counts as a failed request of the member.
+  // Retry rarely without permission, because the member counts each refusal as a failed request.
   private static final Duration DENIED_INTERVAL = Duration.ofMinutes(10);
-  // How long a list stays current while the request for the next one hangs.
+  // How long a sample stays valid while the request for the next sample hangs.
   private static final Duration GRACE = Duration.ofSeconds(30);
   // Not "job": Prometheus has a label of that name, and would rename ours.
   private static final String NAME = "name";
-  // Any user may have written the keys.
+  // Job names are validated, because any user may have written their keys.
   private static final Pattern TAG_VALUE = Pattern.compile("\\P{Cc}{1,128}");
 
   private final Supplier<List<JobInfo>> lister;
@@ -54,12 +54,12 @@ final class JobMetrics implements MeterBinder, AutoCloseable {
             return thread;
           });
   private final List<Binding> bindings = new ArrayList<>(); // Guarded by this.
-  private volatile Sample sample; // Null unless the last one succeeded.
+  private volatile Sample sample; // Null unless the last sampling succeeded.
 
   /**
-   * One list of the jobs.
+   * The result of listing the jobs once.
    *
-   * @param metered those with gauges of their own, by name
+   * @param metered the jobs that have their own gauges, by name
    * @param warned how many of all jobs have a warning
    */
   private record Sample(Map<String, JobInfo> metered, int count, long warned, long expiryNanos) {}
@@ -77,7 +77,7 @@ final class JobMetrics implements MeterBinder, AutoCloseable {
     }
   }
 
-  /** As {@link #bindTo}, but takes no samples. */
+  /** Registers the gauges like {@link #bindTo}, but does not start sampling. */
   synchronized void register(MeterRegistry registry) {
     Binding binding = new Binding(registry);
     bindings.add(binding);
@@ -98,7 +98,7 @@ final class JobMetrics implements MeterBinder, AutoCloseable {
   Duration sample() {
     try {
       return take(lister.get());
-    } catch (RuntimeException e) { // The health indicator tells of an outage.
+    } catch (RuntimeException e) { // The health indicator reports outages.
       sample = null;
       boolean isDenied =
           e instanceof BalsaException refusal
@@ -217,7 +217,10 @@ final class JobMetrics implements MeterBinder, AutoCloseable {
       return (double) attempt.duration().toMillis();
     }
 
-    /** A scrape may come between the sample that lacks a job and the removal of its gauges. */
+    /**
+     * Reads one job's value, or NaN if the job has disappeared and its gauges have not been removed
+     * yet.
+     */
     private static ToDoubleFunction<Sample> ofJob(String name, ToDoubleFunction<JobInfo> value) {
       return sample -> {
         JobInfo job = sample.metered().get(name);

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 
-/** Gives Micrometer the gauges of jobs, if the application has it. */
+/** Registers the gauges for scheduled jobs if Micrometer is on the class path. */
 @AutoConfiguration(after = BalsaAutoConfiguration.class)
 @ConditionalOnProperty(BalsaProperties.SWITCH)
 @ConditionalOnSingleCandidate(BalsaStore.class)

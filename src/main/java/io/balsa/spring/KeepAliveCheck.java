@@ -8,9 +8,11 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Warns if an application has routines, but its JVM will exit when {@code main} returns. A client's
- * threads are daemons, whereas a member, a web server and {@code spring.main.keep-alive} each keep
- * the JVM alive.
+ * Warns if an application has background jobs or leader tasks, but its JVM will exit as soon as
+ * {@code main} returns.
+ *
+ * <p>This can happen with a Balsa client, whose threads are all daemons. An embedded member, a web
+ * server and {@code spring.main.keep-alive} each keep the JVM alive.
  */
 final class KeepAliveCheck implements ApplicationListener<ApplicationReadyEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(KeepAliveCheck.class);
@@ -36,7 +38,8 @@ final class KeepAliveCheck implements ApplicationListener<ApplicationReadyEvent>
   private static boolean outlivesMain(Thread thread) {
     return !thread.isDaemon()
         && !thread.equals(Thread.currentThread())
-        // Spring's developer tools start the application on another thread, for which these wait.
+        // With Spring's developer tools, these threads only wait for the thread that starts the
+        // application.
         && !List.of("main", "DestroyJavaVM").contains(thread.getName());
   }
 

@@ -8,8 +8,11 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.SmartApplicationListener;
 
 /**
- * Breaks the application's liveness when its member has ended by a failure, so that the platform
- * restarts it. A removed member does not: it would be refused at every restart.
+ * Sets Spring Boot's liveness state to {@code BROKEN} when the embedded member fails, so that a
+ * platform such as Kubernetes restarts the application.
+ *
+ * <p>Removing the member from its cluster does not break liveness, because the cluster would refuse
+ * the member after every restart.
  */
 final class LivenessBreaker implements SmartApplicationListener {
   private final ApplicationContext context;
@@ -21,7 +24,10 @@ final class LivenessBreaker implements SmartApplicationListener {
     this.isEnabled = isEnabled;
   }
 
-  /** Spring Boot declares the application live late in its start, over any earlier state. */
+  /**
+   * Also accepts the ready event, because Spring Boot marks the application as live late in its
+   * start, which overwrites any earlier state.
+   */
   @Override
   public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
     return isEnabled
@@ -38,7 +44,7 @@ final class LivenessBreaker implements SmartApplicationListener {
     }
   }
 
-  /** The application's own listeners may block or throw. */
+  /** Runs this listener first, because the application's listeners may block or throw. */
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;

@@ -16,8 +16,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Makes the application's readiness wait for its member, if that is managed. The bean methods
- * decide this, because AOT processing evaluates a condition with the properties of the build.
+ * Keeps a Spring Boot application from reporting readiness until its embedded member is ready. This
+ * applies only with {@code membership=managed}.
+ *
+ * <p>The bean methods check the mode at run time. A conditional annotation would not work, because
+ * ahead-of-time (AOT) processing evaluates it with the properties of the build.
  */
 @AutoConfiguration(
     after = BalsaAutoConfiguration.class,
@@ -25,9 +28,12 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(BalsaProperties.SWITCH)
 @ConditionalOnSingleCandidate(BalsaMember.class)
 final class ManagedAutoConfiguration {
-  /** Null unless the member is managed. The provider leaves any other lazy member unstarted. */
+  /**
+   * Returns null unless the member is managed. The provider avoids starting a lazy member that is
+   * not managed.
+   */
   @Bean
-  @Lazy(false) // It must not miss the time in which the member was ready.
+  @Lazy(false) // A lazy bean could miss the period in which the member was ready.
   MemberReadiness balsaReadiness(ObjectProvider<BalsaMember> members, Environment environment) {
     BalsaProperties properties = new BalsaProperties(environment);
     if (!properties.isManaged()) {

@@ -7,11 +7,12 @@ import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Spring's availability, which refuses traffic while the managed member is not ready.
+ * Makes Spring Boot's readiness state report {@code REFUSING_TRAFFIC} while the embedded managed
+ * member is not ready.
  *
- * <p>An event would not do. Spring Boot publishes {@code ACCEPTING_TRAFFIC} itself, so a probe
- * could pass before the correction; and a later event of Balsa would override the application's
- * own.
+ * <p>It overrides the state when it is read, instead of publishing events. Spring Boot publishes
+ * {@code ACCEPTING_TRAFFIC} itself, so a probe could pass before Balsa corrected the state. A later
+ * event from Balsa would also overwrite a state that the application has set.
  */
 final class MemberAvailability extends ApplicationAvailabilityBean {
   private final BooleanSupplier isMemberReady;

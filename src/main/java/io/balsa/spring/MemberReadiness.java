@@ -7,9 +7,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether an application with a managed member should get traffic: from the first time that the
- * member is ready until it ends. A lost quorum does not count unless it is strict, because a
- * platform that replaces unready instances would destroy the survivors and their disks.
+ * Decides whether an application should receive traffic, based on the status of its embedded
+ * managed member. The application is ready from the first time that the member is ready until the
+ * member stops.
+ *
+ * <p>A later loss of quorum makes the application unready only in strict mode, because a platform
+ * that replaces unready instances would destroy the surviving members and their disks.
  */
 final class MemberReadiness implements AutoCloseable {
   private static final long SAMPLE_MILLIS = 200;
@@ -29,7 +32,7 @@ final class MemberReadiness implements AutoCloseable {
     this.isStrict = isStrict;
   }
 
-  /** Samples the member's status for as long as that can change the answer. */
+  /** Polls the member's status for as long as it can affect readiness. */
   synchronized MemberReadiness follow(BalsaStore member) {
     var unused =
         sampler.scheduleWithFixedDelay(
@@ -40,12 +43,12 @@ final class MemberReadiness implements AutoCloseable {
   private void sample(BalsaStore member) {
     try {
       observe(member.status());
-    } catch (RuntimeException e) { // The health indicator tells why.
+    } catch (RuntimeException e) { // The health indicator reports the cause.
       observe(false);
     }
   }
 
-  /** Takes a status from any source into account. */
+  /** Updates readiness from a status, which may also have been fetched elsewhere. */
   void observe(Status status) {
     observe(status.notReadyReasons().isEmpty());
   }
@@ -61,12 +64,12 @@ final class MemberReadiness implements AutoCloseable {
     return isStrict;
   }
 
-  /** Never blocks. */
+  /** Returns the last known readiness, without waiting for the member. */
   synchronized boolean isReady() {
     return isReady && !hasEnded;
   }
 
-  /** The member has ended, or the application has. */
+  /** Ends readiness permanently. Called when the member or the application has stopped. */
   @Override
   public synchronized void close() {
     hasEnded = true;

@@ -12,12 +12,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Hides the cluster secret and Balsa's passwords from Actuator, even where it shows values. */
+/**
+ * Masks the cluster secret and Balsa's passwords in Spring Boot Actuator's endpoints, even if
+ * Actuator is configured to show property values.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(BalsaProperties.SWITCH)
 @ConditionalOnClass(SanitizingFunction.class)
 final class SecretsAutoConfiguration {
-  // The letters of a name, so that all spellings and the items of a list match.
+  // Applied to only the letters of a property name, so that all spellings and list items match.
   private static final Pattern CONFIDENTIAL = Pattern.compile("balsa.*(clustersecret|password)");
 
   /**

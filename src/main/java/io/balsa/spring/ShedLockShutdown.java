@@ -7,8 +7,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 
 /**
- * Keeps each store open until ShedLock's tasks have unlocked. Spring interrupts those tasks when it
- * destroys their scheduler, but does not wait for them.
+ * Keeps each Balsa store open for a few seconds at shutdown, until running ShedLock tasks have
+ * released their locks. Spring interrupts those tasks when it destroys their scheduler, but does
+ * not wait for them.
  */
 final class ShedLockShutdown implements DestructionAwareBeanPostProcessor {
   private static final Duration LIMIT = Duration.ofSeconds(5);

@@ -12,9 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a task or an event loop was lost to an {@link Error}. Vert.x would only log that,
- * and whoever waits for the task would wait forever. The first error is kept without allocating,
- * and handed to the owner on the {@link Watchdog}, repeatedly if the owner throws. Any thread.
+ * Detects that an {@link Error}, such as an {@code OutOfMemoryError}, has killed a task or an event
+ * loop, and notifies the member or client that owns it. Vert.x would only log the error, and
+ * callers would wait for the lost task forever.
+ *
+ * <p>The first error is recorded without allocating memory. The owner's handler receives it on the
+ * {@link Watchdog} thread, and is called again if it throws. This class is thread-safe.
  */
 public final class ErrorTrap implements Watchdog.Check {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorTrap.class);
@@ -25,22 +28,26 @@ public final class ErrorTrap implements Watchdog.Check {
   private final Vertx vertx;
   private final Handler<Throwable> owner;
   private volatile EventExecutor[] loops = {};
-  private volatile Throwable caught; // Null before the first.
+  private volatile Throwable caught; // The first error, or null.
   private volatile boolean isClosed;
-  private int shortages; // This and the next are the watchdog's.
+  private int shortages; // Only the watchdog thread uses this field and the next.
   private int calmWaits;
 
   static {
-    isOutOfHeap(new OutOfMemoryError("")); // Its first run links classes, which needs memory.
+    // Warm up now: the first call links classes, which needs memory.
+    isOutOfHeap(new OutOfMemoryError(""));
   }
 
-  /** Tells its owner nothing until it is opened. */
+  /** Creates a trap, which does not notify its owner until it is opened. */
   public ErrorTrap(Vertx vertx, Handler<Throwable> owner) {
     this.vertx = vertx;
     this.owner = owner;
   }
 
-  /** A lack of direct memory does not count: it ends only a connection. */
+  /**
+   * Returns whether the failure means that the heap is exhausted. A lack of direct memory does not
+   * count, because it only closes a connection.
+   */
   public static boolean isOutOfHeap(Throwable failure) {
     return failure instanceof OutOfMemoryError
         && (failure.getMessage() == null || !failure.getMessage().contains(DIRECT));
@@ -51,7 +58,7 @@ public final class ErrorTrap implements Watchdog.Check {
     return failure instanceof Error || (failure != null && failure.getCause() instanceof Error);
   }
 
-  /** All event loops of a Vert.x. */
+  /** Returns all event loops of a Vert.x instance. */
   static EventExecutor[] loopsOf(Vertx vertx) {
     List<EventExecutor> all = new ArrayList<>();
     ((VertxInternal) vertx).eventLoopGroup().forEach(all::add);
@@ -59,12 +66,15 @@ public final class ErrorTrap implements Watchdog.Check {
     return all.toArray(EventExecutor[]::new);
   }
 
-  /** The caller must {@link #close} it. */
+  /** Starts reporting errors to the owner. The caller must {@link #close} the trap. */
   public void open() {
     Watchdog.add(this);
   }
 
-  /** Also notices the death of any event loop. The caller must close it before its Vert.x. */
+  /**
+   * Opens the trap, and also detects the death of any event loop. The caller must close the trap
+   * before it closes Vert.x.
+   */
   public void openWithLoops() {
     loops = loopsOf(vertx);
     open();
@@ -81,8 +91,8 @@ public final class ErrorTrap implements Watchdog.Check {
   }
 
   /**
-   * Catches only a lack of heap, on a context that serves clients. Their other errors must not end
-   * a member.
+   * Catches only heap exhaustion, on a context that serves clients. Other errors on such a context
+   * must not stop the member.
    */
   public void guardShared(Context context) {
     install(context, false);
@@ -103,7 +113,7 @@ public final class ErrorTrap implements Watchdog.Check {
         });
   }
 
-  /** As Vert.x does on a context without a handler. */
+  /** Passes the failure to the handler. If there is none, logs the failure as Vert.x would. */
   private void passOn(Throwable failure, Handler<Throwable> handler) {
     try {
       if (handler == null) {
@@ -111,12 +121,12 @@ public final class ErrorTrap implements Watchdog.Check {
       } else {
         handler.handle(failure);
       }
-    } catch (OutOfMemoryError e) { // It would end the event loop.
+    } catch (OutOfMemoryError e) { // If it escaped, it would kill the event loop.
       report(e);
     }
   }
 
-  /** Takes a failure that was caught elsewhere. Allocates nothing. */
+  /** Records a failure that was caught elsewhere, without allocating memory. */
   public void report(Throwable failure) {
     if (caught == null) {
       caught = failure;
@@ -128,7 +138,9 @@ public final class ErrorTrap implements Watchdog.Check {
     return caught != null;
   }
 
-  /** Whether an event loop has ended; false unless it was {@link #openWithLoops}. */
+  /**
+   * Returns whether an event loop has ended. Always false unless {@link #openWithLoops} was called.
+   */
   public boolean hasDeadLoop() {
     for (EventExecutor loop : loops) {
       if (loop.isShuttingDown()) {
@@ -148,7 +160,7 @@ public final class ErrorTrap implements Watchdog.Check {
     if (isClosed || caught == null) {
       return Watchdog.ROUND_NANOS;
     }
-    // While the heap is full, the owner's stop would lose tasks too.
+    // Wait for the heap to recover, or the owner's shutdown would lose tasks too.
     if (caught instanceof OutOfMemoryError
         && (calmWaits == 0 || !isCalm)
         && calmWaits++ < CALM_WAITS_MAX) {

@@ -22,13 +22,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * A Vert.x instance that belongs to Balsa, with one context. It tells its owner of a lost task or
- * event loop, and can be closed even then. Any thread.
+ * Creates, monitors and closes a Vert.x instance that only Balsa uses, and provides one context on
+ * it.
+ *
+ * <p>It notifies its owner if an {@link Error} kills a task or an event loop. It can still be
+ * closed afterwards, when Vert.x's own shutdown might never complete. This class is thread-safe.
  */
 public final class OwnVertx {
   private static final long PULSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
-  // These three apply only if a task may have been lost. The first outlasts a member's own limits.
+  // These three shutdown timeouts apply only if a task may have been lost. The first is longer than
+  // a member's own timeouts.
   private static final long LAST_WORK_NANOS_MAX = TimeUnit.SECONDS.toNanos(25);
   private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
   private static final long DEAD_STOP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
@@ -40,13 +44,17 @@ public final class OwnVertx {
   private final EventExecutor[] loops;
   private final ErrorTrap trap;
   private final int shortages = HeapMonitor.poll();
-  private final AtomicInteger pulses = new AtomicInteger(); // That have not run yet.
-  private long pulseNanos = Watchdog.awakeNanos() - PULSE_NANOS; // The watchdog's.
+  // Counts the probe tasks that the event loops have not run yet.
+  private final AtomicInteger pulses = new AtomicInteger();
+  // When the last probe tasks were submitted. Only the watchdog thread uses this field.
+  private long pulseNanos = Watchdog.awakeNanos() - PULSE_NANOS;
 
   /**
-   * Blocks, and must not be called on a context. The caller must {@link #close} it.
+   * Creates the instance, which the caller must {@link #close}. This constructor blocks, and must
+   * not be called on a Vert.x context.
    *
-   * @param lost called once on the {@link Watchdog}, or until it returns normally
+   * @param lost called on the {@link Watchdog} thread when a task or an event loop is lost, and
+   *     called again if it throws
    */
   public OwnVertx(VertxOptions options, Handler<Throwable> lost) {
     // Otherwise Vert.x creates a cache directory and a shutdown hook.
@@ -81,12 +89,12 @@ public final class OwnVertx {
     return context;
   }
 
-  /** Guards no context until the owner asks it to. */
+  /** Returns the error trap. It guards only the contexts that the owner registers with it. */
   public ErrorTrap trap() {
     return trap;
   }
 
-  /** Runs an action on the context; false if its event loop has ended. */
+  /** Runs an action on the context. Returns false if the event loop has ended. */
   public boolean run(Runnable action) {
     try {
       context.runOnContext(none -> action.run());
@@ -96,7 +104,10 @@ public final class OwnVertx {
     }
   }
 
-  /** Whether an event loop has run no task for a second. Ask repeatedly, on the watchdog. */
+  /**
+   * Returns whether an event loop has been unresponsive for a second. Must be called repeatedly, on
+   * the watchdog thread.
+   */
   public boolean isStalled() {
     long age = Watchdog.awakeNanos() - pulseNanos;
     if (pulses.get() > 0) {
@@ -116,9 +127,9 @@ public final class OwnVertx {
   }
 
   /**
-   * Runs the last work on the context, and stops Vert.x. Call it once.
+   * Runs a final task on the context, and then stops Vert.x. Call this only once.
    *
-   * @return the outcome of the work; success if the work was lost or an error has spoilt it
+   * @return the task's outcome, or success if the task was lost or an {@code Error} was trapped
    */
   public Future<Void> close(Supplier<Future<Void>> last) {
     Closing closing = new Closing(last);
@@ -129,7 +140,10 @@ public final class OwnVertx {
     return closing.closed.future();
   }
 
-  /** Each step follows the one before it, or the watchdog begins it when that seems lost. */
+  /**
+   * Runs the shutdown steps in sequence. If a step seems to be lost, the watchdog starts the next
+   * step.
+   */
   private final class Closing implements Watchdog.Check {
     private final Supplier<Future<Void>> last;
     private final AtomicBoolean isWorking = new AtomicBoolean();
@@ -187,8 +201,8 @@ public final class OwnVertx {
       return PULSE_NANOS;
     }
 
-    /** An event loop closes its sockets as it ends. */
-    @SuppressWarnings("FutureReturnValueIgnored") // That of a dead loop may never complete.
+    /** Shuts down the threads directly. An event loop closes its sockets as it ends. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A dead loop's future may never complete.
     private void endThreads() {
       workers.forEach(ExecutorService::shutdown);
       for (EventExecutor loop : loops) {

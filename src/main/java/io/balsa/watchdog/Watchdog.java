@@ -5,9 +5,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A clock that needs no event loop: one daemon thread for all members and clients, which runs their
- * checks once a second, and ends with the last of them. It survives any error, and allocates
- * nothing itself. Any thread.
+ * Runs periodic checks and timeouts on a dedicated daemon thread, so that they still work when an
+ * event loop has died or the heap is full.
+ *
+ * <p>All members and clients share the thread. It runs each check at least once a second, and exits
+ * when the last check is removed. It survives any error, and allocates no memory itself. This class
+ * is thread-safe.
  */
 public final class Watchdog {
   /** The longest time between two runs of a check. */
@@ -21,9 +24,12 @@ public final class Watchdog {
   private static long lastReadNanos = System.nanoTime();
   private static long awakeNanos;
 
-  /** It must not block. If it throws, as it may while the heap is full, it just runs again. */
+  /**
+   * A periodic task, which must not block. If it throws, for example because the heap is full, it
+   * runs again in the next round.
+   */
   public interface Check {
-    /** Returns the nanoseconds after which it wants to run again, at the latest. */
+    /** Runs the check, and returns the maximum delay until its next run, in nanoseconds. */
     long check();
   }
 
@@ -43,7 +49,7 @@ public final class Watchdog {
     checks = more;
   }
 
-  /** The check may still run once. */
+  /** Removes a check, which may still run one more time. */
   public static synchronized void remove(Check check) {
     checks = Arrays.stream(checks).filter(other -> !other.equals(check)).toArray(Check[]::new);
     if (checks.length == 0) {
@@ -51,7 +57,10 @@ public final class Watchdog {
     }
   }
 
-  /** Runs an action after so much {@linkplain #awakeNanos time}, unless the result is removed. */
+  /**
+   * Runs an action after a delay, as measured by {@link #awakeNanos}. Removing the returned check
+   * cancels the action.
+   */
   public static Check after(long millis, Runnable action) {
     long due = awakeNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     Check timer =
@@ -77,7 +86,10 @@ public final class Watchdog {
     LockSupport.unpark(thread);
   }
 
-  /** A clock that leaves out long pauses of the process, in which no thread could make progress. */
+  /**
+   * Returns a monotonic time that leaves out long process pauses, during which no thread could make
+   * progress.
+   */
   public static synchronized long awakeNanos() {
     long now = System.nanoTime();
     awakeNanos += Math.min(now - lastReadNanos, PAUSE_NANOS);
@@ -102,10 +114,10 @@ public final class Watchdog {
         try {
           nanos = Math.min(nanos, check.check());
         } catch (Throwable e) {
-          // The next round repeats it. A log line would need memory too.
+          // The next round repeats the check. Do not log, because logging needs memory too.
         }
       }
-      Thread.interrupted(); // It would never park again.
+      Thread.interrupted(); // Clear the flag, or parkNanos would always return at once.
       LockSupport.parkNanos(Math.max(ROUND_NANOS_MIN, nanos));
     }
   }

@@ -16,14 +16,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs blocked threads as Vert.x does, but prints a thread's stack trace only once a minute. The
  * server checks its threads ten times a second, so a hung disk would otherwise flood the log.
- * Confined to the checker's thread.
+ *
+ * <p>This class is used only on the thread of Vert.x's blocked-thread checker.
  */
 final class BlockedThreadLog implements Handler<BlockedThreadEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(BlockedThreadChecker.LOGGER_NAME);
   private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Map<Thread, Long> tracedNanos =
-      new WeakHashMap<>(); // The duration at the last stack trace.
+      new WeakHashMap<>(); // How long each thread had been blocked at its last stack trace.
 
   static void install(Vertx vertx) {
     ((VertxInternal) vertx).blockedThreadChecker().setThreadBlockedHandler(new BlockedThreadLog());
