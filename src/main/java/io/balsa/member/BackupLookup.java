@@ -23,16 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists {@code backup-dir} and verifies {@code restore-from} in the background. A share may hang
- * for ever, so each of the two runs on a daemon thread that nobody waits for, and never twice at
- * once. Confined to the member's context.
+ * Lists {@code backup-dir} and verifies the backup at {@code restore-from} in the background.
+ *
+ * <p>A network share may hang for ever. So each of the two tasks runs on a daemon thread that is
+ * never joined, and is not started again while it is still running. Use this class only on the
+ * member's Vert.x context.
  */
 final class BackupLookup implements BackupView {
   private static final Logger LOG = LoggerFactory.getLogger(BackupLookup.class);
   private static final long START_MILLIS_MAX = 2_000;
   private static final long COLD_BUCKET_MILLIS_MAX = 5_000; // Loading the AWS SDK takes seconds.
   private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
-  // An instance may wait for days.
+  // Limits how often the work repeats, because an instance may wait for days.
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final BackupListing HUNG =
       BackupListing.unreadable("", "backup-dir does not respond");
@@ -48,8 +50,8 @@ final class BackupLookup implements BackupView {
   /**
    * Creates a lookup from its two blocking steps.
    *
-   * @param selector creates the step that selects and verifies the backup, from the action that
-   *     notes its progress
+   * @param selector takes a callback for reporting progress, and returns the step that selects and
+   *     verifies the backup
    */
   BackupLookup(
       Context context,
@@ -128,10 +130,10 @@ final class BackupLookup implements BackupView {
   }
 
   /**
-   * Returns the backups above which a new cluster must begin its revisions. It waits only briefly,
-   * and never fails.
+   * Lists the backups of earlier clusters, whose revisions a new cluster must start above. The
+   * result arrives after a short time at most, and never fails.
    *
-   * @param isBootstrap whether this start has founded an empty cluster
+   * @param isBootstrap whether this start has bootstrapped an empty cluster
    */
   Future<BackupListing> earlierBackups(boolean isBootstrap, boolean isBucket) {
     BackupListing known = backupListing().orElse(HUNG);
@@ -150,7 +152,7 @@ final class BackupLookup implements BackupView {
                     .ifPresent(text -> LOG.warn("{}", text)));
   }
 
-  /** Blocking work that is repeated, with its latest result. */
+  /** Repeats blocking work in the background, and keeps its latest result. */
   private final class Task<T> {
     private Future<T> running; // Null before the first time.
     private Optional<T> result = Optional.empty();

@@ -16,8 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the settings {@code restore-from} and {@code recover} for one {@link ManagedRun}, on
- * the member's context. The work on files runs on a worker, and ends when the run is aborted.
+ * Restores a managed member from a backup ({@code restore-from}), or turns its data into a new
+ * cluster after the loss of a majority ({@code recover}).
+ *
+ * <p>Call it on the member's Vert.x context. The file operations run on a worker thread, and end
+ * early if the {@link ManagedRun} is aborted.
  */
 final class DisasterRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(DisasterRecovery.class);
@@ -32,7 +35,7 @@ final class DisasterRecovery {
     this.untilAborted = Progress.until(isAborted);
   }
 
-  /** Fills the empty directory. */
+  /** Restores the backup into the empty directory. */
   Future<Void> restore(DataDir directory, JoinStep.Restore step) {
     String file = step.backup().detail();
     step.backup()
@@ -64,7 +67,9 @@ final class DisasterRecovery {
             false);
   }
 
-  /** Says so if {@code restore-from} is meant to act, but this directory has a member. */
+  /**
+   * Logs that an unexpired {@code restore-from} is ignored, because this directory has a member.
+   */
   void logIfRestoreIgnored() {
     if (member.managed().restores(System.currentTimeMillis())) {
       LOG.info(
@@ -72,7 +77,10 @@ final class DisasterRecovery {
     }
   }
 
-  /** Never fails: the old member goes on then, because its disk may have the last copy. */
+  /**
+   * Turns the member's data into a new cluster. The future never fails: after an error the old
+   * member keeps running, because its disk may have the last copy of the data.
+   */
   Future<Void> recover(JoinStep.Recover step) {
     MemberConfig config = member.config();
     return member

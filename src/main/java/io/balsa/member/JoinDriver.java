@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the steps of a {@link Joining} over the network, until it ends or the start is
- * aborted. It is used once.
+ * Performs the IO for a process that is looking for its cluster. It sends the probes that a {@link
+ * Joining} requests and passes the responses back, until there is a final outcome or the start is
+ * aborted. Each instance is used once.
  */
 final class JoinDriver {
   private static final Logger LOG = LoggerFactory.getLogger(JoinDriver.class);
@@ -44,7 +45,7 @@ final class JoinDriver {
   private final Promise<JoinStep> last = Promise.promise();
   private volatile JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
   private Supplier<Future<?>> beforeProbing = Future::succeededFuture;
-  private MembershipFiles notes; // Null unless it shows candidates.
+  private MembershipFiles notes; // Null unless asCandidate() was called.
   private Consumer<String> waiting = line -> {};
   private volatile Optional<Candidate> shown = Optional.empty();
   private Future<PeerPort> port; // Null unless it was opened.
@@ -56,7 +57,9 @@ final class JoinDriver {
   private long repeatNanos = LOG_NANOS_MIN;
 
   /**
-   * @param aborted fails if the start must not go on
+   * Creates a driver that has not started yet.
+   *
+   * @param aborted a future that fails to abort the start
    */
   JoinDriver(MemberContext member, Joining joining, Future<?> aborted) {
     this.member = member;
@@ -67,7 +70,9 @@ final class JoinDriver {
     aborted.onFailure(last::tryFail);
   }
 
-  /** For a process without a transport: answers on its peer port while it asks others. */
+  /**
+   * Makes the driver respond on the peer port while it probes, for a process without a transport.
+   */
   JoinDriver answering(Optional<JoinGrantStore> grants) {
     if (!member.config().hasPeerUrl()) {
       return this;
@@ -86,9 +91,11 @@ final class JoinDriver {
   }
 
   /**
-   * For a managed process that is {@link #answering}: keeps each candidate, and then shows it.
+   * Makes the driver store each {@link Candidate} and then publish it to peers. This applies to a
+   * managed process that is {@link #answering}.
    *
-   * @param waiting gets the newest reason in each round, with the port open; empty before the first
+   * @param waiting receives the latest reason for waiting in each round, once the port is open. The
+   *     reason is empty until one is known
    */
   JoinDriver asCandidate(MembershipFiles notes, Consumer<String> waiting) {
     this.notes = notes;
@@ -96,7 +103,7 @@ final class JoinDriver {
     return this;
   }
 
-  /** Returns the last step, which is not an {@link JoinStep.ProbeRound}. */
+  /** Runs probe rounds, and returns the first step that is not a {@link JoinStep.ProbeRound}. */
   Future<JoinStep> run() {
     next(Map.of());
     return last.future().eventually(this::closePort);
@@ -106,7 +113,7 @@ final class JoinDriver {
     if (port == null) {
       return Future.succeededFuture();
     }
-    return port.transform( // An abort may come while it opens.
+    return port.transform( // An abort may arrive while the port is opening.
         open -> {
           endRenewal.run();
           return open.succeeded() ? open.result().close() : Future.succeededFuture();
@@ -117,7 +124,7 @@ final class JoinDriver {
     if (last.future().isComplete()) {
       return;
     }
-    Future.succeededFuture() // What is thrown must not be lost in a timer.
+    Future.succeededFuture() // Captures exceptions, which a timer callback would lose.
         .map(none -> joining.next(answers, discover(), System.nanoTime()))
         .compose(
             step -> {
@@ -203,7 +210,10 @@ final class JoinDriver {
             });
   }
 
-  /** Repeats a line once in a while. A managed member may wait for days, and backs off. */
+  /**
+   * Logs a line, limiting how often it repeats. A managed member backs off, as it may wait for
+   * days.
+   */
   private void log(String line, boolean isWarning) {
     boolean isRepeated = line.equals(logged) && isWarning == hasWarned;
     if (line.isEmpty() || (isRepeated && System.nanoTime() - loggedNanos < repeatNanos)) {

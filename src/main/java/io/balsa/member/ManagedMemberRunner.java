@@ -22,8 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the {@link LifeCycle} of a member with {@code membership=managed}, on the member's
- * context. Its clients call through one {@link ReplicaProxy}, whichever {@link ManagedRun} serves.
+ * Starts and stops a member with {@code membership=managed}, by running its {@link LifeCycle} on
+ * the member's Vert.x context.
+ *
+ * <p>Such a member can restart within the process, each time as a new {@link ManagedRun}. Clients
+ * call through a single {@link ReplicaProxy}, which queues their calls during a restart.
  */
 final class ManagedMemberRunner implements MemberRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedMemberRunner.class);
@@ -38,9 +41,9 @@ final class ManagedMemberRunner implements MemberRunner {
   private final LifeCycle cycle;
   private final Promise<Void> started;
   private final Promise<Void> handedOver;
-  private volatile ManagedRun run; // The newest one; null before the start.
+  private volatile ManagedRun run; // The newest run; null before the start.
   private volatile boolean isAbandoned;
-  private long tickTimer = NO_TIMER; // Runs while calls are held.
+  private long tickTimer = NO_TIMER; // Runs while calls are queued.
 
   ManagedMemberRunner(MemberContext member, EndListener endListener) {
     Vertx vertx = member.vertx();
@@ -53,7 +56,7 @@ final class ManagedMemberRunner implements MemberRunner {
             engine.replica(),
             (address, value) -> Addresses.send(vertx, address, value),
             System::nanoTime,
-            member.config().budget().requestBytes() / 2, // The replica's half.
+            member.config().budget().requestBytes() / 2, // The replica's half of the budget.
             new WaitingStatus(member)::of);
     this.cycle = new LifeCycle(new ThisProcess(), member.managed());
     this.started = context.promise();
@@ -105,7 +108,7 @@ final class ManagedMemberRunner implements MemberRunner {
 
   @Override
   public Future<Void> announceStop() {
-    if (handedOver.future().isComplete()) { // Its event loop may have ended since.
+    if (handedOver.future().isComplete()) { // The event loop may have ended since then.
       return Future.succeededFuture();
     }
     return onContext(
@@ -125,7 +128,7 @@ final class ManagedMemberRunner implements MemberRunner {
     return onContext(
         () -> {
           cycle.stop();
-          handedOver.tryComplete(); // So that a later announcement needs no event loop.
+          handedOver.tryComplete(); // A later announceStop() then needs no event loop.
           return released();
         });
   }
@@ -162,7 +165,10 @@ final class ManagedMemberRunner implements MemberRunner {
     return done.future();
   }
 
-  /** The context may outlive an abandoned member, which must not run again. */
+  /**
+   * Passes an event to the life cycle. The context may outlive an abandoned member, so this method
+   * first prevents such a member from restarting.
+   */
   private void report(Runnable event) {
     if (isAbandoned) {
       cycle.forbidRuns();
@@ -176,7 +182,7 @@ final class ManagedMemberRunner implements MemberRunner {
       return System.nanoTime();
     }
 
-    /** Unlike a timer of Vert.x, it also works while Vert.x closes. */
+    /** Uses Netty's scheduler, which unlike a Vert.x timer still works while Vert.x is closing. */
     @Override
     public Runnable after(long millis, Runnable action) {
       ScheduledFuture<?> timer =

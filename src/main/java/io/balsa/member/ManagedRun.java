@@ -36,7 +36,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the steps of one {@link Run} with files, sockets and verticles, on the context. */
+/**
+ * Performs one start of a managed member with real files, sockets and verticles. It opens the data
+ * directory, joins the cluster, runs the engine and releases everything, as the {@link LifeCycle}
+ * directs. Use it on the member's Vert.x context, unless a method states otherwise.
+ */
 final class ManagedRun implements Run, MemberRuntime.Events {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedRun.class);
 
@@ -46,14 +50,17 @@ final class ManagedRun implements Run, MemberRuntime.Events {
   private final RejoinLimiter rejoinLimiter;
   private final LifeCycle cycle;
   private final Consumer<Runnable> reports;
-  private final Promise<Void> aborted; // Fails to end all questions, and long work on files.
+  // Failing this promise cancels all probing and any long file operation.
+  private final Promise<Void> aborted;
   private final Promise<Void> released; // Fails if the engine's stop has failed.
   private final DisasterRecovery disasterRecovery;
   private final BackupLookup backups;
-  private Future<?> step = Future.succeededFuture(); // The last one, which a release waits for.
+  private Future<?> step = Future.succeededFuture(); // The latest step, which a release waits for.
   private boolean isReleasing;
-  private ManagedDirectory files; // Null until the directory is taken.
-  private MemberData data; // Null but from its reading until the engine starts: it is large.
+  private ManagedDirectory files; // Null until the directory is opened.
+  // This field is set when the directory is read, and cleared when the engine starts, to free its
+  // memory.
+  private MemberData data;
   private Optional<DiscoveryState> discoveryState = Optional.empty();
   private Optional<ShutdownBackup> shutdownBackup = Optional.empty();
   private volatile MemberRuntime runtime; // Null until the engine starts.
@@ -63,9 +70,9 @@ final class ManagedRun implements Run, MemberRuntime.Events {
   }
 
   /**
-   * Takes nothing yet.
+   * Creates a run that holds no resources yet.
    *
-   * @param reports passes an event to the cycle; on the context
+   * @param reports passes an event to the life cycle; called on the member's context
    */
   ManagedRun(
       MemberContext member,
@@ -132,7 +139,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
     return member.vertx().executeBlocking(work);
   }
 
-  /** Any thread. */
+  /** Passes an event to the life cycle on the member's context. This method is thread-safe. */
   private void report(Runnable event) {
     context.runOnContext(none -> reports.accept(event));
   }
@@ -247,7 +254,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
     step(() -> blocking(failure).compose(Future::failedFuture), never -> {});
   }
 
-  // ---- Questions to peers
+  // ---- Probing peers
 
   @Override
   public void resume(Identity stored, Consumer<JoinStep> then) {
@@ -269,7 +276,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
         then);
   }
 
-  /** While its cluster may have unmanaged members that use Hazelcast. */
+  /** Opens the discovery state if the cluster may still have manual members that use Hazelcast. */
   private Future<?> findDiscovered() {
     Recovery recovery = data.recovery();
     boolean isConverting = recovery.knowsMembers() && !recovery.state().membership().isManaged();
@@ -344,7 +351,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
     return runtime.awaitLeader();
   }
 
-  /** Any thread. */
+  /** Returns the transport's counters for each peer. This method is thread-safe. */
   List<PeerStats> peerStats() {
     MemberRuntime running = runtime;
     return running == null || released.future().isComplete() ? List.of() : running.peerStats();
@@ -381,7 +388,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
 
   @Override
   public void refuseCalls() {
-    if (runtime != null) { // Its creation may have failed.
+    if (runtime != null) { // Creating the runtime may have failed.
       runtime.refuseCalls();
     }
   }
@@ -417,7 +424,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
         .otherwiseEmpty();
   }
 
-  /** Completes when all is given back. */
+  /** Completes when all resources are released. */
   Future<Void> released() {
     return released.future();
   }
@@ -435,7 +442,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
     }
   }
 
-  /** Gives back what it can without an event loop. Any thread; blocks. */
+  /** Releases as much as possible without an event loop. This method is thread-safe, and blocks. */
   void abandon() throws InterruptedException, StorageException {
     MemberRuntime running = runtime;
     if (running != null) {

@@ -24,8 +24,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The life of a member without {@code membership=managed}: its name gives it an ID, and it has one
- * incarnation. The start lasts until that runs.
+ * Starts and stops a member whose cluster is administered manually, without {@code
+ * membership=managed}.
+ *
+ * <p>The member's name determines its ID. The member never restarts within the process, so it has a
+ * single {@link MemberRuntime}. The start completes only when that runtime is running.
  */
 final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
   private final MemberContext member;
@@ -37,7 +40,9 @@ final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
   private volatile MemberRuntime runtime; // Null until it is registered in runningHere.
 
   /**
-   * @param aborted fails if the start must not go on
+   * Creates a runner that has not started yet.
+   *
+   * @param aborted a future that fails to abort the start
    */
   ManualMemberRunner(MemberContext member, Future<Void> aborted, EndListener endListener) {
     this.member = member;
@@ -48,7 +53,9 @@ final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
   }
 
   /**
-   * @param cluster as it was described to a member that has just joined
+   * Holds the contents of the opened data directory.
+   *
+   * @param cluster a peer's description of the cluster, if this member has just joined
    */
   private record Opened(
       MemberData data,
@@ -134,7 +141,10 @@ final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
                     : checkBootstrapSettings((JoinStep.Admitted) last));
   }
 
-  /** Only a founder is admitted without a description of its cluster. */
+  /**
+   * Refuses to bootstrap if the settings have mistakes. An admission without a cluster description
+   * means that this member is a founder.
+   */
   private Future<JoinStep.Admitted> checkBootstrapSettings(JoinStep.Admitted admitted) {
     List<String> mistakes = config.review().mistakes();
     return admitted.cluster().isEmpty() && !mistakes.isEmpty()
@@ -166,7 +176,7 @@ final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
     addresses = Addresses.of(identity.memberId());
     MemberRuntime only = new MemberRuntime(member, addresses, store, this);
     String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());
-    if (other != null) { // Each would get messages for the other.
+    if (other != null) { // Two members with one ID would receive each other's messages.
       return Future.failedFuture(
           new StorageException(
               Text.format(
@@ -193,7 +203,7 @@ final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
   }
 
   @Override
-  public void dismissed() {} // It never announces a stop.
+  public void dismissed() {} // A manual member never announces a stop.
 
   @Override
   public void removed() {

@@ -24,13 +24,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What a member keeps from its start to its stop, whichever ID it has.
+ * Holds the configuration and services that a member uses from its start to its stop. They stay the
+ * same when a managed member restarts internally under a new ID.
  *
- * @param context runs the steps of its life. Not that of a verticle, whose thread may end before
- *     the last verticle has stopped
- * @param config with the ports that were taken
+ * @param context runs the steps of the life cycle. It is not a verticle's context, whose thread may
+ *     end before the last verticle has stopped
+ * @param config the configuration, with the ports that were actually bound
  * @param discovery null if the configuration lists the members, or the member is alone
- * @param warnings of the parts that run beside the engine; any thread
+ * @param warnings supplies the warnings of the components outside the engine; thread-safe
  */
 record MemberContext(
     Vertx vertx,
@@ -46,7 +47,7 @@ record MemberContext(
     return new MemberOptions(config, identity, apiMemoryUsage);
   }
 
-  /** For a process that has no member ID. */
+  /** Returns the options for a process that has no member ID yet. */
   MemberOptions options() {
     return options(new Identity(0, 0, config.name()));
   }
@@ -62,7 +63,7 @@ record MemberContext(
         config.managed().isPresent() ? config.hazelcast().isPresent() : discovery != null);
   }
 
-  /** Only of a managed member. */
+  /** Returns the settings of managed mode. Throws if the member is not managed. */
   ManagedSettings managed() {
     return config.managed().orElseThrow().settings();
   }
@@ -72,7 +73,7 @@ record MemberContext(
     return discovery == null ? Optional.empty() : discovery.failure();
   }
 
-  /** Takes the data directory for {@code use}, and gives it back if that fails. */
+  /** Opens the data directory and passes it to {@code use}. Closes it again if that fails. */
   <T> Future<T> openDirectory(Function<DataDir, Future<T>> use) {
     return vertx
         .executeBlocking(() -> DataDir.open(new LocalFileSystem(), config.dataDir()))
@@ -83,7 +84,10 @@ record MemberContext(
         .recover(this::explainDenial);
   }
 
-  /** A start as another user may have left single files that only that user can open. */
+  /**
+   * Explains a failure that denied access in the data directory has caused. A start as another user
+   * may have left individual files that only that user can open.
+   */
   <T> Future<T> explainDenial(Throwable failure) {
     Path root = config.dataDir().toAbsolutePath().normalize();
     Optional<Path> denied = DeniedAccess.deniedFile(failure).filter(file -> file.startsWith(root));
@@ -105,7 +109,7 @@ record MemberContext(
                     .transform(done -> Future.failedFuture(failure)));
   }
 
-  /** Closes something that waits for the disk. */
+  /** Closes a resource on a worker thread, because closing blocks on IO. */
   Future<Void> close(AutoCloseable opened) {
     return vertx.executeBlocking(
         () -> {

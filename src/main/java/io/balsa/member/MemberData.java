@@ -16,17 +16,20 @@ import io.balsa.storage.wal.WalOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data directory of a member, opened and read. Closing the store gives the directory back. */
+/**
+ * Holds a member's open store and the state that was read from it at startup. Closing the store
+ * releases the data directory.
+ */
 record MemberData(
     MemberStore store, MemberStart start, boolean peerUrlsChanged, BackupListing backupListing) {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
-  /** Founds the cluster in a store, or recovers it. */
+  /** Bootstraps the cluster in a new store, or reads the state of an existing store. */
   interface Reader {
     MemberStart read(MemberStore store, ValueOptions values) throws StorageException;
   }
 
-  /** Creates or recovers the member. Waits for the disk. */
+  /** Creates or recovers the member's store. This method blocks on IO. */
   static MemberData open(MemberContext member, DataDir directory, Identity identity, Reader reader)
       throws StorageException {
     MemberConfig config = member.config();
@@ -50,7 +53,8 @@ record MemberData(
                 "members were added to the cluster of data directory %s: listenPeerUrls must not be none",
                 config.dataDir()));
       }
-      member.tls().clusterVersion(recovery.state().cluster().version()); // Before any connection.
+      // TLS must know the cluster version before any connection is made.
+      member.tls().clusterVersion(recovery.state().cluster().version());
       LOG.info(
           "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
           Long.toHexString(identity.memberId()),
@@ -77,7 +81,7 @@ record MemberData(
             .anyMatch(entry -> entry.type() != EntryType.NORMAL);
   }
 
-  /** With the backups of earlier clusters. */
+  /** Returns a copy that lists the backups of earlier clusters. */
   MemberData withArchive(BackupListing found) {
     return new MemberData(store, start, peerUrlsChanged, found);
   }

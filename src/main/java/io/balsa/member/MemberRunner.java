@@ -7,24 +7,29 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * What runs behind the client ports of a member: how it gets its ID, and its {@link
- * MemberRuntime}s. The caller starts it once, and after the start has completed, calls {@link
- * #beginStop} and {@link #stop} once, also if the start has failed. Any thread.
+ * Starts and stops everything behind a member's client ports. It obtains the member's ID, and runs
+ * the {@link MemberRuntime} that serves the calls. Manual and managed membership each have an
+ * implementation.
+ *
+ * <p>Call {@link #start} once. After the start has succeeded or failed, call {@link #beginStop} and
+ * {@link #stop} once each. The methods may be called from any thread.
  */
 interface MemberRunner {
-  /** Learns how a life ends by itself, on any thread. The replica refuses calls by then. */
+  /**
+   * Is notified, on any thread, when the member ends on its own. The replica already refuses calls.
+   */
   interface EndListener {
     /** The member was removed from its cluster. */
     void removed();
 
-    /** The member cannot go on. */
+    /** The member has failed for good. */
     void failed(Throwable cause);
   }
 
-  /** Succeeds when calls to {@link #addresses} are answered. */
+  /** Starts the member. The future succeeds once calls to {@link #addresses} get responses. */
   Future<Void> start();
 
-  /** For its clients; after the start has succeeded. */
+  /** Returns the addresses that clients call. They are available after a successful start. */
   Addresses addresses();
 
   /** Completes when the member knows a leader, or after a short time without one. */
@@ -33,20 +38,23 @@ interface MemberRunner {
   /** Counters for each known member. */
   List<PeerStats> peerStats();
 
-  /** Succeeds when the other members no longer need this one, or after a bounded time. */
+  /**
+   * Announces the stop. Succeeds when the peers no longer need this member, or after a time limit.
+   */
   Future<Void> announceStop();
 
-  /** Precedes the draining of the client ports. */
+  /** Begins the stop, before the client ports are drained. */
   void beginStop();
 
-  /** Gives back all that it has taken. */
+  /** Stops the member, and releases all its resources. */
   Future<Void> stop();
 
   /**
-   * Gives back what it can without an event loop, after a stop that has failed or hangs. Blocks.
+   * Releases as much as possible without an event loop, after a stop that has failed or hangs. This
+   * method blocks.
    */
   void abandon() throws InterruptedException, StorageException;
 
-  /** Vert.x is closing. Completes when no step is under way that would need it afterwards. */
+  /** Reports that Vert.x is closing. Completes when no running step needs Vert.x any more. */
   Future<Void> vertxCloses();
 }

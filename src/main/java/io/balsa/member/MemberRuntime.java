@@ -23,11 +23,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One run of a member on one opened data directory: the verticles of its store, its transport and
- * its engine. It owns the store, and is used once.
+ * Deploys and stops the Vert.x verticles that make up a running member: its storage, its peer
+ * transport and its engine. It owns the member's open store. Each start of a member uses a new
+ * instance.
  */
 final class MemberRuntime {
-  /** How long the stop of one that has failed may take. */
+  /** The time limit for stopping a runtime that has failed. */
   static final long FAILED_STOP_MILLIS_MAX = 10_000;
 
   private static final long LEADER_MILLIS_MAX = 2_000;
@@ -41,15 +42,15 @@ final class MemberRuntime {
   private volatile boolean hasTransport;
   private volatile boolean isStopping;
 
-  /** What its verticles report, on any thread. */
+  /** Receives events from the verticles, on any thread. */
   interface Events {
-    /** The other members no longer need this one, which has announced its stop. */
+    /** This member has announced its stop, and the other members no longer need it. */
     void dismissed();
 
     /** The member was removed from its cluster. */
     void removed();
 
-    /** A verticle cannot go on. */
+    /** A verticle has failed and cannot continue. */
     void failed(Throwable cause);
   }
 
@@ -70,11 +71,12 @@ final class MemberRuntime {
   }
 
   /**
-   * Deploys the verticles. The caller must {@link #stop} them, also after a failure.
+   * Deploys the verticles. The caller must {@link #stop} them, even after a failure.
    *
-   * @param data is not kept, because its log and its first state are large
+   * @param data the recovered data, which is not retained because its log and initial state are
+   *     large
    * @param discoveryState present if members are discovered by their names
-   * @param cluster is asked if the log does not list the members yet
+   * @param cluster supplies the member list if the log does not have it yet
    */
   Future<Void> deploy(
       MemberData data,
@@ -115,7 +117,10 @@ final class MemberRuntime {
                             addresses, member.discovery(), discoveryState.get().addresses())));
   }
 
-  /** A joining member has no state yet that lists the members, and could not answer its leader. */
+  /**
+   * Gives the transport the member list. A joining member has no state that lists the members yet,
+   * and could not otherwise respond to its leader.
+   */
   private Future<Void> introduceMembers(
       MemberData data, Supplier<Future<ClusterDescription>> cluster) {
     if (member.config().managed().isEmpty()) {
@@ -150,17 +155,20 @@ final class MemberRuntime {
         Math.min(LEADER_MILLIS_MAX, member.config().timing().electionMillis()));
   }
 
-  /** Any thread. */
+  /** Tells the verticles that Vert.x is closing. This method is thread-safe. */
   void vertxCloses() {
     verticles.vertxCloses();
   }
 
-  /** Any thread. */
+  /** Returns the transport's counters for each peer. This method is thread-safe. */
   List<PeerStats> peerStats() {
     return hasTransport ? verticles.peers().stats() : List.of();
   }
 
-  /** Refuses the calls under way, which would otherwise wait until they time out. Any thread. */
+  /**
+   * Refuses the pending calls, which would otherwise wait until they time out. This method is
+   * thread-safe.
+   */
   void refuseCalls() {
     verticles.out().toReplica(new ReplicaInput.Stop());
   }
@@ -169,7 +177,7 @@ final class MemberRuntime {
     return store;
   }
 
-  /** For a managed member, after its deployment. */
+  /** Creates the peer prober of a managed member. Call this method after {@link #deploy}. */
   Joining peerProber(BackupView backups) {
     return new PeerProber(
         member.joinSettings(),
@@ -186,7 +194,9 @@ final class MemberRuntime {
     verticles.out().toReplica(new ReplicaInput.Leave());
   }
 
-  /** Precedes {@link #stop}; calls are still served. Only the first call counts. */
+  /**
+   * Prepares for {@link #stop}, while client calls are still served. Repeating it has no effect.
+   */
   void beginStop() {
     if (!isStopping) {
       isStopping = true;
@@ -199,20 +209,20 @@ final class MemberRuntime {
     return verticles.undeployRaft();
   }
 
-  /** Hands leadership over, makes everything durable and gives the data directory back. */
+  /** Hands leadership over, makes everything durable, and releases the data directory. */
   Future<Void> stop() {
     endRenewal.run();
     return verticles.undeploy().eventually(this::closeStore);
   }
 
-  /** If no verticle has: it was never deployed, or could not stop. */
+  /** Closes the store if its verticle has not, because it was never deployed or could not stop. */
   private Future<Void> closeStore() {
     return verticles.isStoreClosed()
         ? Future.succeededFuture()
         : member.close(() -> verticles.closeStore(store));
   }
 
-  /** Gives the data directory back without an event loop. Blocks. */
+  /** Releases the data directory without using an event loop. This method blocks. */
   void abandon() throws InterruptedException, StorageException {
     verticles.abandon();
     verticles.closeStore(store);

@@ -8,7 +8,11 @@ import io.balsa.engine.request.Request;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
-/** Tells {@link MemberTls} the cluster version, until that has ended the former secrets. */
+/**
+ * Polls the cluster version once a second and passes it to {@link MemberTls}. TLS needs the version
+ * because release 0.5.0 parsed the cluster secret differently, and that reading is accepted too
+ * until the cluster version rises. Polling then ends.
+ */
 final class VersionWatch extends VerticleBase {
   private static final long POLL_MILLIS = 1_000;
   private static final long TIMEOUT_MILLIS = 10_000;
@@ -18,7 +22,8 @@ final class VersionWatch extends VerticleBase {
   private ReplicaClient replica;
   private long timer;
   private Future<Reply> pendingStatus = Future.succeededFuture();
-  private Future<?> kept = Future.succeededFuture(); // Must end before the directory is given back.
+  // This write must finish before the data directory is released.
+  private Future<?> kept = Future.succeededFuture();
 
   VersionWatch(Addresses addresses, MemberTls tls) {
     this.addresses = addresses;

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The status of a managed member while no engine runs: alive, not ready, and without an ID. */
+/**
+ * Builds the status that a managed member reports while its engine is not running, for example
+ * while it looks for its cluster. The status shows the member as alive, not ready, and without an
+ * ID.
+ */
 final class WaitingStatus {
   private final MemberContext member;
   private final long startedMillis =
@@ -18,7 +22,7 @@ final class WaitingStatus {
     this.member = member;
   }
 
-  /** Any thread. */
+  /** Builds the status with this reason for waiting. This method is thread-safe. */
   Reply.MemberStatus of(String reason) {
     MemberConfig config = member.config();
     MemoryBudget budget = config.budget();

@@ -1,54 +1,60 @@
 package io.balsa.engine.life;
 
-/** The process round a {@link LifeCycle}: its clock, its clients and its owner. */
+/**
+ * Connects a member's {@link LifeCycle} to the process in which it runs.
+ *
+ * <p>The life cycle does no IO itself. It uses this interface to set timers, to queue or serve
+ * client calls, and to notify the code that started the member. Both the real process and the
+ * simulator implement it.
+ */
 public interface Host {
-  /** The monotonic clock. */
+  /** Reads the monotonic clock. */
   long nanos();
 
-  /** Runs an action later, and returns what cancels it. */
+  /** Schedules an action, and returns a task that cancels it. */
   Runnable after(long millis, Runnable action);
 
-  /** A run that has taken nothing yet. The one before it has been released. */
+  /** Creates a run that holds no resources yet. The previous run has already been released. */
   Run newRun();
 
   // ---- Clients
 
-  /** Calls wait from now on, and are refused with this reason at their deadline. */
+  /** Queues calls from now on. A call that reaches its deadline is refused with this reason. */
   void queueCalls(String reason);
 
-  /** The engine gets the calls that wait, and all later ones. */
+  /** Passes the queued calls, and all later calls, to the engine. */
   void serveCalls();
 
   /** Ends the calls and watches that a failed engine has left open. */
   void failOpenCalls(String reason);
 
-  /** No engine will run again. */
+  /** Refuses all calls, because no engine will run again. */
   void refuseCalls();
 
-  // ---- The owner
+  // ---- Notifications for the member's owner
 
-  /** The start may return: the member serves, or has waited for others for a while. */
+  /** Completes the start, because the member is serving or has waited for its peers for a while. */
   void started();
 
   /**
-   * The other members no longer need this one.
+   * Reports that the other members no longer need this member.
    *
-   * @param isOverdue whether it has merely given up waiting for them
+   * @param isOverdue true if the wait for the other members timed out instead
    */
   void handedOver(boolean isOverdue);
 
-  /** The member stops, and runs again at once. */
+  /** Reports that the member is about to stop and restart immediately. */
   void restarts(String reason);
 
-  /** The member has stopped, and runs again after this time. */
+  /** Reports that the member has stopped after an error, and will restart after this delay. */
   void restartsAfterError(long millis, Throwable error);
 
-  /** The member was removed from its cluster, and is stopping. */
+  /** Reports that the member was removed from its cluster, and is stopping. */
   void removed();
 
-  /** The member cannot go on. It has {@link #ended} too. */
+  /** Reports that the member has failed for good. {@link #ended} is called too. */
   void failed(Throwable cause);
 
-  /** No run is left, and none will begin. */
+  /** Reports that the last run is over, and that no other run will begin. */
   void ended();
 }

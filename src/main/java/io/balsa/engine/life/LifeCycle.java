@@ -7,39 +7,47 @@ import io.balsa.storage.Identity;
 import java.util.Optional;
 
 /**
- * The life of a member with {@code membership=managed}: a sequence of {@link Run}s. Each finds the
- * member's place in its cluster, and then serves. Another follows if the cluster has forgotten the
- * member, for a {@link RestartCause}, or after an {@link Error}, to read the state from disk again.
+ * Decides when a member with {@code membership=managed} starts, serves, restarts and stops.
  *
- * <p>A graceful stop has three calls: {@link #announceStop}; after {@link Host#handedOver}, {@link
- * #beginStop}; and once the clients are drained, {@link #stop}, in which the last voters take a
- * last backup.
+ * <p>A managed member can restart within its process, and each start is one {@link Run}. A run
+ * first gets the member admitted to its cluster, and then serves clients. A new run follows if the
+ * cluster has forgotten the member, if the member needs a new ID (see {@link RestartCause}), or if
+ * an {@link Error} forces it to read its state from disk again.
+ *
+ * <p>A graceful stop takes three calls:
+ *
+ * <ol>
+ *   <li>{@link #announceStop} lets the other members take over.
+ *   <li>{@link #beginStop} follows after {@link Host#handedOver}.
+ *   <li>{@link #stop} follows once the clients are drained. If the member is among the last voters
+ *       to stop, it takes a shutdown backup here.
+ * </ol>
  */
 public final class LifeCycle {
   // Long enough to join a running cluster, so that such a start ends with a serving member.
   private static final long START_WAIT_MILLIS_MAX = 3_000;
   private static final long RESTART_MILLIS_MIN = 250;
   private static final long RESTART_MILLIS_MAX = 32_000;
-  // A run that has lasted so long resets the backoff.
+  // A run that lasts this long resets the restart backoff.
   private static final long STABLE_NANOS = 60_000_000_000L;
 
   public enum State {
-    /** It has no run: before the start, and in the pause after an error. */
+    /** No run exists: the member has not started, or is waiting to restart after an error. */
     IDLE,
-    /** It turns its data into a cluster of its own. */
+    /** The member is turning its data into a new cluster, after the loss of a majority. */
     RECOVERING,
-    /** It reads its directory, and asks others for its place. */
+    /** The member is reading its directory, and probing its peers to be admitted. */
     WAITING,
-    /** It asks for a new place, because its data must not be used. */
+    /** The member is enrolling under a new ID, because its data must not be used. */
     HEALING,
-    /** It has a place, and starts its engine. */
+    /** The member has been admitted, and is starting its engine. */
     JOINING,
     SERVING,
-    /** It has announced its stop, and still serves. */
+    /** The member has announced its stop, and is still serving. */
     HANDING_OVER,
-    /** It serves no more, and takes a last backup if one is due. */
+    /** The member no longer serves, and takes a shutdown backup if one is due. */
     BACKING_UP,
-    /** Its run gives the directory back. */
+    /** The run is releasing the data directory. */
     RELEASING,
     ENDED;
 
@@ -62,7 +70,7 @@ public final class LifeCycle {
       };
     }
 
-    /** Whether the engine gets the calls. */
+    /** Returns whether client calls reach the engine in this state. */
     public boolean serves() {
       return this == SERVING || this == HANDING_OVER;
     }
@@ -88,7 +96,7 @@ public final class LifeCycle {
   private boolean hasWaited;
   private long restartMillis = RESTART_MILLIS_MIN;
 
-  // Of the newest run.
+  // The following fields describe the newest run.
   private Run run; // Null before the start.
   private Optional<RestartCause> cause = Optional.empty();
   private Optional<Identity> member = Optional.empty(); // Present from JOINING on.
@@ -109,14 +117,16 @@ public final class LifeCycle {
     state = next;
   }
 
-  /** Reports of an earlier run, or of one that is being released, change nothing. */
+  /**
+   * Returns false for an earlier run or a run that is being released, whose reports are ignored.
+   */
   private boolean isLive(Run reporter) {
     return reporter.equals(run) && state.hasLiveRun();
   }
 
   // ---- Starting
 
-  /** Call it once. */
+  /** Begins the first run. Call this method only once. */
   public void start() {
     begin(Optional.empty());
   }
@@ -152,9 +162,9 @@ public final class LifeCycle {
   }
 
   /**
-   * The member waits for others, with its peer port open.
+   * Reports that the member is waiting for its peers, with its peer port open.
    *
-   * @param line empty before it knows a reason
+   * @param line the reason for the wait, or empty if it is not known yet
    */
   public void waiting(Run reporter, String line) {
     if (!reporter.equals(run) || (state != State.WAITING && state != State.HEALING)) {
@@ -175,7 +185,7 @@ public final class LifeCycle {
     }
   }
 
-  /** The run has read the data of this member. */
+  /** Starts the engine, once the member is admitted and the run has read its data. */
   void admitted(JoinStep.Admitted admission) {
     become(State.JOINING);
     member = Optional.of(admission.identity());
@@ -197,7 +207,9 @@ public final class LifeCycle {
 
   // ---- Stopping
 
-  /** Asks the other members to take over. {@link Host#handedOver} follows, once. */
+  /**
+   * Requests that the other members take over. {@link Host#handedOver} is then called exactly once.
+   */
   public void announceStop() {
     if (handover != Handover.UNANNOUNCED) {
       return;
@@ -208,12 +220,12 @@ public final class LifeCycle {
       run.announceStop();
       cancelHandoverLimit =
           host.after(ManagedSettings.HANDOVER_MILLIS_MAX, () -> endHandover(/* isOverdue= */ true));
-    } else { // No engine runs that others could need.
+    } else { // No engine is running, so there is nothing to hand over.
       endHandover(false);
     }
   }
 
-  /** The engine has found that the other members no longer need this one. */
+  /** Reports that the other members no longer need this member. */
   public void dismissed(Run reporter) {
     if (isLive(reporter)) {
       endHandover(false);
@@ -228,7 +240,7 @@ public final class LifeCycle {
     }
   }
 
-  /** Precedes the draining of the clients, whose calls are still served. */
+  /** Begins the stop before the clients are drained. Their calls are still served. */
   public void beginStop() {
     forbidRuns();
     if (state.serves()) {
@@ -236,7 +248,7 @@ public final class LifeCycle {
     }
   }
 
-  /** No further run begins. One that serves or backs up goes on, and any other is released. */
+  /** Prevents further runs. Releases the current run, unless it is serving or taking a backup. */
   public void forbidRuns() {
     isLastRun = true;
     if (state.serves()) {
@@ -251,7 +263,10 @@ public final class LifeCycle {
     }
   }
 
-  /** Gives back all that the member has taken. {@link Host#ended} follows, unless it has come. */
+  /**
+   * Releases all of the member's resources, and then calls {@link Host#ended} unless the life cycle
+   * had already ended.
+   */
   public void stop() {
     forbidRuns();
     if (state.serves()) {
@@ -265,7 +280,10 @@ public final class LifeCycle {
     }
   }
 
-  /** Consensus ends first: a write that this voter helped to commit later would be in no backup. */
+  /**
+   * Takes a shutdown backup if one is due. The member leaves consensus first, because a write that
+   * it helped to commit after the backup would be in no backup.
+   */
   private void backUpIfLast(Runnable then) {
     become(State.BACKING_UP);
     run.findLastBackupDue(
@@ -278,7 +296,7 @@ public final class LifeCycle {
         });
   }
 
-  /** The engine has learnt that the member was removed from its cluster. */
+  /** Reports that the member was removed from its cluster. */
   public void removed(Run reporter) {
     if (reporter.equals(run) && state != State.ENDED) {
       if (state.hasLiveRun()) {
@@ -286,7 +304,7 @@ public final class LifeCycle {
       }
       completeStart();
       forbidRuns();
-      if (state.hasLiveRun()) { // Without a last backup.
+      if (state.hasLiveRun()) { // A removed member takes no shutdown backup.
         host.refuseCalls();
         release(Optional.empty(), this::end);
       }
@@ -297,7 +315,8 @@ public final class LifeCycle {
   /** Takes the engine out of service, before it stops. */
   private void takeOutOfService(String reason) {
     if (member.isPresent()) {
-      host.queueCalls(reason); // First, so that the engine gets no call after it has stopped.
+      // This comes first, so that the engine gets no call after it has stopped.
+      host.queueCalls(reason);
       run.refuseCalls();
     }
   }
@@ -305,7 +324,7 @@ public final class LifeCycle {
   /**
    * Ends the run.
    *
-   * @param next follows unless the run or its release has failed
+   * @param next runs afterwards, unless the run or its release has failed
    */
   private void release(Optional<Failure> failure, Runnable next) {
     become(State.RELEASING);
@@ -345,7 +364,7 @@ public final class LifeCycle {
     release(Optional.empty(), () -> begin(next));
   }
 
-  /** The cluster of the member in the directory was recovered or restored without it. */
+  /** Restarts to join the cluster that was recovered or restored without the stored member. */
   void replaced(long successor) {
     release(Optional.empty(), () -> rejoin(new RestartCause.Replacement(successor)));
   }
@@ -355,7 +374,7 @@ public final class LifeCycle {
     begin(Optional.of(why));
   }
 
-  /** A step or the engine cannot go on. Returns false if the run was ending already. */
+  /** Reports that a step or the engine has failed. Returns false if the run was already ending. */
   public boolean failed(Run reporter, Failure failure) {
     if (!isLive(reporter)) {
       return false;
@@ -366,10 +385,10 @@ public final class LifeCycle {
   }
 
   private void afterFailure(Failure failure, boolean isReleased) {
-    // A healing that fails before it serves would fail again.
+    // If rejoining after damage fails before the member serves, another attempt would fail too.
     boolean mayHeal =
         !isAlone && (hasServed || !(cause.orElse(null) instanceof RestartCause.Damage));
-    // An engine that has not stopped would share the addresses of the next one.
+    // An engine that has not stopped would share its addresses with the next engine.
     boolean mayRestart = hasStarted && isReleased;
     if (isLastRun) {
       end();
@@ -378,7 +397,8 @@ public final class LifeCycle {
     } else if (failure.kind() == Failure.Kind.DAMAGE && mayHeal) {
       heal(failure.reason());
     } else if (failure.kind() == Failure.Kind.STORAGE && mayHeal && member.isPresent()) {
-      // Any write may be the first to miss a deleted directory. A new ID cures no other fault.
+      // A deleted directory can surface as the failure of any write. It is the only storage fault
+      // that a new ID fixes.
       run.findDirectoryGone(gone -> gone.ifPresentOrElse(this::heal, () -> fail(failure)));
     } else {
       fail(failure);

@@ -5,15 +5,19 @@ import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 
-/** Why the next run of a managed member has another ID. */
+/**
+ * Describes why a managed member restarts under a new ID: its data is damaged, it is recovering its
+ * cluster from a lost majority, or another cluster has replaced its cluster.
+ */
 sealed interface RestartCause {
-  /** For clients and probes. */
+  /** Returns the explanation that clients and health probes see during the restart. */
   String explain();
 
   /**
-   * Its data must not be used, and it rejoins as a new member.
+   * The member's data must not be used, so it rejoins as a new member.
    *
-   * @param former the identity under which it ran; empty if only the data directory may know it
+   * @param former the identity under which it ran, or empty if that must be read from the data
+   *     directory
    */
   record Damage(String reason, Optional<Identity> former) implements RestartCause {
     @Override
@@ -22,7 +26,7 @@ sealed interface RestartCause {
     }
   }
 
-  /** It turns its data into a cluster of its own. */
+  /** The member turns its data into a new cluster, after the loss of a majority. */
   record Recovery(JoinStep.Recover step) implements RestartCause {
     @Override
     public String explain() {
@@ -30,7 +34,7 @@ sealed interface RestartCause {
     }
   }
 
-  /** It joins the cluster that was recovered or restored without it. */
+  /** The member joins the cluster that was recovered or restored without it. */
   record Replacement(long successor) implements RestartCause {
     @Override
     public String explain() {

@@ -9,71 +9,78 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One use of the data directory, from taking it until it is given back.
+ * Performs the disk, network and engine operations for one start of a managed member, from opening
+ * the data directory to releasing it. The {@link LifeCycle} decides which step comes next.
  *
- * <p>A step calls its continuation in a later turn, or reports {@link LifeCycle#failed}. Once
- * {@link #release} is called, the steps before it do neither.
+ * <p>Steps are asynchronous. A step either calls its callback in a later task or reports {@link
+ * LifeCycle#failed}. Once {@link #release} is called, earlier steps do neither.
  */
 public interface Run {
   /**
-   * What a data directory has.
+   * Describes the contents of a data directory.
    *
-   * @param hasFormerData whether it has no member, but the files of one that were set aside
-   * @param candidate kept by an earlier start, if it has no member
+   * @param hasFormerData whether the directory has no member, but has a former member's files that
+   *     were set aside
+   * @param candidate the candidate that an earlier start stored, if the directory has no member
    */
   record Contents(
       Optional<Identity> member, boolean hasFormerData, Optional<Candidate> candidate) {}
 
   /**
-   * How a release has ended.
+   * Describes the outcome of a release.
    *
-   * @param isComplete false if parts of the engine may still run
-   * @param failure of the release itself
+   * @param isComplete false if parts of the engine may still be running
+   * @param failure present if the release itself has failed
    */
   record Released(boolean isComplete, Optional<Failure> failure) {}
 
   // ---- The directory
 
-  /** Turns the closed directory into a cluster of its own, or leaves it as it is if that fails. */
+  /**
+   * Turns the closed directory into a new cluster. If that fails, the directory stays unchanged.
+   */
   void recover(JoinStep.Recover step, Runnable then);
 
   void open(Runnable then);
 
   void inspect(Consumer<Contents> then);
 
-  /** Fails if it has healed too recently. Gives what the directory says of its member. */
+  /**
+   * Checks that the member may rejoin after damage, and reads what the directory records about it.
+   * Fails if the member last rejoined too recently.
+   */
   void permitHealing(String damage, Consumer<JoinReason.Damaged> then);
 
   /** Sets corrupt or copied data aside. */
   void setAsideDamaged(Runnable then);
 
-  /** Sets the data of a cluster aside that was recovered or restored without this member. */
+  /** Sets the data aside, because the cluster was recovered or restored without this member. */
   void setAsideReplaced(Runnable then);
 
   /** Fills the empty directory from a backup, and reads it. */
   void restore(JoinStep.Restore step, Runnable then);
 
-  /** Makes the empty directory that of a new member. */
+  /** Initializes the empty directory for a new member. */
   void create(JoinStep.Admitted step, Runnable then);
 
   /** Marks the data as a copy, and fails with {@link Failure.Kind#DAMAGE}. */
   void disqualify(JoinStep.Outdated step);
 
-  /** Stores what the refusal has found, and fails. */
+  /** Stores the ID that the refusal has declined, if any, and then fails. */
   void refuse(JoinStep.Refused step);
 
-  // ---- Questions to peers. They report LifeCycle.waiting.
+  // ---- Probing peers. These steps report LifeCycle.waiting.
 
-  /** Reads the directory's member, and asks whether it may return. */
+  /** Reads the stored member, and checks with its peers whether it may start again. */
   void resume(Identity member, Consumer<JoinStep> then);
 
-  /** Asks for a place as a new member. */
+  /** Joins or bootstraps a cluster as a new member. */
   void enroll(JoinReason joinReason, Consumer<JoinStep> then);
 
-  /** Keeps a running member in touch with its cluster. Goes on only if it must restart. */
+  /** Probes peers while the member runs. Calls back only if the member must restart. */
   void startProbing(Consumer<JoinStep> then);
 
-  /** Ends all questions, which then neither go on nor fail. */
+  /** Cancels all probing. The cancelled steps neither call back nor fail. */
   void stopProbing();
 
   // ---- The engine. It reports LifeCycle.dismissed, removed and failed.
@@ -85,31 +92,36 @@ public interface Run {
    */
   void startEngine(Optional<ClusterDescription> cluster, Runnable then);
 
-  /** Asks the other members to take over. */
+  /** Requests that the other members take over. */
   void announceStop();
 
   /** Gives up leadership when it can; calls are still served. */
   void beginStop();
 
-  /** Says whether the member has a backup directory, and is one of the last voters to stop. */
+  /** Determines whether the member has a backup directory and is one of the last voters to stop. */
   void findLastBackupDue(Consumer<Boolean> then);
 
   /** Hands leadership over, and then neither votes nor stores entries. The state stays readable. */
   void leaveConsensus(Runnable then);
 
-  /** Backs up the member's own state. Goes on within a bounded time, also if that fails. */
+  /**
+   * Backs up the member's own state. Calls back within a bounded time, even if the backup fails.
+   */
   void takeLastBackup(Runnable then);
 
   /** Refuses the calls under way, which would otherwise wait until they time out. */
   void refuseCalls();
 
   /**
-   * Waits for the step under way, stops the engine, and gives the directory back.
+   * Waits for the current step, stops the engine, and releases the directory.
    *
-   * @param hasFailed if so, the release has a time limit
+   * @param hasFailed whether the run has failed, in which case the release has a time limit
    */
   void release(boolean hasFailed, Consumer<Released> then);
 
-  /** After the release: says why the directory of its engine is gone; empty if it is there. */
+  /**
+   * Checks, after the release, whether the engine's directory is gone. The callback gets an
+   * explanation, or empty if the directory still exists.
+   */
   void findDirectoryGone(Consumer<Optional<String>> then);
 }

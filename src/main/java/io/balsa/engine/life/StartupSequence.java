@@ -6,9 +6,17 @@ import io.balsa.engine.membership.probe.JoinStep;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The steps of one run from its data directory to a place in a cluster. */
+/**
+ * Takes a managed member from opening its data directory to being admitted to a cluster.
+ *
+ * <p>The member either resumes under its stored identity or enrolls as a new member. This class
+ * calls the steps of the {@link Run} in the right order, and reports the outcome to the {@link
+ * LifeCycle}.
+ */
 record StartupSequence(LifeCycle lifeCycle, Run run) {
-  /** As the member that the directory has, or else as a new one. */
+  /**
+   * Resumes as the member stored in the directory, or enrolls as a new member if none is stored.
+   */
   void resumeOrEnroll() {
     run.open(() -> run.inspect(this::resumeOrEnroll));
   }
@@ -16,14 +24,14 @@ record StartupSequence(LifeCycle lifeCycle, Run run) {
   private void resumeOrEnroll(Run.Contents found) {
     if (found.member().isPresent()) {
       run.resume(found.member().get(), step -> execute(step, lifeCycle::admitted));
-    } else if (found.hasFormerData()) { // A crash has interrupted its rejoining.
+    } else if (found.hasFormerData()) { // A crash interrupted an earlier attempt to rejoin.
       enroll(new JoinReason.Damaged(Optional.empty(), false), Runnable::run);
     } else {
       enroll(new JoinReason.Empty(found.candidate()), Runnable::run);
     }
   }
 
-  /** As a new member, in place of one whose data must not be used. */
+  /** Enrolls as a new member, because the stored member's data must not be used. */
   void rejoinAfterDamage(RestartCause.Damage damage) {
     run.open(
         () ->
@@ -36,13 +44,16 @@ record StartupSequence(LifeCycle lifeCycle, Run run) {
                         run::setAsideDamaged)));
   }
 
-  /** As a new member of the cluster that has taken over from this one's. */
+  /** Enrolls as a new member of the cluster that has replaced the stored member's cluster. */
   void joinSuccessor(long successor) {
     run.open(() -> enroll(new JoinReason.Replaced(successor), run::setAsideReplaced));
   }
 
   /**
-   * @param clear empties the directory. It follows the admission, for the data may be the last copy
+   * Enrolls as a new member, and creates its files once it is admitted.
+   *
+   * @param clear empties the directory. It runs only after the admission, because the old data may
+   *     be the last copy
    */
   private void enroll(JoinReason joinReason, Consumer<Runnable> clear) {
     run.enroll(

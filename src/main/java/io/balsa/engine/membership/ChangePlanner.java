@@ -19,12 +19,16 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Turns requests into configuration changes, by the state of the member that was asked. That state
- * may be old, so {@code ChangeGuard} and {@link Membership#check} have the last word.
+ * Turns requests to add, promote, demote, update or remove a member into Raft configuration
+ * changes.
  *
- * @param options of the member that was asked
- * @param random draws the ids of new members
- * @param clockMillis the time of day
+ * <p>It runs on the member that received the request, whose state may be stale. So {@code
+ * ChangeGuard} checks the change again on the leader, and {@link Membership#check} when it is
+ * applied.
+ *
+ * @param options the options of the member that received the request
+ * @param random generates the IDs of new members
+ * @param clockMillis the wall-clock time
  */
 public record ChangePlanner(
     Membership membership,
@@ -32,7 +36,7 @@ public record ChangePlanner(
     ReplicaOptions options,
     RandomGenerator random,
     long clockMillis) {
-  /** The most members of a cluster. */
+  /** The maximum number of members in a cluster. */
   public static final int MEMBERS_MAX = 64;
 
   public static final String NOT_MANAGED =
@@ -65,7 +69,7 @@ public record ChangePlanner(
     return single(type, new MemberInfo(id, add.name(), add.peerUrls(), List.of()), false);
   }
 
-  /** Adds a managed process as a learner, under the id that it has drawn. */
+  /** Adds a managed instance as a learner, under the random ID that it has chosen. */
   private ChangeDecision enroll(MemberInfo process, Request.MemberAdd add) {
     if (!membership.isManaged()) {
       return new ChangeDecision.Refuse(Refusal.CONFLICT, NOT_MANAGED);
@@ -97,12 +101,12 @@ public record ChangePlanner(
         : new ChangeDecision.Refuse(refusal);
   }
 
-  /** Whether no member and no cluster can have this id. */
+  /** Returns whether this ID is reserved, so that no member or cluster can have it. */
   public static boolean isReserved(long id) {
     return id >= Message.APPLY_THREAD && id <= Message.NOBODY;
   }
 
-  /** Makes an id of random bits, never a reserved one. */
+  /** Turns random bits into an ID that is not reserved. */
   public static long idOf(long bits) {
     return (bits & ~2L) | 1;
   }
@@ -181,7 +185,7 @@ public record ChangePlanner(
         new Envelope.Change(member, false, 0, membership.fingerprint()));
   }
 
-  /** Gives a member other peer URLs. */
+  /** Changes a member's peer URLs. */
   public ChangeDecision update(Request.MemberUpdate update) {
     MemberInfo member = membership.find(update.member());
     if (member == null) {
@@ -202,7 +206,7 @@ public record ChangePlanner(
         : single(OperationType.REMOVE, member, remove.force());
   }
 
-  /** The refusal of a request for which {@link Membership#find} has found no member. */
+  /** Builds the refusal of a request for which {@link Membership#find} has found no member. */
   public static Reply.Refused noMember(Membership membership, String idOrName) {
     List<String> namesakes =
         membership.present().stream()
@@ -236,7 +240,7 @@ public record ChangePlanner(
         ConfChange.of(type, about.id()), new Envelope.Change(about, force));
   }
 
-  /** Whether another voter fits; a limit of 0 is none. */
+  /** Returns whether another voter fits. A limit of 0 means unlimited. */
   public static boolean hasVacancy(int voters, int votersMax) {
     return votersMax == 0 || voters < votersMax;
   }

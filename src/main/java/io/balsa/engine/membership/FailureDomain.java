@@ -4,13 +4,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The failure domains of a member.
+ * Identifies the zone and the machine in which a member runs. Balsa compares these locations to
+ * spread the voters, so that one outage affects as few of them as possible.
  *
- * @param zone empty for none
- * @param node the machine, within the zone; empty for none
+ * @param zone the zone; empty if it is not set
+ * @param node the machine within the zone; empty if it is not set
  */
 public record FailureDomain(String zone, String node) {
-  /** Puts first the place whose zone has the fewest of these voters, and then whose node has. */
+  /** Orders domains by how many of these voters share their zone, then their node, fewest first. */
   public static Comparator<FailureDomain> leastCrowdedBy(List<FailureDomain> voters) {
     return Comparator.<FailureDomain>comparingLong(domain -> domain.inZone(voters))
         .thenComparingLong(domain -> domain.onNode(voters));
@@ -20,18 +21,22 @@ public record FailureDomain(String zone, String node) {
     return among.stream().filter(each -> each.zone.equals(zone)).count();
   }
 
-  /** Members without a node share none. */
+  /** Counts the members on this node. Members without a node never count as sharing one. */
   public long onNode(List<FailureDomain> among) {
     return node.isEmpty() ? 0 : among.stream().filter(each -> each.node.equals(node)).count();
   }
 
-  /** Whether a vote here, instead of at {@code old}, is known to share its zone with fewer. */
+  /**
+   * Returns whether moving a vote here from {@code old} is known to put it in a less crowded zone.
+   */
   public boolean improvesZones(FailureDomain old, List<FailureDomain> others) {
     return !zone.isEmpty() && !old.zone.isEmpty() && inZone(others) < old.inZone(others);
   }
 
   /**
-   * The same for its node, at no cost to the spread over zones. An unknown node may be this one.
+   * Returns whether moving a vote here from {@code old} puts it on a less crowded node, in an
+   * equally crowded zone. All voters' nodes must be known, because an unknown node might be this
+   * node.
    */
   public boolean improvesNodes(FailureDomain old, List<FailureDomain> others) {
     return zone.isEmpty() == old.zone.isEmpty()

@@ -6,24 +6,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings of a member with {@code membership=managed}.
+ * Holds the settings of a member with {@code membership=managed}, the mode in which the cluster
+ * adds, replaces and removes its members automatically.
  *
- * @param token the cluster's name; processes with another one are ignored
- * @param instancesMin the fewest instances that the team runs: a founding needs that many, and
- *     announced stops leave that many voters
+ * @param token the cluster's name; instances with a different token are ignored
+ * @param instancesMin the minimum size of the deployment. A bootstrap needs that many instances,
+ *     and graceful stops leave that many voters
  * @param voters the target number of voters
- * @param zone its failure domain; empty for none
- * @param node the machine that it runs on, a failure domain within the zone; empty for none
- * @param bootstrapUntilMillis the time of day until which it may found a cluster; {@link
- *     #BOOTSTRAP_NEVER} or {@link #BOOTSTRAP_ALWAYS}
- * @param isAlone whether it has no way to find peers, and so founds without asking
- * @param voterTimeoutMillis a voter that is silent or does not work for so long loses its vote to a
- *     learner
- * @param upgradeDelayMillis how long the cluster version stays after the last member's upgrade
+ * @param zone the member's failure domain; empty for none
+ * @param node the machine that the member runs on, a failure domain within the zone; empty for none
+ * @param bootstrapUntilMillis the wall-clock time until which the member may bootstrap a cluster,
+ *     or {@link #BOOTSTRAP_NEVER} or {@link #BOOTSTRAP_ALWAYS}
+ * @param isAlone whether the member has no way to find peers, and so bootstraps without probing
+ * @param voterTimeoutMillis how long a voter may be silent or impaired before a learner replaces it
+ * @param upgradeDelayMillis how long the cluster version stays unchanged after the last member's
+ *     upgrade
  * @param restore present if a new cluster must begin with a backup
- * @param recovery present if a person has given up a lost majority
- * @param hasSecret whether it has a cluster secret, and so was meant to have peers
- * @param mistakes in its settings, each with its cure. With any, it refuses to found a cluster
+ * @param recovery present if an operator has declared a majority lost for good
+ * @param hasSecret whether the member has a cluster secret, and so was meant to have peers
+ * @param mistakes the errors in the settings, each with its fix. Any error prevents a bootstrap
  */
 public record ManagedSettings(
     String token,
@@ -39,10 +40,10 @@ public record ManagedSettings(
     Optional<RecoveryRequest> recovery,
     boolean hasSecret,
     List<String> mistakes) {
-  /** Without a permission to found. */
+  /** The settings give no permission to bootstrap. */
   public static final long BOOTSTRAP_NEVER = RestoreRequest.UNDATED;
 
-  /** The team would rather start empty after a total loss than wait for a person. */
+  /** After a total loss, the cluster starts empty instead of waiting for an operator. */
   public static final long BOOTSTRAP_ALWAYS = RestoreRequest.ALWAYS;
 
   /** The longest that a stopping member waits for the others to take over. */
@@ -52,7 +53,7 @@ public record ManagedSettings(
     mistakes = List.copyOf(mistakes);
   }
 
-  /** Without a node, orders, a secret and mistakes. */
+  /** Creates settings with no node, restore or recovery request, secret or mistakes. */
   public ManagedSettings(
       String token,
       int instancesMin,
@@ -78,30 +79,30 @@ public record ManagedSettings(
         List.of());
   }
 
-  /** Whether a cluster that is founded at this time of day begins with a backup. */
+  /** Returns whether a cluster that is bootstrapped at this time begins with a backup. */
   public boolean restores(long clockMillis) {
     return restore.filter(request -> !request.isExpired(clockMillis)).isPresent();
   }
 
-  /** Whether it permits a founding at this time of day. */
+  /** Returns whether the settings permit a bootstrap at this time. */
   public boolean mayBootstrap(long clockMillis) {
     return clockMillis < bootstrapUntilMillis
         || restore.filter(request -> request.permitsBootstrap(clockMillis)).isPresent();
   }
 
-  /** Whether it may found an empty cluster after a total loss. */
+  /** Returns whether the member may bootstrap an empty cluster after a total loss. */
   public boolean bootstrapsAlways() {
     return bootstrapUntilMillis == BOOTSTRAP_ALWAYS;
   }
 
-  /** The fewest voters that announced stops may leave. */
+  /** Returns the minimum number of voters that graceful stops must leave. */
   public int votersMin() {
     return Math.min(instancesMin, voters);
   }
 
   /**
-   * How many of these spare learners become voters next. They do so in pairs, because an even
-   * number of voters tolerates no more failures than one fewer.
+   * Returns how many spare learners to promote next. Learners are normally promoted in pairs,
+   * because four voters, for example, tolerate no more failures than three.
    */
   public int promotions(int votersNow, int spares) {
     boolean isPair = votersNow % 2 == 1 && (spares > 1 || votersNow >= votersMin());

@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Who is a member, as the log decides it: the configuration of consensus, and the names and
- * addresses that go with it. Part of the replicated state.
+ * Holds the cluster's member list as part of the replicated state: the Raft configuration, and each
+ * member's name and addresses. It also validates and applies the log entries that change the list.
  */
 public final class Membership {
   private final TreeMap<Long, MemberInfo> members = new TreeMap<>(Long::compareUnsigned);
@@ -54,7 +54,7 @@ public final class Membership {
     return removed;
   }
 
-  /** Treats these ids, of a cluster that this one replaces, as those of removed members. */
+  /** Marks the member IDs of a predecessor cluster as removed. */
   public void exclude(Collection<Long> ids) {
     removed.addAll(ids);
   }
@@ -69,7 +69,7 @@ public final class Membership {
         && confState.voters().stream().allMatch(voter -> roster.registration(voter).isPresent());
   }
 
-  /** The members without the absent learners of a managed cluster. */
+  /** Returns all members except the learners that a managed cluster has marked absent. */
   public List<MemberInfo> present() {
     return members.values().stream()
         .filter(member -> !roster.absent().contains(member.id()))
@@ -81,7 +81,7 @@ public final class Membership {
     return members.size() - roster.absent().size();
   }
 
-  /** The learners that are absent, or were dismissed: nobody needs to look for them. */
+  /** Returns the learners that are absent or were allowed to stop. Peers need not look for them. */
   public Set<Long> away() {
     Set<Long> away = new TreeSet<>(roster.absent());
     confState.learners().stream()
@@ -91,8 +91,8 @@ public final class Membership {
   }
 
   /**
-   * The learners that may be given a vote, as far as the log tells. Whether they respond and keep
-   * up is for the caller to judge.
+   * Returns the learners that may be promoted, according to the log. The caller must check that
+   * they respond and keep up.
    */
   public List<Long> spares(Set<Long> diverged) {
     return confState.learners().stream()
@@ -115,7 +115,10 @@ public final class Membership {
     return confState.voters().contains(member) || confState.votersOutgoing().contains(member);
   }
 
-  /** Identifies who votes, learns, stops and is absent; never {@link Envelope.Change#ANY_BASIS}. */
+  /**
+   * Hashes which members are voters, learners, stopping or absent, so that a change based on stale
+   * state can be detected. The result is never {@link Envelope.Change#ANY_BASIS}.
+   */
   public long fingerprint() {
     ByteWriter writer = new ByteWriter(64);
     for (List<Long> ids :
@@ -132,9 +135,9 @@ public final class Membership {
   }
 
   /**
-   * Judges a change against the present state; the same on every member.
+   * Checks a change against the current state. Every member gets the same result.
    *
-   * @return null if it may take effect
+   * @return the refusal, or null if the change may take effect
    */
   public Reply.Refused check(ConfChange change, Envelope.Change context) {
     boolean hasBasis = context.basis() != Envelope.Change.ANY_BASIS;
@@ -147,7 +150,8 @@ public final class Membership {
       long id = operation.member();
       Reply.Refused refusal =
           switch (operation.type()) {
-            // Without a basis it is of an earlier cluster version, which had no demotion.
+            // A change without a basis comes from an earlier cluster version, which had no
+            // demotion.
             case ADD_LEARNER -> hasBasis && isVoter(id) ? null : checkNew(id, context);
             case ADD_VOTER ->
                 confState.learners().contains(id) || isVoter(id) ? null : checkNew(id, context);
@@ -189,7 +193,7 @@ public final class Membership {
     if (about.id() != id) {
       return new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id);
     }
-    if (context.step().isPresent()) { // In a managed cluster, names and addresses are labels.
+    if (context.step().isPresent()) { // In a managed cluster, names and addresses may repeat.
       return members.size() < ChangePlanner.MEMBERS_MAX ? null : ChangePlanner.tooMany();
     }
     for (MemberInfo member : members.values()) {
@@ -219,7 +223,7 @@ public final class Membership {
   }
 
   /**
-   * Takes a change that {@link #check} let pass.
+   * Applies a change that has passed {@link #check}.
    *
    * @param context null for the end of a joint configuration
    */
@@ -253,7 +257,10 @@ public final class Membership {
     }
   }
 
-  /** Takes an entry of the member {@code origin}; false if it is stale, and has no effect. */
+  /**
+   * Applies an entry from the member {@code origin}. Returns false if it is stale and has no
+   * effect.
+   */
   public boolean apply(long origin, RosterEntry entry) {
     if (entry instanceof RosterEntry.Mark mark) {
       if (mark.basis() != fingerprint() || !members.keySet().containsAll(mark.members())) {
@@ -270,21 +277,24 @@ public final class Membership {
     return true;
   }
 
-  /** A member told where its clients find it; it may have been removed meanwhile. */
+  /** Records the addresses that a member has published, unless it has been removed meanwhile. */
   public void publish(MemberInfo about) {
     members.computeIfPresent(about.id(), (id, old) -> about);
   }
 
   public Reply.Members toReply(long clusterId, long leader, long changed) {
     List<Reply.Member> list = new ArrayList<>(members.size());
-    // A swap is answered as it begins, and its caller expects the new roles.
+    // The reply to a swap is sent when the swap begins, but its caller expects the new roles.
     for (MemberInfo member : members.values()) {
       list.add(toReply(member, confState.learnersNext().contains(member.id())));
     }
     return new Reply.Members(clusterId, leader, changed, list);
   }
 
-  /** For the status, where an outgoing voter is a voter: the quorum still depends on it. */
+  /**
+   * Describes a member for the status. An outgoing voter is shown as a voter, because the quorum
+   * still depends on it.
+   */
   public Reply.Member toReply(MemberInfo member) {
     return toReply(member, false);
   }
@@ -322,10 +332,10 @@ public final class Membership {
   }
 
   /**
-   * Finds a member by its id in hexadecimal, or by its name.
+   * Finds a member by its ID in hexadecimal, or by its name.
    *
-   * @return null for none, and for a name that several members of a managed cluster have, unless
-   *     all but one of them are absent
+   * @return null if no member matches, or if several members of a managed cluster have the name and
+   *     are not absent
    */
   public MemberInfo find(String idOrName) {
     MemberInfo first =

@@ -4,9 +4,12 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import java.util.List;
 
-/** A line of a note in the data directory: a word, and numbers in hexadecimal. */
+/**
+ * Formats and parses one line of the small membership text files in the data directory. A line is a
+ * keyword followed by hexadecimal numbers, such as {@code nonce 00000000000000ff}.
+ */
 public record NoteLine(String word, List<Long> numbers) {
-  /** The text of a line. */
+  /** Formats a line. */
   public static String write(String word, long... numbers) {
     StringBuilder text = new StringBuilder(word);
     for (long number : numbers) {

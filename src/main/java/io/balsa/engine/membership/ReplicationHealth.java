@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * How the leader sees the members' replication. Every decision that depends on who is alive is made
- * from this.
+ * Captures the leader's view of which members respond and how far their logs lag. The leader bases
+ * every membership decision that depends on liveness on this view.
  *
- * @param members by id, including the leader
+ * @param members the state of each member by ID, including the leader
  */
 public record ReplicationHealth(
     long leader, ConfState configuration, Map<Long, ReplicationHealth.Member> members) {
@@ -26,23 +26,23 @@ public record ReplicationHealth(
   private static final Member UNKNOWN = new Member(false, 0, Long.MAX_VALUE, ProgressState.PROBE);
 
   /**
-   * One member.
+   * Describes the replication to one member.
    *
-   * @param responds whether a message from it came within an election timeout
-   * @param match the last index that it has stored
+   * @param responds whether a message from the member arrived within an election timeout
+   * @param match the last index that the member has stored
    * @param lagEntries how far its stored log is behind the leader's
    */
   public record Member(boolean responds, long match, long lagEntries, ProgressState replication) {
-    /** Whether it could take a vote now. */
+    /** Returns whether the member is caught up well enough to become a voter now. */
     public boolean keepsUp() {
       return responds && lagEntries <= LAG_ENTRIES_MAX && replication == ProgressState.REPLICATE;
     }
   }
 
   /**
-   * The view of a leader.
+   * Builds the view from the leader's Raft status.
    *
-   * @param responds true for the leader itself
+   * @param responds tells whether a member responds; true for the leader itself
    */
   public static ReplicationHealth of(Status leader, LongPredicate responds) {
     long last = leader.progress().get(leader.id()).match();
@@ -60,7 +60,7 @@ public record ReplicationHealth(
     return new ReplicationHealth(leader.id(), leader.configuration(), members);
   }
 
-  /** The same from what the leader's replica knows. */
+  /** Builds the view from the progress that is known to the leader's replica. */
   public static ReplicationHealth of(
       long leader, ConfState configuration, List<Reply.Progress> progress) {
     long last =
@@ -86,7 +86,7 @@ public record ReplicationHealth(
     return ids.stream().filter(id -> member(id).responds()).count();
   }
 
-  /** The size of a majority of so many. */
+  /** Returns the size of a majority of this many voters. */
   public static int quorum(int voters) {
     return voters / 2 + 1;
   }

@@ -20,27 +20,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the log says about managed members beyond their votes: who stops, who is absent, and what
- * the cluster has done about it. Part of the {@link Membership}, so each new leader goes on where
- * the last one left off.
+ * Tracks the state of managed members that the Raft configuration does not cover: which members are
+ * stopping, which learners are absent, and which membership steps the cluster has recently taken.
+ *
+ * <p>The roster is replicated as part of the {@link Membership}, so a new leader continues where
+ * the previous leader left off.
  */
 public final class Roster {
   /** How many steps are remembered. */
   public static final int STEPS_MAX = 32;
 
-  // Each is at the index of its number in snapshots: only append.
+  // Snapshots store a stage as its index in this list, so only append to it.
   private static final List<Stage> STAGES = List.of(Stage.STAYING, Stage.LEAVING, Stage.DISMISSED);
 
-  /** How far a member is on its way out. */
+  /** Says how far a member has progressed in a graceful stop. */
   public enum Stage {
     STAYING,
-    /** It has announced its stop, and waits for the others to take over. */
+    /** The member has announced its stop, and is waiting for the others to take over. */
     LEAVING,
-    /** It may exit, or has. */
+    /** The leader has allowed the member to exit, and it may already have done so. */
     DISMISSED
   }
 
-  /** A member that runs, or last ran, in managed mode. */
+  /** Holds the profile and stop stage of a member that runs, or last ran, in managed mode. */
   public record MemberRegistration(Profile profile, Stage stage) {}
 
   private final SortedMap<Long, MemberRegistration> registrations = new TreeMap<>();
@@ -52,17 +54,19 @@ public final class Roster {
   private int upgradeVersion;
   private long upgradeMillis;
 
-  /** Empty for a member in manual mode, or one that has not caught up yet. */
+  /**
+   * Returns the member's registration, or empty if it is in manual mode or has not caught up yet.
+   */
   public Optional<MemberRegistration> registration(long member) {
     return Optional.ofNullable(registrations.get(member));
   }
 
-  /** Whether the member has a seat, at this stage. */
+  /** Returns whether the member is registered and at this stage. */
   public boolean isAt(Stage stage, long member) {
     return registrations.containsKey(member) && registrations.get(member).stage() == stage;
   }
 
-  /** The learners that were found silent, and have not returned. They hold nothing back. */
+  /** Returns the learners that went silent and have not returned. Upgrades do not wait for them. */
   public Set<Long> absent() {
     return absent;
   }
@@ -76,12 +80,15 @@ public final class Roster {
     return List.copyOf(steps);
   }
 
-  /** How many steps of a kind the cluster has taken in its life. */
+  /** Returns how many steps of this kind the cluster has ever taken. */
   public long count(Kind kind) {
     return stepCounts.getOrDefault(kind, 0L);
   }
 
-  /** Since when all members are known to have this cluster version; empty if they are not. */
+  /**
+   * Returns since when all members are known to support this cluster version, or empty if they are
+   * not.
+   */
   public OptionalLong upgradedSinceMillis(int version) {
     return version <= upgradeVersion ? OptionalLong.of(upgradeMillis) : OptionalLong.empty();
   }
@@ -101,7 +108,7 @@ public final class Roster {
         member,
         new MemberRegistration(presence.profile(), presence.isLeaving() ? leaving : Stage.STAYING));
     absentSinceMillis.remove(member);
-    if (presence.profile().release() < upgradeVersion) { // A rollback.
+    if (presence.profile().release() < upgradeVersion) { // The member was rolled back.
       upgradeVersion = 0;
     }
   }

@@ -13,21 +13,23 @@ import io.balsa.raft.tracker.ProgressState;
 import java.util.TreeSet;
 
 /**
- * Judges whether the cluster can serve after a configuration change, which only the leader knows,
- * and whether a promotion keeps its proposer's limit on voters. All other rules are checked on
- * every member when the change is applied. A proposer repeats a change that is refused with {@link
- * Refusal#NO_LEADER}.
+ * Checks on the leader that a configuration change is safe to propose.
+ *
+ * <p>The cluster must still be able to serve after the change, and only the leader knows which
+ * members respond. A promotion must also respect its proposer's limit on voters. Every member
+ * checks all other rules when it applies the change. A proposer retries a change that is refused
+ * with {@link Refusal#NO_LEADER}.
  */
 public final class ChangeGuard {
 
   private ChangeGuard() {}
 
   /**
-   * Judges a change.
+   * Checks a change against the leader's view of replication.
    *
-   * @param isNewLeader whether members may not have had the time to answer this leader
-   * @param context the context of the change
-   * @return null if it may be proposed
+   * @param isNewLeader whether members may not have had time to respond to this leader
+   * @param context the details that accompany the change
+   * @return the refusal, or null if the change may be proposed
    */
   public static Result.Refused check(
       ReplicationHealth replicationHealth,
@@ -88,7 +90,7 @@ public final class ChangeGuard {
                 alive, voters.size(), quorum));
   }
 
-  /** Whether the change takes the vote of the leader, which should hand leadership over first. */
+  /** Returns whether the change removes or demotes the leader, which should hand over first. */
   public static boolean deposesLeader(ReplicationHealth replicationHealth, ConfChange change) {
     return change.operations().stream()
         .anyMatch(
@@ -104,7 +106,7 @@ public final class ChangeGuard {
   private static Result.Refused checkPromotion(
       long id, ReplicationHealth.Member learner, boolean isNewLeader) {
     if (isNewLeader && learner.replication() == ProgressState.PROBE) {
-      return stillProbing(id); // Its silence and its lag mean nothing yet.
+      return stillProbing(id); // The learner's silence and lag mean nothing yet.
     }
     if (!learner.responds()) {
       return new Result.Refused(
@@ -118,7 +120,7 @@ public final class ChangeGuard {
               id, learner.lagEntries(), ReplicationHealth.LAG_ENTRIES_MAX));
     }
     if (learner.replication() != ProgressState.REPLICATE) {
-      return stillProbing(id); // It has just begun to answer.
+      return stillProbing(id); // The learner has only just begun to respond.
     }
     return null;
   }

@@ -9,27 +9,27 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Decides whether a stopping member is one of the last voters, which take a last backup: no quorum
- * is known to stay behind.
+ * Decides whether a stopping voter must take a shutdown backup, because no quorum is known to keep
+ * running after it stops.
  *
- * <p>Each such voter takes one, because none knows whether the others will get to theirs, and only
- * the last leader is sure to have every acknowledged write. A voter that has announced its stop
- * counts as gone, although it may serve for a long time yet.
+ * <p>Each of these last voters takes a backup. None of them knows whether the others will complete
+ * theirs, and only the last leader is sure to have every acknowledged write. A voter that has
+ * announced its stop counts as gone, although it may keep serving for a long time.
  *
- * <p>Only the log counts, because a voter that has just returned in a rolling restart may still
- * pass for silent. If a voter has really failed, the one that remains finds no leader when it
- * stops.
+ * <p>The decision uses the stops recorded in the log rather than liveness, because a voter that has
+ * just returned in a rolling restart may still appear silent. If a voter has really failed, the
+ * remaining voter has no leader when it stops, and takes a backup for that reason.
  */
 public final class LastVoters {
   private LastVoters() {}
 
-  /** Whether they include this member, which has finished its handover. */
+  /** Returns whether this member, which has finished its handover, is one of the last voters. */
   public static boolean include(long self, Membership membership, boolean knowsLeader) {
     if (!membership.isVoter(self)) {
       return false;
     }
     Roster roster = membership.roster();
-    // Without its dismissal, the member may not know of the other stops either.
+    // A member that has not seen its own dismissal may have missed the other members' stops too.
     if (!knowsLeader || (membership.isManaged() && !roster.isAt(Stage.DISMISSED, self))) {
       return true;
     }

@@ -10,24 +10,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * For how long each member has been in each {@link State}, as one leader has seen it. Each leader
- * begins at zero: it has not watched before.
+ * Measures how long each member has been silent, caught up, stopping, or in another {@link State}.
+ * The leader uses these durations to decide when to replace or promote a member. A new leader
+ * starts all timers at zero, because it has no earlier observations.
  */
 final class MemberTimers {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** What is timed. A member may be in several at once. */
+  /** The conditions that are timed. Several may apply to a member at once. */
   enum State {
     SILENT,
-    /** It responds, and lacks few entries. */
+    /** The member responds, and lags by only a few entries. */
     KEEPING_UP,
-    /** It responds, and has no impairment, not even slowness. */
+    /** The member responds, and has no impairment, not even slowness. */
     UNIMPAIRED,
-    /** Its disk is full or hung. */
+    /** The member's disk is full or hung. */
     BAD_DISK,
-    /** It has had a fault under this leader, and has none now. */
+    /** The member had a fault earlier under this leader, and has none now. */
     RECOVERED,
-    /** It has announced its stop, and is not dismissed yet. */
+    /** The member has announced its stop, and the leader has not allowed it to exit yet. */
     LEAVING
   }
 
@@ -44,10 +45,10 @@ final class MemberTimers {
   }
 
   /**
-   * Takes a look.
+   * Updates all timers from the current situation.
    *
-   * @param gapMillisMax a longer time since the last one was a pause of this process, and proves
-   *     nothing about others
+   * @param gapMillisMax the most time to count since the previous call. A longer gap means that
+   *     this process was paused, which proves nothing about other members
    */
   void observe(MembershipController.Situation now, long nowNanos, long gapMillisMax) {
     if (hasBegun) {
@@ -84,13 +85,13 @@ final class MemberTimers {
     };
   }
 
-  /** Negative unless the member is in that state now. */
+  /** Returns how long the member has been in the state, or a negative number if it is not in it. */
   long millis(State state, long member) {
     Long start = since.get(state).get(member);
     return start == null ? -1 : (watchedNanos - start) / NANOS_PER_MILLI;
   }
 
-  /** For how long this leader has watched. */
+  /** Returns how long this leader has been observing the members. */
   long watchedMillis() {
     return watchedNanos / NANOS_PER_MILLI;
   }

@@ -3,14 +3,20 @@ package io.balsa.engine.membership.control;
 import io.balsa.engine.RosterEntry;
 import io.balsa.engine.membership.ChangeDecision;
 
-/** What the leader of a managed cluster does next. */
+/**
+ * Describes the next action that the leader of a managed cluster takes: it changes the Raft
+ * configuration, records a member's status in the log, or transfers leadership.
+ */
 public sealed interface MembershipAction {
   /** Proposes a change of the members or their votes. */
   record Change(ChangeDecision.Propose proposal) implements MembershipAction {}
 
-  /** Proposes a step that changes no vote. */
+  /**
+   * Proposes a roster entry that leaves the configuration unchanged, such as marking a learner
+   * absent.
+   */
   record MarkRoster(RosterEntry.Mark mark) implements MembershipAction {}
 
-  /** Transfers leadership, because it stops. */
+  /** Transfers leadership, because the leader is stopping. */
   record Transfer(long to) implements MembershipAction {}
 }

@@ -19,24 +19,28 @@ import java.util.Set;
 import java.util.function.LongToIntFunction;
 
 /**
- * Decides, on the leader of a managed cluster, so that the votes follow the members that work. One
- * object for each term; call {@link #next} after each change, and at each tick while it {@link
- * #isWaiting}. The rules that move votes are in {@link StopRules} and {@link RedundancyRules}.
+ * Decides which members the leader of a managed cluster promotes, demotes or removes, so that the
+ * voters are healthy members. The rules that change voters are in {@link StopRules} and {@link
+ * RedundancyRules}.
  *
- * <p>It takes one step at a time, the most urgent first. Each step names the {@link
- * Membership#fingerprint} that it was decided on, and is void on any other. So a learner that has
- * announced its stop gets no vote, and a repeated step does no harm.
+ * <p>Create one controller for each term. Call {@link #next} after each change, and at each tick
+ * while {@link #isWaiting} is true.
+ *
+ * <p>The controller takes one action at a time, the most urgent first. Each proposal carries the
+ * {@link Membership#fingerprint} on which it was based, and has no effect if the membership has
+ * changed since. So a learner that has just announced its stop is not promoted, and a repeated
+ * proposal does no harm.
  *
  * <p>A configuration takes effect when it is applied, so an outgoing voter is needed until a
- * majority of the new voters knows of the change. Its dismissal proves that: the entry is appended
- * after the change was applied, so each voter that stores it also stores a commit index that covers
- * the change.
+ * majority of the new voters knows of the change. The voter's dismissal, the log entry that allows
+ * it to exit, proves that they do. That entry is appended after the change was applied, so each
+ * voter that stores it also stores a commit index that covers the change.
  */
 public final class MembershipController {
   /** How long a learner is absent before it is forgotten. */
   public static final long FORGET_MILLIS = 24 * 60 * 60 * 1_000L;
 
-  // Leaves room for the instances that start before the next ones are found absent.
+  // Leaves room for instances that join before further learners are marked absent.
   static final int MEMBERS_KEPT_MAX = ChangePlanner.MEMBERS_MAX - 8;
 
   private final ManagedSettings settings;
@@ -65,13 +69,13 @@ public final class MembershipController {
     }
   }
 
-  /** For a leader with these settings. */
+  /** Creates the controller for a leader with these settings. */
   public MembershipController(ManagedSettings settings, long electionMillis) {
     this.settings = settings;
     this.electionMillis = electionMillis;
   }
 
-  /** The move that is due. It is returned until it has taken effect. */
+  /** Returns the action that is due, and keeps returning it until it has taken effect. */
   public Optional<MembershipAction> next(Situation now, long nowNanos) {
     timers.observe(now, nowNanos, electionMillis);
     long seen = now.membership().fingerprint();
@@ -102,8 +106,8 @@ public final class MembershipController {
   }
 
   /**
-   * Whether a member is stopping, is neither steady nor silent for long enough yet, or has had a
-   * bad disk for a short time.
+   * Returns whether time alone may make an action due. That is the case while a member is stopping,
+   * has recently got a bad disk, or has been neither caught up nor silent for long enough.
    */
   public boolean isWaiting(Membership membership) {
     long timeoutMillis = settings.voterTimeoutMillis();
@@ -135,7 +139,10 @@ public final class MembershipController {
                 context.timeout()));
   }
 
-  /** While seats are short, a learner that has stopped in order is not waited for. */
+  /**
+   * Above 56 members, marks gracefully stopped learners absent without waiting for {@code
+   * voter-timeout}, to make room under the limit of 64.
+   */
   private Optional<MembershipAction> freeMemberSlots(RuleContext context) {
     List<Long> stopped =
         matching(
@@ -151,7 +158,9 @@ public final class MembershipController {
                 context.labels(stopped)));
   }
 
-  /** One that may stop still serves its clients until it does. */
+  /**
+   * Returns whether a dismissed member has really exited. Until then, it still serves its clients.
+   */
   private boolean hasStopped(RuleContext context, long id) {
     return context.roster.isAt(Roster.Stage.DISMISSED, id)
         && !context.responds(id)

@@ -12,32 +12,34 @@ import io.balsa.raft.message.ConfChange;
 import java.util.Optional;
 
 /**
- * Decides when a discovered learner proposes its own promotion. With a limit on voters it proposes
- * nothing until its own state shows a vacancy, and a member that never leads lets the others go
- * first.
+ * Decides when a learner that joined through discovery proposes its own promotion to voter.
  *
- * <p>Many learners may see the same vacancy, or one that is already filled. So the proposal carries
- * the limit, which the leader checks, and the configuration that had the vacancy. The leader's
- * count is exact: it appends a configuration change only when all earlier ones are applied.
+ * <p>If the number of voters is limited, the learner waits until its own state shows a vacancy. A
+ * learner that is configured not to lead lets the other learners go first.
+ *
+ * <p>Many learners may see the same vacancy, or a vacancy that is already filled. So the proposal
+ * carries the limit, which the leader checks, and identifies the configuration that had the
+ * vacancy. The leader's count is exact, because it appends a configuration change only when all
+ * earlier changes are applied.
  */
 public final class Promotion {
-  // Enough for learners that may lead to propose three times.
+  // This delay gives the learners that may lead enough time for three proposals.
   private static final long DEFER_NANOS = 5_000_000_000L;
 
   private final ReplicaOptions options;
-  private long vacancyTerm; // In which it last saw a vacancy; 0 while there is none.
-  private long vacancyNanos; // When it first saw the vacancy in that term.
+  private long vacancyTerm; // The term in which a vacancy was last seen; 0 while there is none.
+  private long vacancyNanos; // When the vacancy was first seen in that term.
 
-  /** For the member with these options. */
+  /** Creates the promotion rules for the member with these options. */
   public Promotion(ReplicaOptions options) {
     this.options = options;
   }
 
   /**
-   * Decides for a learner that has caught up.
+   * Decides whether this learner, which has caught up, proposes its promotion now.
    *
-   * @param leaderVersion the highest cluster version that the leader is known to have
-   * @return empty while it lets other learners go first
+   * @param leaderVersion the highest cluster version that the leader is known to support
+   * @return empty while this learner lets other learners go first
    */
   public Optional<ChangeDecision> decide(
       Membership membership, int clusterVersion, int leaderVersion, long term, long nowNanos) {

@@ -25,19 +25,21 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Judges which members are silent, and how many more voters may fail, as one member sees it. Only
- * voters that work count: those that are neither silent nor impaired.
+ * Computes how many more voter failures the cluster can tolerate, from one member's point of view,
+ * and builds the related status warnings. Only voters that are neither silent nor impaired (for
+ * example by a full disk) count.
  *
- * <p>A member is silent if the link to it is down. On the leader it is also silent if it has sent
- * nothing for an election timeout, as when its link to the leader fails in that direction only.
- * Call {@link #observe} after each look at the surroundings: only links have a time of their own.
+ * <p>A member is silent if the link to it is down. The leader also treats a member as silent if it
+ * has sent nothing for an election timeout, as when the link fails in only one direction. Only
+ * links record when they went down, so call {@link #observe} whenever the link states are
+ * refreshed.
  */
 public final class Redundancy {
-  /** An ordinary restart takes less, and raises no warning. */
+  /** An ordinary restart takes less time, and so raises no warning. */
   private static final long SILENCE_MILLIS_MAX = 30_000;
 
   private final long self;
-  private final Map<Long, Long> silentSinceMillis = new TreeMap<>(); // As of the last look.
+  private final Map<Long, Long> silentSinceMillis = new TreeMap<>(); // As of the last observe().
 
   public Redundancy(long self) {
     this.self = self;
@@ -60,9 +62,9 @@ public final class Redundancy {
   }
 
   /**
-   * The figures, without any delay.
+   * Returns the tolerated failures and the silent members, with no grace period for restarts.
    *
-   * @param members by id; may lack an outgoing voter
+   * @param members the members by ID; may lack an outgoing voter
    * @param progress empty unless this member leads
    */
   public Tolerance tolerance(
@@ -99,7 +101,10 @@ public final class Redundancy {
         silent);
   }
 
-  /** Names the members that answer and do not work, except this one if its own warning does. */
+  /**
+   * Warns of members that respond but are impaired. This member's own full disk is left out,
+   * because it has a separate warning.
+   */
   public Optional<Warning> impairedWarning(Membership membership, Assessment assessment) {
     List<String> faults = new ArrayList<>();
     boolean isVoterImpaired = false;
@@ -124,7 +129,7 @@ public final class Redundancy {
   private static String faultAndAdvice(Impairment fault) {
     return switch (fault) {
       case DISK_FULL -> "has a full disk: free space on it, or enlarge it";
-      case DISK_HUNG -> // Also when the log waits for space.
+      case DISK_HUNG -> // This includes a log that is waiting for space.
           "has a disk that takes no writes: check the volume and its free space";
       case LAGGING -> "does not keep up with the log: check its disk, CPU and network";
       case NONE, SLOW, CATCHING_UP, SILENT ->
@@ -167,7 +172,8 @@ public final class Redundancy {
             .filter(each -> each.member() == member)
             .map(Progress::recentActive)
             .findFirst();
-    // A member that is newer than the last look has no link yet. It counts once there is evidence.
+    // A member that was added after the links were sampled has no link yet. It counts as responding
+    // once there is evidence.
     boolean responds = isConnected.or(() -> isActive).orElse(false) && isActive.orElse(true);
     return member != self && !responds;
   }
@@ -185,10 +191,10 @@ public final class Redundancy {
     return surroundings.links().stream().filter(link -> link.member() == member).findFirst();
   }
 
-  /** The voters that count, beyond a majority; negative without a majority. */
+  /** Returns by how many the counted voters exceed a majority; negative without a majority. */
   private static int spareVoters(ConfState configuration, LongPredicate counts) {
     int spare = spareVoters(configuration.voters(), counts);
-    return configuration.isJoint() // It needs a majority of each half (Raft paper §6).
+    return configuration.isJoint() // Both halves need a majority (Raft paper §6).
         ? Math.min(spare, spareVoters(configuration.votersOutgoing(), counts))
         : spare;
   }

@@ -13,15 +13,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The leader's rules that keep the votes with members that work, and in different places. */
+/**
+ * Decides how the leader of a managed cluster maintains fault tolerance. The rules replace silent
+ * or impaired voters with learners, promote learners up to the target number of voters, and spread
+ * the voters over zones and nodes.
+ */
 final class RedundancyRules {
-  // A vote that has left a member for a fault must not return with each pause of that fault.
+  // A member that lost its vote to an intermittent fault must not regain it whenever the fault
+  // pauses.
   private static final int RECOVERY_VOTER_TIMEOUTS = 10;
 
   private final RuleContext context;
   private final ManagedSettings settings;
   private final List<Long> voters;
-  private final List<Long> steadySpares; // That work, and have kept up for a while.
+  private final List<Long> steadySpares; // Healthy learners that have kept up for a while.
 
   RedundancyRules(RuleContext context) {
     this.context = context;
@@ -30,7 +35,10 @@ final class RedundancyRules {
     this.steadySpares = matching(context.spares, id -> context.works(id) && context.isSteady(id));
   }
 
-  /** Any successor is better than none. */
+  /**
+   * Replaces a voter that has been silent for {@code voter-timeout} with a caught-up learner. Even
+   * a learner with a full disk is better than none.
+   */
   Optional<MembershipAction> replaceSilent() {
     return voters.stream()
         .filter(context::isLongSilent)
@@ -41,8 +49,9 @@ final class RedundancyRules {
   }
 
   /**
-   * The successor must have been three times as prompt, during all the time in which the voter has
-   * failed. So nothing moves among members that are about equally slow or full.
+   * Replaces a voter whose disk has been full or hung, or which has lagged, for {@code
+   * voter-timeout}. Throughout that time, the successor must have been unimpaired, and within a
+   * third of that lag. So no vote moves among members that are about equally slow or full.
    */
   Optional<MembershipAction> replaceImpaired() {
     if (!context.isQuorum(voters, context::canStore)) {
@@ -61,12 +70,13 @@ final class RedundancyRules {
   }
 
   private boolean mayReplace(long voter) {
-    // The raft loop hands an impaired leader's leadership to any voter that takes it.
+    // An impaired leader first hands leadership to another voter, which the Raft loop arranges.
     if (voter == context.self) {
       return voters.size() == 1;
     }
-    // Beside a silent voter, a full one still commits deletes and renewals. The silent one goes
-    // first, which never makes the quorum depend on an untried disk.
+    // If one voter is silent and another has a full disk, the latter still commits deletes and
+    // renewals. Replace the silent voter first, so that the quorum never depends on an untried
+    // disk.
     return voters.size() == 2 || context.isDispensable(voter);
   }
 
@@ -82,7 +92,7 @@ final class RedundancyRules {
       case DISK_FULL ->
           Optional.of("whose disk has been full for " + context.timeout())
               .filter(why -> diskMillis >= timeoutMillis);
-      case DISK_HUNG -> // It reports that after a third of the time.
+      case DISK_HUNG -> // A member reports a hung disk only after a third of the timeout.
           Optional.of("whose disk has hung for " + context.timeout())
               .filter(why -> diskMillis >= timeoutMillis - timeoutMillis / 3);
     };
@@ -112,8 +122,10 @@ final class RedundancyRules {
   }
 
   /**
-   * Only while all voters work, and only if fewer of them share a zone afterwards, or as many and
-   * fewer a node, so that it ends. The leader's vote need not move: a crowded place has another.
+   * Moves a vote out of a crowded zone or node, but only while all voters are healthy. Each swap
+   * must improve the spread over zones, or keep it and improve the spread over nodes, so the swaps
+   * come to an end. The leader's vote never needs to move, because a crowded zone or node has
+   * another voter.
    */
   Optional<MembershipAction> spread() {
     if (matching(context.staying, context::works).size() < voters.size()) {

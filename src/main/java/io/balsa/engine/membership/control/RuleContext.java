@@ -25,8 +25,9 @@ import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
- * One decision of the {@link MembershipController}: the facts that its rules share, the choice of a
- * successor, and the moves.
+ * Gives the rules of the {@link MembershipController} a shared view of the members' roles and
+ * health for one decision. It also picks the best learner to promote, and builds the actions that
+ * the rules return.
  */
 final class RuleContext {
   final MembershipController.Situation now;
@@ -37,8 +38,8 @@ final class RuleContext {
   final long self;
   final List<Long> voters;
   final List<Long> learners;
-  final List<Long> staying; // Voters that can store, and have announced no stop.
-  final List<Long> spares; // Learners that could take a vote now, whether or not they work.
+  final List<Long> staying; // Voters that can store entries, and have not announced a stop.
+  final List<Long> spares; // Learners that could be promoted now, even if impaired.
   private final MemberTimers timers;
   private final long changedIndex;
 
@@ -65,7 +66,7 @@ final class RuleContext {
     this.learners = membership.confState().learners();
     this.staying = matching(voters, id -> stays(id) && canStore(id));
     List<Long> listed = membership.spares(now.diverged());
-    // A new leader may have heard a learner that does not work before one that does.
+    // An impaired learner may respond to a new leader before a healthy learner does.
     boolean mayBeUnheard =
         timers.watchedMillis() < electionMillis && !listed.stream().allMatch(this::keepsUp);
     this.spares = matching(listed, id -> keepsUp(id) && (works(id) || !mayBeUnheard));
@@ -93,7 +94,10 @@ final class RuleContext {
     return responds(id) && now.impairment(id).works();
   }
 
-  /** Whether it can store a change of voters, for which even a full disk has a reserve. */
+  /**
+   * Returns whether the member can store a configuration change. A full disk has a reserve for
+   * that.
+   */
   boolean canStore(long id) {
     return responds(id) && now.impairment(id) != Impairment.DISK_HUNG;
   }
@@ -107,18 +111,19 @@ final class RuleContext {
   }
 
   /**
-   * Whether it has stored an entry lately. In an idle cluster, a hung disk lacks nothing either.
+   * Returns whether the member has stored the last membership change. Having no lag is not enough,
+   * because in an idle cluster a member with a hung disk does not lag either.
    */
   boolean hasProvenItsDisk(long id) {
     return canStore(id) && now.replicationHealth().member(id).match() >= changedIndex;
   }
 
-  /** Whether those that pass the test are a majority of the present number of voters. */
+  /** Returns whether the matching members are as many as a majority of the current voters. */
   boolean isQuorum(List<Long> ids, LongPredicate holds) {
     return matching(ids, holds).size() >= ReplicationHealth.quorum(voters.size());
   }
 
-  /** Whether the other voters can commit a swap of this one, whatever its successor does. */
+  /** Returns whether the other voters can commit this voter's replacement without its successor. */
   boolean isDispensable(long voter) {
     return isQuorum(voters, id -> id != voter && canStore(id) && keepsUp(id));
   }
@@ -139,13 +144,17 @@ final class RuleContext {
 
   // ---- Choices
 
-  /** The healthiest candidate; then a steady one, one far from these voters, one that may lead. */
+  /**
+   * Picks the healthiest candidate. Ties go to a candidate that has kept up for a while, then to
+   * the failure domain with the fewest of the given voters, then to the higher leader priority.
+   */
   Optional<Long> best(List<Long> candidates, List<Long> beside) {
     return candidates.stream()
         .min(
             Comparator.<Long, Impairment>comparing(now::impairment)
                 .thenComparing(id -> !isSteady(id))
-                // A new leader finds nobody steady, but each member knows its own age.
+                // A new leader has not seen anyone keep up for long, but each member reports
+                // whether it is new.
                 .thenComparing(id -> now.conditions().report(id).isNew())
                 .thenComparing(
                     this::failureDomain, FailureDomain.leastCrowdedBy(failureDomains(beside)))
@@ -153,8 +162,8 @@ final class RuleContext {
   }
 
   /**
-   * Gives the vote to the best candidate with which the new voters can commit. A swap cannot be
-   * taken back, and without their majority nothing is committed any more.
+   * Replaces the voter with the best candidate that lets the new configuration commit. A swap
+   * cannot be undone, and nothing commits any more without a majority of the new voters.
    */
   Optional<MembershipAction> swap(long voter, List<Long> candidates, String why) {
     int storing = matching(voters, id -> id != voter && canStore(id)).size();
@@ -176,7 +185,7 @@ final class RuleContext {
                     why));
   }
 
-  // ---- Moves
+  // ---- Actions
 
   MembershipAction change(
       Kind kind, List<Long> promoted, List<Long> demoted, String reason, Object... facts) {

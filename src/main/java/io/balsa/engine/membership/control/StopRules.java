@@ -14,10 +14,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The leader's rules for members that have announced their stop. */
+/**
+ * Decides how the leader of a managed cluster keeps its quorum when members stop gracefully. The
+ * rules transfer leadership, replace a stopping voter with a learner or reduce the number of
+ * voters, and finally allow the member to exit.
+ */
 final class StopRules {
-  // How long a stopping voter waits for a learner that catches up, and for anybody if the quorum
-  // ends with it.
+  // How long a stopping voter waits for a learner that is catching up, and how long it waits for
+  // any successor if its stop would end the quorum.
   private static final long SUCCESSOR_WAIT_MILLIS = ManagedSettings.HANDOVER_MILLIS_MAX / 2;
   private static final long QUORUM_LOSS_WAIT_MILLIS = 3_000;
   private static final int REDUNDANT_VOTERS_MIN = 3;
@@ -34,7 +38,9 @@ final class StopRules {
     this.staying = context.staying;
   }
 
-  /** A stopping leader leaves the rest to a successor. A sole voter must first make one. */
+  /**
+   * Transfers leadership if the leader is stopping. A sole voter must first promote a successor.
+   */
   Optional<MembershipAction> handOver() {
     if (context.stays(self) || context.millis(State.LEAVING, self) > SUCCESSOR_WAIT_MILLIS) {
       return Optional.empty();
@@ -64,7 +70,7 @@ final class StopRules {
     if (isSoleSuccessor()) {
       return Optional.empty();
     }
-    // One that still stores is of more use to the quorum meanwhile.
+    // Replace voters that cannot store entries first, because the others still help the quorum.
     return voters.stream()
         .filter(id -> id != self && !context.stays(id))
         .min(Comparator.comparing(context::canStore))
@@ -76,7 +82,7 @@ final class StopRules {
                     context.responds(id) ? "which stops" : "which has stopped"));
   }
 
-  /** Lowers the number of voters by as little as keeps a quorum of those that stay. */
+  /** Demotes as few voters as necessary for the voters that keep running to form a quorum. */
   Optional<MembershipAction> shrinkToKeepQuorum() {
     List<Long> leaving = matching(voters, id -> context.roster.isAt(Stage.LEAVING, id));
     int size = 2 * staying.size() - 1;
@@ -87,7 +93,7 @@ final class StopRules {
         || (!isSoleSuccessor() && leaving.stream().allMatch(this::awaitsSuccessor))) {
       return Optional.empty();
     }
-    // Those that keep a vote should be the likeliest to return.
+    // The members that keep their votes should be the likeliest to return.
     List<Long> demoted =
         voters.stream()
             .filter(id -> !staying.contains(id))
@@ -107,8 +113,8 @@ final class StopRules {
   }
 
   /**
-   * Takes the votes of those that have stopped and stay away, if the rest then tolerates more
-   * failures. Voters that have failed keep theirs.
+   * Demotes voters that stopped gracefully and have not returned, if the cluster then tolerates
+   * more failures. Voters that have failed are not demoted.
    */
   Optional<MembershipAction> shrinkToRegainTolerance() {
     List<Long> away = matching(voters, id -> !context.stays(id) && context.isLongSilent(id));
@@ -144,9 +150,7 @@ final class StopRules {
             context.timeout()));
   }
 
-  /**
-   * Whether this leader is the successor that a sole voter has made, and nothing more is wanted.
-   */
+  /** Returns whether this leader has taken over from a sole voter, and only one voter is wanted. */
   private boolean isSoleSuccessor() {
     return context.settings.voters() == 1 && voters.size() == 2 && staying.equals(List.of(self));
   }
@@ -182,11 +186,14 @@ final class StopRules {
             || context.millis(State.LEAVING, id) >= QUORUM_LOSS_WAIT_MILLIS);
   }
 
-  /** Whether somebody may be about to make this voter's stop harmless. */
+  /**
+   * Returns whether another member may soon catch up or return, and make this voter's stop
+   * harmless.
+   */
   private boolean awaitsSuccessor(long leaving) {
     long millis = context.millis(State.LEAVING, leaving);
-    // The leader's view is up to a heartbeat old. A rolling restart goes on as soon as a voter has
-    // returned, which may be sooner.
+    // The leader's view is up to a heartbeat old. A rolling restart may stop the next voter before
+    // the leader notices that the previous voter has returned.
     boolean mayHaveReturned =
         millis < context.electionMillis / 2
             && !hasStayingQuorum()
@@ -201,7 +208,7 @@ final class StopRules {
     if (context.roster.registration(id).isPresent() && !context.stays(id)) {
       return false;
     }
-    // A new leader has not heard from anybody yet.
+    // A short silence proves nothing, because a new leader has received no responses yet.
     return context.responds(id)
         ? context.learners.contains(id) && !context.now.diverged().contains(id)
         : context.millis(State.SILENT, id) < context.electionMillis;

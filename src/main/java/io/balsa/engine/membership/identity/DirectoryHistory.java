@@ -7,14 +7,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which data directory a process runs on, and which founding its log comes from. A member tells
- * this to each peer before any message, and again when it changes.
+ * Identifies a member's data directory, its recent starts, and the bootstrap from which its log
+ * comes. Peers use this history to detect a directory that was replaced, rolled back or cloned.
  *
- * @param directory drawn when the directory got its data; 0 if it is unknown
- * @param starts how often the directory was started
- * @param runs a number drawn at each of the last starts, the newest first
- * @param founders the directory of each founder, as far as known
- * @param hasHistory whether its cluster may have served clients
+ * <p>A member sends its history to each peer before any other message, and again when it changes.
+ *
+ * @param directory a random ID, generated when the directory got its data; 0 if it is unknown
+ * @param starts how many times a member has started on the directory
+ * @param runs a random number for each recent start, newest first
+ * @param founders the directory ID of each initial member, as far as known
+ * @param hasHistory whether the member's cluster may have served clients
  */
 public record DirectoryHistory(
     long directory,
@@ -22,11 +24,11 @@ public record DirectoryHistory(
     List<Long> runs,
     SortedMap<Long, Long> founders,
     boolean hasHistory) {
-  /** Of a release up to 0.4.0. */
+  /** Stands in for peers of releases up to 0.4.0, which send no history. */
   public static final DirectoryHistory UNKNOWN =
       new DirectoryHistory(0, 0, List.of(), new TreeMap<>(), false);
 
-  /** The most runs that a directory remembers. */
+  /** The maximum number of starts that a directory remembers. */
   public static final int RUNS_MAX = 32;
 
   /** The most founders that a member remembers. */
@@ -37,7 +39,7 @@ public record DirectoryHistory(
     founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
   }
 
-  /** Whether it names a directory and a run. */
+  /** Returns whether this history identifies a directory and at least one start. */
   public boolean isKnown() {
     return directory != 0 && !runs.isEmpty();
   }
@@ -51,7 +53,7 @@ public record DirectoryHistory(
     return runs.get(0);
   }
 
-  /** Whether the directory has been through that run; true also if that is too long ago to say. */
+  /** Returns whether this history includes the given start, or that start is too old to check. */
   boolean continues(long start, long run) {
     long back = starts - start;
     return back >= 0 && (back >= runs.size() || runs.get((int) back) == run);

@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The processes of other clusters that were in contact lately. Any thread. */
+/**
+ * Remembers the members of other clusters that this member has been in contact with during the last
+ * 30 seconds, so that its status can report them. This class is thread-safe.
+ */
 final class ForeignClusters {
   // A refused peer calls again within seconds.
   private static final long MEMORY_NANOS = 30_000_000_000L;
@@ -28,8 +31,8 @@ final class ForeignClusters {
   }
 
   /**
-   * An instance with this name now runs as a member of this cluster. If it has a foreign namesake,
-   * that process will be seen again.
+   * Forgets an instance that has now joined this cluster. If another cluster still has a member
+   * with the same name, its next contact records it again.
    */
   synchronized void joined(String name) {
     seenNanos.keySet().removeIf(foreign -> foreign.name().equals(name));

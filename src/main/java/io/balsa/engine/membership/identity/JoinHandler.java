@@ -18,14 +18,18 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What a member tells processes that are not members yet. One thread, unless stated. */
+/**
+ * Responds to processes that want to join this member's cluster: it describes the cluster, and
+ * validates their requests to be added. Use this class from one thread, unless a method states
+ * otherwise.
+ */
 public final class JoinHandler {
 
   private final StartupIdentity self;
   private final KnownDirectories known;
   private volatile PeerInput.Pulse pulse = PeerInput.Pulse.NONE;
   private volatile PeerInput.Members members; // Null until they are read from the log.
-  private boolean isEnrolling; // The members will soon be others.
+  private boolean isEnrolling; // True while an enrolment is about to change the member list.
 
   JoinHandler(StartupIdentity self, KnownDirectories known) {
     this.self = self;
@@ -36,12 +40,12 @@ public final class JoinHandler {
     members = now;
   }
 
-  /** The replica has told how it is doing. */
+  /** Stores the status that the replica has reported. */
   public void pulse(PeerInput.Pulse now) {
     pulse = now;
   }
 
-  /** Any thread. */
+  /** Returns the replica's latest status. This method is thread-safe. */
   public PeerInput.Pulse pulse() {
     return pulse;
   }
@@ -51,7 +55,7 @@ public final class JoinHandler {
     return !pulse.token().isEmpty();
   }
 
-  /** The peer URLs of the members that are not absent. Any thread. */
+  /** Returns the peer URLs of the members that are not absent. This method is thread-safe. */
   public Set<String> presentUrls() {
     PeerInput.Members now = members;
     return now == null
@@ -62,12 +66,18 @@ public final class JoinHandler {
             .collect(Collectors.toSet());
   }
 
-  /** As whom this member answers a {@code JoinRequest}: it grants by its log alone. */
+  /**
+   * Returns the identity under which this member responds to a {@code JoinRequest}. It lists no
+   * peers, because a running member grants only the IDs in its log.
+   */
   public JoinGrants.Callee callee() {
     return new JoinGrants.Callee(self.clusterId(), self.memberId(), Set.of());
   }
 
-  /** The same as {@link #describe}, without the members that are gone or were met. Any thread. */
+  /**
+   * Describes the cluster like {@link #describe}, but omits the removed and seen IDs. This method
+   * is thread-safe.
+   */
   public Optional<ClusterDescription> outline() {
     return Optional.ofNullable(members)
         .map(
@@ -82,7 +92,7 @@ public final class JoinHandler {
                     pulse));
   }
 
-  /** The cluster; empty until this member knows it. */
+  /** Describes the cluster, or returns empty until this member knows the member list. */
   public Optional<ClusterDescription> describe() {
     return Optional.ofNullable(members)
         .map(
@@ -98,9 +108,11 @@ public final class JoinHandler {
   }
 
   /**
-   * The ids that no process may join with: those of removed members. A cluster that never had the
-   * configured founders, such as a restored one, has taken the place of theirs. So they count as
-   * removed: by that a new process recognizes the cluster, and does not wait to found another.
+   * Returns the IDs that no process may join with, which are those of removed members.
+   *
+   * <p>A cluster that never contained the configured founders, such as a restored cluster, has
+   * replaced the founders' cluster. It reports the founders as removed too. A new process
+   * recognizes the cluster by that, and does not wait to bootstrap another.
    */
   private Set<Long> unusableIds() {
     Set<Long> founders = self.discoveredFounders();
@@ -113,10 +125,11 @@ public final class JoinHandler {
   }
 
   /**
-   * Judges the wish of a process to be added. The members must be known.
+   * Validates a process's request to be added. The member list must be known.
    *
-   * @param add gets the request for the replica if it may be; {@link #enrolled} must follow
-   * @return the reason if it may not
+   * @param add receives the request for the replica if it is valid; the caller must then call
+   *     {@link #enrolled}
+   * @return the reason for a refusal, or empty
    */
   public Optional<String> enroll(PeerQuestion.Enroll request, Consumer<Request.MemberAdd> add) {
     if (request.clusterId() != self.clusterId()) {
@@ -153,7 +166,7 @@ public final class JoinHandler {
     return Optional.empty();
   }
 
-  /** The replica has answered the request of {@link #enroll}. */
+  /** Completes an {@link #enroll} call with the replica's reply. */
   public PeerAnswer.Enrolled enrolled(Reply reply) {
     isEnrolling = false;
     return new PeerAnswer.Enrolled(reply instanceof Reply.Refused refused ? refused.detail() : "");

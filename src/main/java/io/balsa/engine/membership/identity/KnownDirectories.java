@@ -13,18 +13,21 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * What a data directory remembers of itself and of the directories of other members. It is kept
- * beside the log, because it must hold before there is a log, and whatever the log says.
+ * Records which data directory each member has run on, including this member. These records reveal
+ * a peer whose directory was later replaced or rolled back.
+ *
+ * <p>They are stored outside the Raft log, because they must apply before a log exists and
+ * regardless of its contents.
  */
 public final class KnownDirectories {
   private static final String DIRECTORY = "directory";
   private static final String RUN = "run";
   private static final String FOUNDER = "founder";
   private static final String MET = "met";
-  // Processes that this member's log does not know yet count too.
+  // The limit leaves room for peers that this member's log does not list yet.
   private static final int PEERS_MAX = 4 * ChangePlanner.MEMBERS_MAX;
 
-  /** The last run of a member that this one has heard. */
+  /** Identifies the latest start of a peer from which this member has accepted messages. */
   record SeenStart(long directory, long start, long run) {}
 
   private long directory;
@@ -33,10 +36,10 @@ public final class KnownDirectories {
   private final SortedMap<Long, Long> founders = new TreeMap<>();
   private final SortedMap<Long, SeenStart> lastSeen = new TreeMap<>();
 
-  /** Knows nothing, not even its own directory. */
+  /** Creates empty records. The directory gets its own ID at the first {@link #start}. */
   public KnownDirectories() {}
 
-  /** Counts a start. The result must be durable before a peer hears of it. */
+  /** Records a start of this member. The result must be durable before it is sent to any peer. */
   public void start(StartupIdentity self, RandomGenerator random) {
     if (directory == 0) {
       directory = random.nextLong() | 1;
@@ -55,7 +58,7 @@ public final class KnownDirectories {
     return new DirectoryHistory(directory, starts, runs, founders, hasHistory);
   }
 
-  /** The members whose directory is known. */
+  /** Returns the members whose directory is known. */
   Set<Long> members() {
     Set<Long> members = new TreeSet<>(founders.keySet());
     members.addAll(lastSeen.keySet());
@@ -70,7 +73,7 @@ public final class KnownDirectories {
     return founders.containsKey(member);
   }
 
-  /** Whether another directory is known to have this member's id. */
+  /** Returns whether the member is known to have run on a different directory than it claims. */
   boolean contradicts(long member, long claimed) {
     Long known =
         lastSeen.containsKey(member)
@@ -79,7 +82,7 @@ public final class KnownDirectories {
     return known != null && known != claimed;
   }
 
-  /** Remembers a process that is heard; returns whether anything was new. */
+  /** Records the history of an accepted peer, and returns whether anything was new. */
   boolean recordPeer(long member, DirectoryHistory peerHistory) {
     int foundersBefore = founders.size();
     peerHistory
@@ -99,12 +102,15 @@ public final class KnownDirectories {
     return isNew || founders.size() > foundersBefore;
   }
 
-  /** Forgets removed members, but never a founder: they tell this history from another. */
+  /**
+   * Forgets removed members. The founders' directories are kept, because they distinguish this
+   * cluster from a second bootstrap with the same IDs.
+   */
   void forget(Set<Long> removed) {
     lastSeen.keySet().removeIf(removed::contains);
   }
 
-  /** What to store. */
+  /** Returns the lines to store in the data directory. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(NoteLine.write(DIRECTORY, directory, starts));
@@ -117,7 +123,7 @@ public final class KnownDirectories {
     return lines;
   }
 
-  /** Reads {@link #lines}. */
+  /** Parses the output of {@link #lines}. */
   public static KnownDirectories parse(List<String> lines) throws MalformedException {
     KnownDirectories known = new KnownDirectories();
     for (String text : lines) {

@@ -14,53 +14,61 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Decides which processes a member hears. An unknown member is heard, because this one may be
- * behind or new itself. These are not:
+ * Decides from which peers a member accepts Raft messages.
+ *
+ * <p>The gate accepts unknown members, because this member may itself be new or lagging. It
+ * rejects:
  *
  * <ul>
- *   <li>a removed member, and a member of another cluster;
- *   <li>a process on another directory than the one that this member has met under its id, on a
- *       copy that lacks a run which this member has met, or on a copy of a directory whose process
- *       still answers. It has lost entries or votes, and is told so;
- *   <li>a member of another founding by the same founders, which has the same ids. Whoever has an
- *       entry knows the directories of a majority of its founders, from the leader. Two majorities
- *       share a founder, and that one had another directory in each founding.
+ *   <li>Removed members, and members of other clusters.
+ *   <li>A peer whose data directory was replaced, rolled back, or cloned from a member that is
+ *       still running. Such a peer may have lost log entries or votes, and is notified of that.
+ *   <li>A peer from a second bootstrap with the same settings, and therefore the same IDs. Every
+ *       member that has a log entry has learnt the directories of a majority of its founders (the
+ *       initial members) from the leader. Any two majorities share a founder, and that founder had
+ *       a different directory in each bootstrap.
  * </ul>
  *
- * <p>The caller shows it each greeting before it passes on any message of that stream. It sends
- * {@link #directoryHistory} to all peers when that has changed, before any further message. One
- * thread, unless stated.
+ * <p>The caller must pass each {@link PeerIdentity} to the gate before it delivers any message of
+ * that stream. When this member's {@link DirectoryHistory} changes, the caller must send it to all
+ * peers before any further message. Use this class from one thread, unless a method states
+ * otherwise.
  */
 public final class PeerGate {
-  /** How long a {@link Rival} has to answer. A member that returns after a crash waits for it. */
+  /**
+   * How long a {@link Rival} has to respond. A member that restarts after a crash may wait this
+   * long.
+   */
   public static final long RIVAL_MILLIS = 1_000;
 
   /** What to do with a stream. */
   public enum Verdict {
-    /** Pass its messages on, and end an older stream of the member. */
+    /** Deliver the stream's messages, and close any older stream from the same member. */
     HEARD,
-    /** Find out whether the process of the older stream still answers, and ask again. */
+    /**
+     * Check whether the process behind the older stream still responds, then call the gate again.
+     */
     ASK_RIVAL,
-    /** Tell it that it was removed. */
+    /** Tell the peer that it was removed. */
     REMOVED,
-    /** Tell it that this cluster took the place of its own. */
+    /** Tell the peer that this cluster has replaced its cluster. */
     REPLACED,
-    /** Tell it that it must never take part under its id again. */
+    /** Tell the peer that it must never take part under its ID again. */
     DISQUALIFIED,
-    /** Refuse it. */
+    /** Refuse the stream. */
     REFUSED
   }
 
   /**
-   * A verdict.
+   * Holds a verdict and its reason.
    *
-   * @param reason for the refused process and for the log
+   * @param reason the text to log and to send to a refused peer
    */
   public record Ruling(Verdict verdict, String reason) {}
 
-  /** Another run of the same member, which has a stream open to this one. */
+  /** Says whether another process with the caller's member ID has a stream open to this member. */
   public enum Rival {
-    /** There is none, or it does not answer. */
+    /** No such process exists, or it does not respond. */
     NONE,
     UNASKED,
     ANSWERS
@@ -78,10 +86,10 @@ public final class PeerGate {
   private volatile boolean wasCalled;
 
   /**
-   * The gate of a member that has just started.
+   * Creates the gate of a member that has just started.
    *
-   * @param disk takes inputs in order with the log's, so that what a peer has told is durable
-   *     before any of its entries
+   * @param disk processes inputs in order with the log's writes, so that a peer's identity is
+   *     durable before any of its entries
    */
   public PeerGate(StartupIdentity self, KnownDirectories known, Consumer<DiskInput> disk) {
     this.self = self;
@@ -91,17 +99,17 @@ public final class PeerGate {
     this.directoryHistory = known.history(self.hasHistory());
   }
 
-  /** For the questions of processes that are not members. */
+  /** Returns the handler for requests from processes that are not members. */
   public JoinHandler joinHandler() {
     return joinHandler;
   }
 
-  /** What this member tells of itself. */
+  /** Returns the directory history that this member sends to its peers. */
   public DirectoryHistory directoryHistory() {
     return directoryHistory;
   }
 
-  /** The members have changed, or were read from the log. */
+  /** Updates the member list, after it has changed or was read from the log. */
   public void members(PeerInput.Members now) {
     joinHandler.members(now);
     removed = now.removed();
@@ -126,17 +134,19 @@ public final class PeerGate {
     return isDisqualified;
   }
 
-  /** Whether a member has connected to this one since its start. Any thread. */
+  /** Returns whether any peer has connected since the start. This method is thread-safe. */
   public boolean wasCalled() {
     return wasCalled;
   }
 
-  /** The processes of other clusters that were in contact lately. Any thread. */
+  /**
+   * Returns the members of other clusters that were in contact lately. This method is thread-safe.
+   */
   public List<Reply.Foreign> foreign(long nowNanos) {
     return foreign.list(nowNanos);
   }
 
-  /** A member of another cluster has answered at one of the seeds. Any thread. */
+  /** Records that a member of another cluster responded at a seed. This method is thread-safe. */
   public void sawForeign(ClusterDescription cluster, long nowNanos) {
     String name = cluster.member(cluster.memberId()).map(MemberInfo::name).orElse("");
     foreign.seen(
@@ -144,20 +154,23 @@ public final class PeerGate {
         nowNanos);
   }
 
-  /** A process at a peer's address has ruled {@link Verdict#REPLACED}, without telling its name. */
+  /**
+   * Records that an unnamed process at a peer's address responded with {@link Verdict#REPLACED}.
+   */
   public void wasReplacedBy(long cluster, long nowNanos) {
     foreign.seen(new Reply.Foreign(cluster, ""), nowNanos);
   }
 
   /**
-   * Whether a caller is judged even if it has called another member. No such caller is heard. One
-   * that was removed may reach only the successors of the members that it knows.
+   * Returns whether the caller was removed or belongs to another cluster. Such a caller is never
+   * accepted, but gets a verdict even if it meant to call a different member. The reason is that a
+   * removed member may reach only the successors of the members that it knows.
    */
   public boolean isOutsider(PeerIdentity caller) {
     return caller.clusterId() != self.clusterId() || isRemoved(caller.member());
   }
 
-  /** Judges a process that calls this member, or tells of itself again. */
+  /** Checks a peer that connects to this member, or that sends its identity again. */
   public Ruling checkCaller(PeerIdentity caller, Rival rival, long nowNanos) {
     long member = caller.member();
     if (caller.clusterId() != self.clusterId()) {
@@ -177,7 +190,8 @@ public final class PeerGate {
               caller.clusterId(),
               caller.name());
     }
-    // The history comes first: what one has removed may be a member of the other.
+    // Check the directory first: an ID that one bootstrap's cluster has removed may still be a
+    // member of the other's.
     Optional<Ruling> refusal =
         checkDirectory(caller, nowNanos)
             .or(() -> isRemoved(member) ? Optional.of(removal(member)) : checkRun(caller, rival));
@@ -266,9 +280,9 @@ public final class PeerGate {
   }
 
   /**
-   * Judges a process that has answered at the address of one of this member's peers.
+   * Checks the process that responded when this member dialled a peer's address.
    *
-   * @return false if it belongs to another cluster or history
+   * @return false if the process belongs to another cluster or another bootstrap
    */
   public boolean checkCallee(PeerIdentity callee, long nowNanos) {
     boolean isOtherCluster = callee.clusterId() != self.clusterId();
@@ -276,14 +290,18 @@ public final class PeerGate {
       return true;
     }
     foreign.seen(callee, nowNanos);
-    // The cluster that a restored one replaces may still be stopping.
+    // A restored cluster does not yield, because the cluster that it replaces may still be
+    // stopping.
     if (!isOtherCluster || !self.isRestored()) {
       yieldTo(callee);
     }
     return false;
   }
 
-  /** A founder that has served nobody yet does not begin a second history beside a living one. */
+  /**
+   * Disqualifies this member if it is a founder that has served no client, while the peer's cluster
+   * may have. That prevents a second history next to an existing cluster.
+   */
   private void yieldTo(PeerIdentity peer) {
     if (self.isFounder()
         && !directoryHistory.hasHistory()
@@ -295,7 +313,9 @@ public final class PeerGate {
     }
   }
 
-  /** A peer has ruled {@link Verdict#DISQUALIFIED} on this member. */
+  /**
+   * Bars this member for good, for example after a peer's verdict of {@link Verdict#DISQUALIFIED}.
+   */
   public void disqualify(String reason) {
     if (!isDisqualified) {
       isDisqualified = true;

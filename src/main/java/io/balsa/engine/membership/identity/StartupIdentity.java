@@ -3,12 +3,16 @@ package io.balsa.engine.membership.identity;
 import java.util.Set;
 
 /**
- * What a member is at its start.
+ * Holds a member's IDs and the origin of its cluster, as known at startup. {@link PeerGate} uses
+ * these facts to recognize peers from another cluster, and to decide whether this member must yield
+ * to them.
  *
- * @param isFounder whether its id follows from settings, so that a second founding would repeat it
- * @param hasHistory whether its log goes beyond the founding, or it is the only member
- * @param isRestored whether its cluster began with a backup, to take the place of another
- * @param discoveredFounders the founders in its settings if members are discovered, else none
+ * @param isFounder whether the member's ID is derived from the settings, so that a second bootstrap
+ *     would reuse it
+ * @param hasHistory whether its log goes beyond the bootstrap, or it is the only member
+ * @param isRestored whether its cluster was restored from a backup, to replace another cluster
+ * @param discoveredFounders the initial members in its settings if discovery is used; otherwise
+ *     empty
  */
 public record StartupIdentity(
     long clusterId,

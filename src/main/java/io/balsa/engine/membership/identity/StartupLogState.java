@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a member's log says at its start.
+ * Summarizes a member's stored log at startup. A restarting member compares this summary with its
+ * peers' responses to decide whether it can safely start.
  *
- * @param knowsMembers false until a new member has caught up
- * @param isSoleVoter at the end of its log. Then no later entry can be committed without its disk
- * @param listedUrls its own peer URLs in the log
- * @param service empty if it has never had a leader, or does not know
- * @param conflict why an earlier start has decided to wait for an operator; empty if none has
+ * @param knowsMembers whether the log lists the members; false until a new member has caught up
+ * @param isSoleVoter whether the member is the only voter at the end of its log. If so, no later
+ *     entry can be committed without its disk
+ * @param listedUrls the member's own peer URLs, as recorded in the log
+ * @param service the record from when the member last had a leader; empty if it never had one, or
+ *     does not know
+ * @param conflict why an earlier start decided to wait for an operator; empty if no start did
  */
 public record StartupLogState(
     boolean knowsMembers,

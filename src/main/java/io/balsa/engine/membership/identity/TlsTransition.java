@@ -9,31 +9,33 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when a member with a cluster secret stops accepting plain text. That cannot be undone and
- * spreads to the other members, so it must not cut off a member that runs without the secret.
+ * Decides when a member stops accepting plain-text peer connections, while a cluster secret is
+ * being rolled out to enable TLS. The switch is irreversible and spreads to the other members, so
+ * it must not cut off a member that still lacks the secret.
  *
- * <p>A silent voter holds the transition back, because the quorum may need it. A silent learner
- * does so only for a while. One thread.
+ * <p>A silent voter blocks the switch, because the quorum may need it. A silent learner blocks it
+ * only for a while. This class is not thread-safe.
  */
 public final class TlsTransition {
   static final long LEARNER_SILENCE_NANOS = 30_000_000_000L;
-  // A log that is catching up may lack members. Those connect within a second.
+  // A log that is catching up may not list all members, but unlisted members connect within a
+  // second.
   static final long SETTLE_NANOS = 3_000_000_000L;
 
-  /** What a member with a secret does about plain text. */
+  /** Says whether a member that has a secret still accepts plain text. */
   public enum Stage {
-    /** It speaks plain text with members that lack the secret. */
+    /** The member uses plain text with peers that lack the secret. */
     MIXED,
-    /** It has never spoken plain text, but its cluster may still do so. */
+    /** The member has never used plain text, but its peers may still do so. */
     STRICT,
-    /** Its cluster has ended plain text for good. It tells its peers, which follow. */
+    /** The cluster has ended plain text for good. The member tells its peers, which do the same. */
     SEALED;
 
     /**
-     * The stage at a start.
+     * Returns the stage in which a member starts.
      *
-     * @param stored the stage in the data directory, which never keeps {@link #MIXED}
-     * @param hasData whether the directory has been a member
+     * @param stored the stage in the data directory, which never stores {@link #MIXED}
+     * @param hasData whether the directory has held a member
      * @param allowsPlainText the setting {@code insecure-peers}
      */
     public static Stage atStart(Optional<Stage> stored, boolean hasData, boolean allowsPlainText) {
@@ -53,9 +55,9 @@ public final class TlsTransition {
   public record Caller(String name, boolean hasSecret) {}
 
   /**
-   * The outcome of one look.
+   * Holds the outcome of one check.
    *
-   * @param missing the names of the members that hold the transition back
+   * @param missing the names of the members that block the transition
    */
   public record Progress(List<String> missing, boolean isComplete) {
     public Progress {
@@ -65,20 +67,21 @@ public final class TlsTransition {
 
   private final long self;
   private final boolean acceptsPlainText;
-  private Map<Long, Long> connectedNanos = Map.of(); // Or when the member was first listed.
+  // When each member was last connected, or else when it was first listed.
+  private Map<Long, Long> connectedNanos = Map.of();
   private boolean isClear;
   private long clearSinceNanos;
 
-  /** For a member that is not sealed yet. */
+  /** Creates the transition for a member that has not reached {@link Stage#SEALED} yet. */
   public TlsTransition(long self, Stage stage) {
     this.self = self;
     this.acceptsPlainText = stage == Stage.MIXED;
   }
 
   /**
-   * Judges the present streams. Call it several times a second.
+   * Checks whether the open streams permit the switch. Call this method several times a second.
    *
-   * @param callers by member ID, including those that the log does not list yet
+   * @param callers the streams by member ID, including members that the log does not list yet
    */
   public Progress check(PeerInput.Members members, Map<Long, Caller> callers, long nowNanos) {
     List<String> missing = new ArrayList<>();
@@ -104,7 +107,10 @@ public final class TlsTransition {
     return new Progress(missing, isClear && nowNanos - clearSinceNanos >= SETTLE_NANOS);
   }
 
-  /** To a member that refuses plain text, a learner without the secret only seems silent. */
+  /**
+   * Returns whether a silent learner may be ignored. A member that refuses plain text ignores none,
+   * because a running learner without the secret also looks silent to it.
+   */
   private boolean isExcused(PeerInput.Members members, long id, long silentNanos) {
     return acceptsPlainText
         && members.learners().contains(id)

@@ -16,16 +16,21 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds advertised addresses that do not lead to their members. Silence proves nothing, so each
- * finding needs a member that has a leader, and answers in round after round:
+ * Detects members that advertise a peer URL at which they cannot be reached, for example behind
+ * NAT, and builds a warning for the operator.
+ *
+ * <p>A silent peer may simply be down. So each finding needs a peer that has a leader and responds
+ * in several consecutive probe rounds. There are three findings:
  *
  * <ul>
- *   <li>it advertises this member's address;
- *   <li>it answers at another address, and in the same round not at its advertised one;
- *   <li>no member has ever connected to this one, though each calls back whoever calls it.
+ *   <li>The peer advertises the same address as this member.
+ *   <li>The peer responds at some other address, but not at its advertised address in the same
+ *       round.
+ *   <li>No peer has ever connected to this member, although members call back everyone who calls
+ *       them.
  * </ul>
  *
- * <p>A member without a leader cannot publish a new address, so its listed one is not judged.
+ * <p>A peer without a leader is not checked, because it cannot publish a new address.
  */
 final class AddressCheck {
   private static final int ROUNDS_MIN = 3;
@@ -38,7 +43,7 @@ final class AddressCheck {
       "set initial-advertise-peer-urls on each such instance to an address at which the others reach it"
           + " (behind NAT, the host's address and the published port), and restart it";
 
-  /** The consecutive rounds that have shown the same. */
+  /** Counts the consecutive rounds that had the same result. */
   private record Streak(long sinceNanos, long lastNanos, int rounds) {
     static final Streak NONE = new Streak(0, 0, 0);
 
@@ -52,9 +57,10 @@ final class AddressCheck {
   }
 
   /**
-   * A member that has answered at an address which it does not advertise.
+   * A member that has responded at an address which it does not advertise.
    *
-   * @param isCleared whether it has answered at an advertised one too; that is not asked again
+   * @param isCleared whether it has also responded at an advertised address, which is then not
+   *     probed again
    */
   private record Suspect(MemberInfo member, String foundAt, Streak misses, boolean isCleared) {}
 
@@ -68,7 +74,7 @@ final class AddressCheck {
     this.self = self;
   }
 
-  /** The advertised addresses to ask in the next round, beside the seeds. */
+  /** Returns the advertised addresses to probe in the next round, in addition to the seeds. */
   List<String> probes() {
     return suspects.values().stream()
         .filter(each -> !each.isCleared() && !isShared(each.member()))
@@ -76,16 +82,19 @@ final class AddressCheck {
         .toList();
   }
 
-  /** The addresses of the last round whose members answer at their advertised ones too. */
+  /**
+   * Returns the last round's addresses whose members also respond at their advertised addresses.
+   */
   List<String> aliases() {
     return suspects.values().stream().filter(Suspect::isCleared).map(Suspect::foundAt).toList();
   }
 
   /**
-   * Takes a round of descriptions.
+   * Records the responses of one probe round.
    *
-   * @param newest the most recent description of this member's cluster, which may be its own
-   * @param wasCalled whether any member has connected to this one since its start
+   * @param newest the most recent description of this member's cluster, possibly from this member
+   *     itself
+   * @param wasCalled whether any peer has connected to this member since its start
    */
   void recordRound(
       Map<String, PeerAnswer> answers,
@@ -112,7 +121,7 @@ final class AddressCheck {
     uncalled = isListed && !wasCalled ? uncalled.extended(nowNanos) : Streak.NONE;
   }
 
-  /** What the log has of the member that answered; empty while its address is changing. */
+  /** Returns the log's record of the responding member, or empty while its address is changing. */
   private static Optional<MemberInfo> published(
       ClusterDescription answer, ClusterDescription newest) {
     return answer
@@ -163,7 +172,7 @@ final class AddressCheck {
     return joinSettings.peerUrls().containsAll(member.peerUrls());
   }
 
-  /** The findings and their cure; empty if there are none. */
+  /** Returns the findings with advice on how to fix them, or an empty string if there are none. */
   String warning() {
     String ownUrls = String.join(",", joinSettings.peerUrls());
     List<String> findings = new ArrayList<>();

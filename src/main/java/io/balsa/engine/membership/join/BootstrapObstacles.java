@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says why one round of answers without a cluster permits no founding. Most reasons also occur for
- * a moment in a healthy deployment, so their advice is given only once the wait is overdue.
+ * Explains why an instance that has found no cluster may not bootstrap one yet. For example, too
+ * few instances are running, or a peer that may have data does not respond.
  *
- * @param candidates the answers of processes with this one's token, one for each
- * @param discoveryTrouble empty for none
- * @param backupListing of {@code backup-dir}, as far as known
+ * <p>Most obstacles also appear briefly in a healthy deployment. So their messages include advice
+ * for the operator only once the wait is overdue.
+ *
+ * @param candidates one response from each instance that has the same cluster token
+ * @param discoveryTrouble why discovery is failing; empty if it works
+ * @param backupListing the contents of {@code backup-dir}, as far as they are known
  */
 record BootstrapObstacles(
     Candidate self,
@@ -31,7 +34,7 @@ record BootstrapObstacles(
     BackupListing backupListing,
     long clockMillis,
     boolean isOverdue) {
-  /** Empty if they permit one. */
+  /** Returns the obstacle, or empty if the responses permit a bootstrap. */
   Optional<String> find() {
     if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
       return because(
@@ -63,7 +66,7 @@ record BootstrapObstacles(
     return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; and ", reasons));
   }
 
-  /** Why instances that could found a cluster do not agree on one. */
+  /** Explains why instances that could bootstrap a cluster do not agree on a plan. */
   String differentViews() {
     return because(
             "the instances see different sets of instances, as when DNS is late or gives only some of the addresses",
@@ -112,7 +115,7 @@ record BootstrapObstacles(
           "no cluster answers, and founding is not permitted"
               + (areAllHere || isOverdue ? "; " + permissionAdvice() : ""));
     }
-    // A newcomer with a leftover order may see only itself until DNS lists its cluster.
+    // A new instance with a leftover restore-from may see only itself until DNS lists its cluster.
     lacking.filter(any -> areAllHere || isOverdue).ifPresent(reasons::add);
     if (candidates.stream().map(Candidate::id).distinct().count() < candidates.size()) {
       reasons.add("two instances have copies of one data directory");
@@ -129,7 +132,10 @@ record BootstrapObstacles(
             : bootstrapAdvice(backupListing, clockMillis));
   }
 
-  /** An instance whose seeds did not arrive must not become an empty cluster of its own. */
+  /**
+   * Returns why an instance without seeds must wait, or empty if it may bootstrap. An instance
+   * whose seeds are missing by mistake must not become a separate, empty cluster.
+   */
   static Optional<String> withoutSeeds(
       ManagedSettings settings, BackupView backups, long clockMillis) {
     if (settings.bootstrapUntilMillis() == ManagedSettings.BOOTSTRAP_NEVER
@@ -157,7 +163,7 @@ record BootstrapObstacles(
                 + bootstrapAdvice(backupListing, clockMillis));
   }
 
-  /** The settings that permit a new cluster. */
+  /** Tells the operator which settings permit a new cluster. */
   private static String bootstrapAdvice(BackupListing backupListing, long clockMillis) {
     return Text.format(
         "to restore a backup, set restore-from=%s@%s%s; to begin a new, empty cluster, set"

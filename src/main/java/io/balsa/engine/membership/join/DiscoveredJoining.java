@@ -26,13 +26,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Joining where founders are known by name and their addresses are discovered. Two processes may
- * use the same name, so a process needs grants: each member grants an id to one process only.
+ * Bootstraps or joins a cluster when the settings name the founders (the initial members) and
+ * discovery supplies their addresses.
  *
- * <p>Each attempt begins with the descriptions of all in sight. A founder then needs the grants of
- * all other founders. Any other process asks a member to add it, and needs the grants of a majority
- * of the voters. Both answer requests for grants meanwhile, and wait as long as it takes. After a
- * restart they ask again and get the same answers.
+ * <p>Two processes might be started under the same name. So a process must collect grants before it
+ * uses a member ID, and each peer grants an ID to only one process.
+ *
+ * <p>Each attempt begins by probing all discovered peers. A founder then needs grants from all
+ * other founders. Any other process requests that a member add it, and needs grants from a majority
+ * of the voters. In both cases the process waits as long as necessary, and meanwhile responds to
+ * other processes' requests for grants. After a restart, it repeats its requests and gets the same
+ * responses.
  */
 final class DiscoveredJoining implements Joining {
 
@@ -40,14 +44,15 @@ final class DiscoveredJoining implements Joining {
   private final long nonce;
   private final Set<Long> declined;
   private final ProbeTracker probes;
-  private final Deque<String> sponsors = new ArrayDeque<>(); // Not yet asked to add this process.
-  private List<String> grantedAt = List.of(); // URLs, in the last round of grants.
+  // The URLs of the members that have not yet received the request to add this process.
+  private final Deque<String> sponsors = new ArrayDeque<>();
+  private List<String> grantedAt = List.of(); // The URLs that granted the ID in the last round.
   private List<DiscoveryResult.Peer> described =
-      List.of(); // Asked last; they may be out of sight by now.
+      List.of(); // The peers that were probed last. Discovery may no longer list them.
   private PeerQuestion lastQuestion; // Null before the first round, and while discovery is down.
   private JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
-  private boolean mayBootstrap; // Until it is known that the cluster exists.
-  private Claim claim; // Null while it seeks no grants.
+  private boolean mayBootstrap; // Becomes false once the cluster is known to exist.
+  private Claim claim; // Null while this process is not collecting grants.
 
   /**
    * The id that this process seeks grants for.
@@ -111,17 +116,20 @@ final class DiscoveredJoining implements Joining {
     return join(ours, others);
   }
 
-  /** Whether it is the cluster of the founders, or was recovered or restored in its place. */
+  /**
+   * Returns whether the cluster is the founders' cluster, or its recovered or restored successor.
+   */
   private boolean isOurs(ClusterDescription bootstrap) {
     return bootstrap.clusterId() == settings.clusterId()
         || settings.founderIds().stream().anyMatch(bootstrap.removed()::contains);
   }
 
-  // ---- Founding
+  // ---- Bootstrap
 
   /**
-   * Only founders are asked for grants. If none of them has its data, as when the only one lost its
-   * volume, members that joined later still know the cluster.
+   * Decides a founder's next step. Only founders give it grants, but all peers are probed. If every
+   * founder has lost its data, as when a sole founder loses its volume, members that joined later
+   * still know the cluster.
    */
   private JoinStep bootstrap(
       long self, List<ClusterDescription> all, List<DiscoveryResult.Peer> others) {
@@ -221,7 +229,7 @@ final class DiscoveredJoining implements Joining {
     return probe(0, question, List.of(sponsors.remove()), line);
   }
 
-  /** Asks one member after another to add this one, until one does. */
+  /** Tries one member after another until one of them adds this process. */
   private JoinStep afterEnrolment(
       Map<String, PeerAnswer> answers, List<DiscoveryResult.Peer> others) {
     String refusal = ProbeTracker.refusalOf(answers);
@@ -256,7 +264,7 @@ final class DiscoveredJoining implements Joining {
     if (tally.refusal().isPresent()) {
       return refused(tally.refusal().get(), 0);
     }
-    if (tally.isRemoved()) { // So the cluster exists, and this process may be added again.
+    if (tally.isRemoved()) { // The cluster evidently exists, and may add this process again.
       mayBootstrap = false;
       claim = null;
       granting = JoinGrants.Callee.NOBODY;

@@ -4,23 +4,26 @@ import io.balsa.engine.membership.probe.Candidate;
 import io.balsa.storage.Identity;
 import java.util.Optional;
 
-/** The state of a managed data directory that needs a new member. */
+/**
+ * Describes why a managed instance must join as a new member: its data directory is empty, its data
+ * is damaged, or another cluster has replaced its cluster.
+ */
 public sealed interface JoinReason {
   /**
-   * It has never had one.
+   * The directory has never held a member.
    *
-   * @param kept by an earlier start that has agreed to a founding
+   * @param kept the candidate that an earlier start stored when it agreed to a bootstrap plan
    */
   record Empty(Optional<Candidate> kept) implements JoinReason {}
 
   /**
-   * Its member must not take part again.
+   * The directory's data must not be used again.
    *
-   * @param former empty if the identity cannot be read
-   * @param hasVoted whether it has taken part in an election as a copy
+   * @param former the previous identity; empty if it cannot be read
+   * @param hasVoted whether the directory has taken part in an election as a copy
    */
   record Damaged(Optional<Identity> former, boolean hasVoted) implements JoinReason {}
 
-  /** Its member's cluster was recovered or restored as another one. */
+  /** The stored member's cluster was recovered or restored under a new cluster ID. */
   record Replaced(long successor) implements JoinReason {}
 }

@@ -14,19 +14,23 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * How a process finds its place in a cluster, in rounds of questions. The caller begins with no
- * answers, and follows the steps until one is not an {@link JoinStep.ProbeRound}.
+ * Decides, by probing peers in rounds, whether a process bootstraps a cluster, joins one, waits, or
+ * refuses to start.
  *
- * <p>While a process without data waits, it must answer on its peer port that it has none.
- * Otherwise two such processes would each take the other for a slow member.
+ * <p>Implementations do no IO. The caller first calls {@link #next} with no answers. It then
+ * performs each {@link JoinStep.ProbeRound} and passes the answers back, until it gets another kind
+ * of step.
+ *
+ * <p>While a process without data waits, it must report on its peer port that it has no data.
+ * Otherwise two such processes would each mistake the other for a slow member.
  */
 public interface Joining {
 
   /**
-   * For an empty data directory.
+   * Creates the procedure for an empty data directory in manual mode.
    *
-   * @param nonce of the directory, see {@code JoinGrants}; used with discovery only
-   * @param declined by earlier starts
+   * @param nonce the directory's nonce, see {@code JoinGrants}; used only with discovery
+   * @param declined the IDs that earlier starts have declined
    */
   static Joining ofEmpty(JoinSettings settings, long nonce, Set<Long> declined) {
     return settings.isDiscovered()
@@ -34,18 +38,18 @@ public interface Joining {
         : new StaticJoining(settings, declined);
   }
 
-  /** For a member that was admitted, but whose log does not list the members yet. */
+  /** Creates the procedure for an admitted member whose log does not list the members yet. */
   static Joining ofAdmitted(JoinSettings settings, Identity identity) {
     return new MemberListFetcher(settings, identity);
   }
 
   /**
-   * For a managed data directory that is empty or damaged. It ends with {@link JoinStep.Admitted},
-   * and only then may damaged files be moved; or with {@link JoinStep.Restore} or {@link
-   * JoinStep.Refused}.
+   * Creates the procedure for a managed data directory that is empty or damaged. It ends with
+   * {@link JoinStep.Admitted}, {@link JoinStep.Restore} or {@link JoinStep.Refused}. Damaged files
+   * may be moved only after an admission.
    *
-   * @param clockMillis gives the time of day
-   * @param backups is asked only while no cluster is in sight
+   * @param clockMillis supplies the wall-clock time
+   * @param backups consulted only while no cluster with a leader is reachable
    */
   static Joining ofManaged(
       JoinSettings joinSettings,
@@ -58,9 +62,10 @@ public interface Joining {
   }
 
   /**
-   * For a managed member whose store is open, and which was not just admitted. It runs before the
-   * transport does, so the caller answers on the peer port. It ends with {@link JoinStep.Admitted},
-   * mostly at once, or with {@link JoinStep.Outdated} or {@link JoinStep.Replaced}.
+   * Creates the procedure for a managed member that restarts with its data and has opened its
+   * store. The transport is not running yet, so the caller must respond on the peer port. The
+   * procedure usually ends at once with {@link JoinStep.Admitted}, but may end with {@link
+   * JoinStep.Outdated} or {@link JoinStep.Replaced}.
    */
   static Joining ofRestart(
       JoinSettings joinSettings,
@@ -72,7 +77,7 @@ public interface Joining {
   }
 
   /**
-   * Whether the next step depends on its {@link DiscoveryResult}. If not, the caller can spare the
+   * Returns whether the next step needs a {@link DiscoveryResult}. If not, the caller can skip the
    * lookup.
    */
   default boolean needsDiscovery(long nowNanos) {
@@ -82,7 +87,8 @@ public interface Joining {
   /**
    * Decides the next step.
    *
-   * @param answers to the last step, by URL and in its order
+   * @param answers the responses to the previous step, keyed by URL and in the order of that step's
+   *     URLs
    */
   JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos);
 }

@@ -34,20 +34,22 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Joining with {@code membership=managed}. The process draws an id, and enrolls as a learner in the
- * cluster that it finds. It is admitted once a member lists that id, so a majority has committed
- * it.
+ * Joins or bootstraps a cluster for a new instance with {@code membership=managed}.
  *
- * <p>Without a cluster in sight, empty processes found one. Each computes the same {@link
- * BootstrapPlan} from the same answers, stores it and shows it. A process founds after a round in
- * which it and all others showed the same one. Two processes that see each other cannot found
- * different clusters: each would have begun its last round after the other.
+ * <p>The instance generates a random ID, and enrolls as a learner in the cluster that it discovers.
+ * It is admitted once a member lists that ID, which proves that a majority has committed it.
+ *
+ * <p>If no cluster is reachable, the instances without data bootstrap one. Each computes the same
+ * {@link BootstrapPlan} from the same probe responses, stores it, and publishes it to its peers. An
+ * instance bootstraps after a round in which it and all its peers published the same plan. So two
+ * instances that see each other cannot bootstrap different clusters: each would have had to begin
+ * its last round after the other did.
  */
 final class ManagedJoining implements Joining {
   static final long PAUSE_MILLIS = 300;
   private static final String CLUSTER_FULL_ADVICE =
       "; run further instances as clients, which need only the seeds and the cluster secret";
-  // For instances that start together, and for name servers that list them one after another.
+  // Allows time for instances that start together, and for name servers that list them one by one.
   private static final long SETTLE_NANOS = 3_000_000_000L;
   // Longer than instances take to start, and DNS to list them.
   private static final int OVERDUE_VOTER_TIMEOUTS = 2;
@@ -65,18 +67,19 @@ final class ManagedJoining implements Joining {
   private final ConditionTimer clusterless = new ConditionTimer();
   private final ConditionTimer waiting = new ConditionTimer();
   private final ConditionTimer leaderless = new ConditionTimer();
-  private List<String> referred = List.of(); // Asked beside the seeds, while none has a leader.
+  // Addresses to probe in addition to the seeds, while no seed has a leader.
+  private List<String> referred = List.of();
   private long referringCluster;
-  private List<String> seeds = List.of(); // Those of the last round of descriptions.
+  private List<String> seeds = List.of(); // The seeds that were last probed for descriptions.
   private Candidate self;
   private PeerQuestion lastQuestion; // Null before the first round.
-  private String trouble = ""; // Of discovery, when the round began.
-  private Map<String, Long> seen = Map.of(); // The run at each URL.
+  private String trouble = ""; // Discovery's failure when the round began, if any.
+  private Map<String, Long> seen = Map.of(); // The random run ID of the process at each URL.
   private long seenSinceNanos;
   private Optional<BackupOffer> offer = Optional.empty();
   private int enrolments;
   private final ProbeThrottle rounds;
-  private boolean wasSample; // Whether the last round left out some seeds for their number.
+  private boolean wasSample; // Whether the last round probed only a sample of the seeds.
   private ClusterDescription chosen; // The cluster of the last enrolment; null before the first.
 
   ManagedJoining(
@@ -142,7 +145,7 @@ final class ManagedJoining implements Joining {
     if (!wasSample) {
       rounds.postponeFull(nowNanos);
     } else if (!isChosenAlive(clusters)) {
-      return describe(0, discovered, ""); // Any other decision needs the answers of all.
+      return describe(0, discovered, ""); // Any other decision needs responses from all seeds.
     }
     refer(clusters);
     if (probes.answers(Candidate.class).stream().anyMatch(self::yieldsIdTo)) {
@@ -193,12 +196,16 @@ final class ManagedJoining implements Joining {
       return executePlan(plan, List.of(self));
     }
     self = self.with(true, Optional.of(plan));
-    return probe(0, ProbeTracker.DESCRIBE, List.of(), ""); // So that the plan is stored.
+    // This empty round makes the caller store the plan.
+    return probe(0, ProbeTracker.DESCRIBE, List.of(), "");
   }
 
   // ---- Joining
 
-  /** Looks whether the cluster lists this process. The member that was asked knows that first. */
+  /**
+   * Probes whether the cluster now lists this instance. The member that handled the enrolment is
+   * the first to know.
+   */
   private JoinStep afterEnrolment(
       Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
     String refusal = ProbeTracker.refusalOf(answers);
@@ -226,14 +233,19 @@ final class ManagedJoining implements Joining {
         && clusters.stream().anyMatch(each -> each.pulse().isLed());
   }
 
-  /** Whether an answer from beyond the seeds counts: an old address may now be another team's. */
+  /**
+   * Returns whether to use a response from an address that is not a seed. An old address may now
+   * belong to an unrelated cluster.
+   */
   private boolean isSponsor(PeerAnswer answer) {
     return answer instanceof ClusterDescription cluster
         && cluster.clusterId() == referringCluster
         && cluster.pulse().isLed();
   }
 
-  /** A seed without a leader may know members that have one. */
+  /**
+   * Chooses more addresses to probe, since a seed without a leader may know members that have one.
+   */
   private void refer(List<ClusterDescription> clusters) {
     Optional<ClusterDescription> newest =
         Referrals.newest(clusters.stream().filter(this::mayJoin).toList());
@@ -273,7 +285,7 @@ final class ManagedJoining implements Joining {
     long id = self.id();
     if (clusters.stream()
         .anyMatch(cluster -> cluster.hasRun(id) || cluster.removed().contains(id))) {
-      takeNewId(); // The directory is a copy from before the founding.
+      takeNewId(); // The directory is a copy from before the bootstrap.
       return describe(0, discovered, "");
     }
     for (ClusterDescription cluster : clusters) {
@@ -312,7 +324,7 @@ final class ManagedJoining implements Joining {
         "");
   }
 
-  /** A directory with data belongs to its cluster, or to one that has taken over from that. */
+  /** Restricts a directory with data to its former cluster and that cluster's successors. */
   private boolean mayJoin(ClusterDescription cluster) {
     if (joinReason instanceof JoinReason.Replaced replaced) {
       return cluster.clusterId() == replaced.successor()
@@ -340,8 +352,8 @@ final class ManagedJoining implements Joining {
     }
     String fact = Text.format("waiting for cluster %x to have a leader", first.shownId());
     Optional<BackupListing> backupListing =
-        backups.backupListing(); // So that the listing is ready when advice is due.
-    // A restart of all instances takes less.
+        backups.backupListing(); // Start the listing now, so that it is ready when advice is due.
+    // Give advice only after the voter timeout, because restarting all instances takes less time.
     return !leaderless.hasLasted(settings.voterTimeoutMillis())
         ? fact
         : Text.format(
@@ -355,7 +367,7 @@ final class ManagedJoining implements Joining {
                 : "");
   }
 
-  // ---- Founding
+  // ---- Bootstrap
 
   private JoinStep bootstrap(
       Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
@@ -398,7 +410,8 @@ final class ManagedJoining implements Joining {
     boolean isSettled = nowNanos - seenSinceNanos >= SETTLE_NANOS;
     Optional<BootstrapPlan> plan = Optional.of(planOf(candidates.values()));
     long clusterId = plan.get().clusterId();
-    // Beside another instance's restore it only joins, and so lets a rollout correct the mistake.
+    // If another instance restores, this instance only joins. It then tolerates mistakes in its
+    // settings, so that a rollout can correct them.
     boolean bootstraps = !plan.get().restores() || plan.get().includes(identity(clusterId));
     if (isSettled && bootstraps && !settings.mistakes().isEmpty()) {
       return refuseMistakes();
@@ -408,7 +421,7 @@ final class ManagedJoining implements Joining {
             && self.plan().equals(plan)
             && candidates.values().stream().allMatch(each -> each.plan().equals(plan))
             && Set.copyOf(urlsOf(discovered)).equals(answers.keySet());
-    // Its own answer shows the backup as it was a round ago.
+    // This instance's own response shows its backup offer as it was a round ago.
     boolean isCurrent = candidates.get(self.run()).backup().equals(self.backup());
     if (isAgreed && isCurrent && plan.get().includes(identity(clusterId))) {
       return executePlan(plan.get(), candidates.values());

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds out who the members are, for one that must answer its leader before it has a log. */
+/**
+ * Fetches the member list from a peer, for a newly admitted member whose log is still empty.
+ * Without that list, the member could not respond to its leader.
+ */
 final class MemberListFetcher implements Joining {
   private final JoinSettings settings;
   private final Identity identity;

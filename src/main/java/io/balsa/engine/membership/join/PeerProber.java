@@ -29,20 +29,22 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps a running managed member in touch with its cluster. It never admits: the caller drives it
- * for as long as the member runs.
+ * Probes peers for as long as a managed member runs, so that the member finds its cluster again
+ * after addresses change. Unlike other implementations of {@link Joining}, it never ends with an
+ * admission.
  *
- * <p>Without a leader it asks all in sight, because every address that it knows may have changed;
- * in a large fleet, as often as {@link ProbeThrottle} allows. It also follows {@link Referrals},
- * because the leader need not be in sight. The transport dials each member that answers, and that
- * one calls back. If the cluster has forgotten it, it enrolls again with its data. A member that
- * only has to catch up, as in the queue for a snapshot, asks a large fleet once, and then few.
+ * <p>Without a leader, the member probes all seeds (the addresses from discovery), because every
+ * address that it knows may be stale. {@link ProbeThrottle} limits the rate in a large fleet. The
+ * member also probes {@link Referrals}, because the leader need not be a seed. The transport dials
+ * each peer that responds, and that peer calls back. If the cluster has forgotten the member, it
+ * enrolls again with its data. A member that only has to catch up, for example while it is queued
+ * for a snapshot, probes a large fleet once and then only a few peers.
  *
- * <p>With a leader it asks only the seeds at which no member is listed. They may lead to another
- * cluster, or to a member that cannot be reached at its advertised address. The transport then uses
- * the seed's address, and {@link AddressCheck} warns.
+ * <p>With a leader, the member probes only the seeds that are not in the member list. Such a seed
+ * may belong to another cluster, or to a peer that is unreachable at its advertised address. In the
+ * latter case the transport uses the seed's address, and {@link AddressCheck} warns.
  *
- * <p>When no member in sight has a leader, {@link LostQuorum} decides.
+ * <p>When no reachable member has a leader, {@link LostQuorum} decides what to do.
  */
 public final class PeerProber implements Joining {
   private static final long PAUSE_MILLIS = 1_000;
@@ -57,22 +59,24 @@ public final class PeerProber implements Joining {
   private final Referrals referrals;
   private final AddressCheck addresses;
   private final ProbeThrottle rounds;
-  private final Set<String> knownAliases = new TreeSet<>(); // Other addresses of members that work.
+  // Additional addresses of members that also respond at their advertised addresses.
+  private final Set<String> knownAliases = new TreeSet<>();
   private String addressWarning = "";
-  private boolean wasSample; // Whether the last round left out some seeds for their number.
-  private List<String> seeds = List.of(); // Those of the last round.
+  private boolean wasSample; // Whether the last round probed only a sample of the seeds.
+  private List<String> seeds = List.of(); // The seeds that the last round probed.
   private boolean hasDescribed; // Whether the last round looked for members.
-  private boolean wasLeaderless; // When the last round began.
-  private boolean hasProbedAll; // Since it last had a leader.
+  private boolean wasLeaderless; // Whether this member had no leader when the last round began.
+  private boolean hasProbedAll; // Whether all seeds were probed since the leader was lost.
   private Map<Long, List<String>> reportedUrls = Map.of();
   private OptionalLong probedNanos = OptionalLong.empty();
   private final LostQuorum lost;
   private int enrolments;
 
   /**
-   * For a member whose transport runs. One thread, which need not be that of the gate.
+   * Creates a prober for a member whose transport is running. Use it from one thread, which need
+   * not be the gate's thread.
    *
-   * @param out takes the addresses that were found, and advice for the status
+   * @param out receives the addresses that were found, and advice for the status
    */
   public PeerProber(
       JoinSettings joinSettings,
@@ -103,8 +107,9 @@ public final class PeerProber implements Joining {
 
   @Override
   public JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
-    // Any other address may have gone to another team, and is not asked in every round. So only
-    // the seeds tell of foreign clusters, and of the survivors of a lost quorum.
+    // Only the seeds count as evidence of foreign clusters and of the survivors of a lost quorum.
+    // Any other address may now belong to an unrelated deployment, and is not probed in every
+    // round.
     Map<String, PeerAnswer> ofSeeds = new LinkedHashMap<>(answers);
     ofSeeds.keySet().retainAll(seeds);
     if (!wasSample) {
@@ -154,7 +159,7 @@ public final class PeerProber implements Joining {
           : probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, List.of(), "");
     }
     long self = identity.memberId();
-    // A removed member is told so by the peers that it now dials.
+    // A removed member learns of its removal from the peers that it now dials.
     if (sponsors.isEmpty()
         || sponsors.stream()
             .map(ours::get)
@@ -177,9 +182,9 @@ public final class PeerProber implements Joining {
   }
 
   /**
-   * A round without a leader.
+   * Plans a round that searches for a leader.
    *
-   * @param referrer lists further members to ask
+   * @param referrer a description that lists further members to probe
    */
   private JoinStep search(
       List<String> discoveredUrls, Optional<ClusterDescription> referrer, long nowNanos) {
@@ -200,15 +205,16 @@ public final class PeerProber implements Joining {
   }
 
   /**
-   * A round while the cluster has a leader that this member has not caught up with. If many such
-   * members kept searching, their TLS handshakes would starve the snapshots that they wait for.
+   * Plans a small round while the cluster has a leader that this member has not caught up with. If
+   * many such members kept searching, their TLS handshakes would starve the snapshots that they are
+   * waiting for.
    *
    * @param sponsor the address of a member that has a leader
    */
   private JoinStep probeWhileCatchingUp(
       List<String> discoveredUrls, String sponsor, ClusterDescription cluster, long nowNanos) {
     rounds.postponeFull(nowNanos);
-    List<String> referred = new ArrayList<>(List.of(sponsor)); // It need not be a seed.
+    List<String> referred = new ArrayList<>(List.of(sponsor)); // The sponsor need not be a seed.
     referred.addAll(referrals.next(cluster, List.of(sponsor)));
     JoinStep step =
         describe(
@@ -217,7 +223,10 @@ public final class PeerProber implements Joining {
     return step;
   }
 
-  /** A voter that has just returned must find a successor before it elects a leader beside it. */
+  /**
+   * Returns whether a sample of the seeds is not enough. For example, a restarted voter must find
+   * any successor cluster before it helps to elect a competing leader.
+   */
   private boolean mustProbeAll() {
     boolean isLearner =
         gate.joinHandler()
@@ -241,8 +250,9 @@ public final class PeerProber implements Joining {
   }
 
   /**
-   * The addresses in sight at which no present member is listed. Where members advertise host
-   * names, that is all of them, so a large fleet asks each only until it is explained.
+   * Returns the discovered addresses that no present member advertises. If members advertise host
+   * names, that is every address. So in a large fleet, an address is skipped once it is known to be
+   * a member's alias.
    */
   private List<String> unlistedUrls(DiscoveryResult discovered, long nowNanos) {
     probedNanos = OptionalLong.of(nowNanos);
@@ -255,9 +265,9 @@ public final class PeerProber implements Joining {
   }
 
   /**
-   * Tells the transport where members have answered.
+   * Tells the transport at which addresses members have responded.
    *
-   * @param current present if this member's list is up to date, so that others are not dialled
+   * @param current the member list if it is up to date, so that unlisted members are not dialled
    */
   private void reportAddresses(
       Map<String, ClusterDescription> ours, Optional<ClusterDescription> current) {

@@ -4,10 +4,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Keeps the questions of one instance from growing with its fleet, once its cluster has answered.
- * Each question takes a connection, and the seeds may stand for every instance. So most rounds ask
- * a sample, the pauses grow, and rounds that ask all are the rarer the more there are. With few
- * seeds, it limits nothing.
+ * Limits how often an instance probes its seed addresses in a large fleet, once its cluster has
+ * responded.
+ *
+ * <p>Each probe needs a connection, and the seeds may list every instance. So most rounds probe
+ * only a sample, and the pauses between rounds grow. Rounds that probe all seeds become rarer as
+ * the fleet grows: with 40 seeds, one is due every 10 seconds. With up to eight seeds, nothing is
+ * limited.
  */
 final class ProbeThrottle {
   static final int FEW = 8;
@@ -19,44 +22,46 @@ final class ProbeThrottle {
   private static final int DOUBLINGS_MAX = 8;
 
   private int nextSeed;
-  private int pauses; // In a row.
+  private int pauses; // The number of consecutive pauses.
   private long fullNanos;
 
   /**
-   * @param id of the instance, so that not all begin with the same seeds
+   * Creates the throttle for one instance.
+   *
+   * @param id the instance's ID, which makes different instances begin with different seeds
    */
   ProbeThrottle(long id) {
     this.nextSeed = Long.hashCode(id);
   }
 
-  /** Whether the next round asks all seeds. */
+  /** Returns whether the next round should probe all seeds. */
   boolean isFullDue(List<String> seeds, long nowNanos) {
     return seeds.size() <= FEW || (nowNanos - fullNanos) / 1_000_000 >= gapMillis(seeds);
   }
 
-  /** Starts the time until the next round that asks all. */
+  /** Restarts the interval until the next round that probes all seeds. */
   void postponeFull(long nowNanos) {
     fullNanos = nowNanos;
   }
 
-  /** The next seeds in turn, of more than {@link #FEW}. */
+  /** Returns the next seeds in rotation. The list must have more than {@link #FEW} seeds. */
   List<String> sample(List<String> seeds) {
     return IntStream.range(0, SAMPLE_SIZE)
         .mapToObj(i -> seeds.get(Math.floorMod(nextSeed++, seeds.size())))
         .toList();
   }
 
-  /** The pause before a round that asks a sample. */
+  /** Returns the pause before a round that probes a sample. */
   long samplePauseMillis(long firstMillis) {
     return doubled(firstMillis, SAMPLE_PAUSE_MILLIS_MAX);
   }
 
-  /** The pause before a round that asks all again, since the last one has shown nothing new. */
+  /** Returns the pause before probing all seeds again, after a round that showed nothing new. */
   long fullPauseMillis(List<String> seeds, long firstMillis) {
     return seeds.size() <= FEW ? firstMillis : doubled(firstMillis, gapMillis(seeds));
   }
 
-  /** What the instance waited for has happened: the pauses begin anew. */
+  /** Resets the backoff, because the instance's wait is over. */
   void resetPauses() {
     pauses = 0;
   }

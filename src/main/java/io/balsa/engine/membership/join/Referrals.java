@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses addresses to ask beside the seeds, which may name only some instances. They come from the
- * newest list of members: all voters, since one of them leads, and a few learners in turn, which
- * may know newer voters. So their number does not grow with the fleet.
+ * Chooses extra addresses to probe when searching for the leader, because the configured seeds may
+ * cover only some instances.
+ *
+ * <p>The addresses come from the newest known member list. They include all voters, since one of
+ * them leads, and a few learners in rotation, which may know newer voters. So their number does not
+ * grow with the fleet.
  */
 final class Referrals {
   private static final int LEARNERS_PER_ROUND = 2;
@@ -24,7 +27,10 @@ final class Referrals {
     this.ownUrls = joinSettings.peerUrls();
   }
 
-  /** The description to trust most: that of a member with a leader, then the most recent one. */
+  /**
+   * Picks the most reliable description, preferring members with a leader, then the highest applied
+   * index.
+   */
   static Optional<ClusterDescription> newest(Collection<ClusterDescription> known) {
     return known.stream()
         .max(
@@ -33,9 +39,9 @@ final class Referrals {
   }
 
   /**
-   * The addresses for the next round.
+   * Returns the extra addresses for the next round.
    *
-   * @param seeds are asked anyway, and so left out
+   * @param seeds the addresses to leave out, because they are probed anyway
    */
   List<String> next(ClusterDescription cluster, Collection<String> seeds) {
     List<String> urls = new ArrayList<>();

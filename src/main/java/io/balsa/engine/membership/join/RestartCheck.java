@@ -23,12 +23,19 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * What a managed member with data finds out before it starts. One without a log needs its cluster's
- * members. A sole voter needs nobody to commit, so no peer could stop it once it runs: it first
- * asks whether its directory is a copy. With an order to recover its cluster or to restore one, any
- * member first asks for a {@link SuccessorCluster}: voters that return together could elect a
- * leader beside it. A member whose {@code recover} value is new since its last leader waits until
- * it knows the outcome of that recovery.
+ * Checks with its peers whether a managed member can safely restart from its existing data. Most
+ * members start at once, but these cases need probing first:
+ *
+ * <ul>
+ *   <li>A member without a log must fetch the member list.
+ *   <li>A sole voter checks whether its data directory is a copy. It commits alone, so no peer
+ *       could stop it once it runs.
+ *   <li>A member with the setting {@code recover} or {@code restore-from} looks for a {@link
+ *       SuccessorCluster} that has replaced its cluster. Otherwise, old voters that restart
+ *       together could elect a competing leader.
+ *   <li>A member whose {@code recover} value is new since it last had a leader waits until it knows
+ *       the outcome of that recovery.
+ * </ul>
  */
 final class RestartCheck implements Joining {
   private final ManagedSettings settings;
@@ -36,7 +43,8 @@ final class RestartCheck implements Joining {
   private final StartupLogState logState;
   private final Candidate self;
   private final ProbeTracker probes;
-  private final List<String> formerUrls; // The original of a copy may still run there.
+  // If this directory is a copy, the original member may still be running at these URLs.
+  private final List<String> formerUrls;
   private List<String> discoveredUrls = List.of(); // What discovery showed when the round began.
   // The conflict with a restored cluster. It remains while that cluster is unreachable.
   private String conflict;
@@ -131,7 +139,7 @@ final class RestartCheck implements Joining {
           discovered,
           "waiting for another process, which has a copy of this data directory");
     }
-    // It is an older copy, perhaps from before this member was the only voter.
+    // Such a rival runs on an older copy, perhaps from before this member was the only voter.
     boolean hasRival = ours.stream().anyMatch(cluster -> cluster.memberId() == identity.memberId());
     return admitUnlessInDoubt(
         hasRival
@@ -175,7 +183,10 @@ final class RestartCheck implements Joining {
                 new Candidate.StoredLog(identity.clusterId(), logState.last(), logState.log())));
   }
 
-  /** The only voter's cluster has lost no majority, so it gives way only if a person says so. */
+  /**
+   * Finds a cluster that has replaced this member's cluster. A sole voter has lost no majority, so
+   * it yields to a recovered cluster only on an operator's request.
+   */
   private Optional<SuccessorCluster> successorCluster(Optional<RecoveryRequest> request) {
     List<Long> members =
         Stream.concat(
@@ -193,7 +204,7 @@ final class RestartCheck implements Joining {
       Map<String, PeerAnswer> answers,
       DiscoveryResult discovered,
       String line) {
-    // Not for ever: a learner that hangs must not keep a voter down.
+    // The wait is limited, because a learner that hangs must not keep a voter down.
     return doubt.isEmpty() || isOverdue()
         ? new JoinStep.Admitted(identity, Optional.empty())
         : probe(answers, discovered, doubt.get().isEmpty() ? "" : line + doubt.get());
@@ -203,7 +214,9 @@ final class RestartCheck implements Joining {
     return probes.elapsedNanos() / 1_000_000 >= settings.voterTimeoutMillis();
   }
 
-  /** Why an instance may still turn out to have data. */
+  /**
+   * Returns why some instance may still turn out to have data, or empty if all are accounted for.
+   */
   private Optional<String> unanswered(DiscoveryResult discovered) {
     return didDiscoveryWork
         ? discoveredUrls.stream()

@@ -5,7 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Notices seeds that do not give one address for each instance, by the empty ones that answer. */
+/**
+ * Detects seed addresses that do not map one-to-one to instances, which prevents a safe bootstrap.
+ * Examples are a load balancer in front of several instances, and DNS responses that list only some
+ * of them. The evidence is which instance without data responds at each address in successive probe
+ * rounds.
+ */
 final class SeedAnomalies {
   private static final long MEMORY_NANOS = 60_000_000_000L;
 
@@ -22,13 +27,13 @@ final class SeedAnomalies {
   private Map<String, Long> last = Map.of();
   private String sharedUrl = "";
   private long sharedNanos;
-  private int returns; // Of addresses that the seeds had dropped.
+  private int returns; // Counts addresses that dropped out of the seeds and came back.
   private long returnedNanos;
 
   /**
-   * Takes a round.
+   * Records the responses of one probe round.
    *
-   * @param runs of the processes that have answered, by URL
+   * @param runs the random run ID of each process that responded, by URL
    */
   void recordRound(Map<String, PeerAnswer> answers, Map<String, Long> runs, long nowNanos) {
     absent.values().removeIf(absence -> nowNanos - absence.sinceNanos() > MEMORY_NANOS);
@@ -44,7 +49,8 @@ final class SeedAnomalies {
     runs.forEach(
         (url, run) -> {
           Absence over = absent.remove(new Sighting(url, run));
-          if (over != null && over.wasReplaced()) { // A restart never brings a run back.
+          // A restart cannot explain this, because it never brings an earlier run ID back.
+          if (over != null && over.wasReplaced()) {
             sharedUrl = url;
             sharedNanos = nowNanos;
           } else if (over != null) {
@@ -55,12 +61,18 @@ final class SeedAnomalies {
     last = runs;
   }
 
-  /** An address that leads to several instances in turn, so that none can count them. */
+  /**
+   * Returns an address that leads to several instances in turn, which makes counting them
+   * impossible.
+   */
   Optional<String> sharedUrl() {
     return Optional.of(sharedUrl).filter(url -> !url.isEmpty());
   }
 
-  /** Whether running instances keep leaving the seeds. Caches of different ages explain a few. */
+  /**
+   * Returns whether running instances keep dropping out of the seeds. A few such events are
+   * tolerated, because DNS caches of different ages cause them too.
+   */
   boolean areAnswersPartial() {
     return returns >= 3;
   }

@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Joining where {@code --initial-cluster} lists the members. A founder computes its id. It founds
- * only when each other founder has answered or is absent, and none knows of an earlier run or
- * belongs to another cluster. Any other member asks for the id under which it was added.
+ * Bootstraps or joins a cluster whose members are listed in {@code --initial-cluster}.
+ *
+ * <p>A founder (an initial member) computes its ID from the settings. It bootstraps only when every
+ * other founder has responded or is known to be down. It refuses if a peer has seen it run before,
+ * or belongs to another cluster. A member that was added later fetches its ID from a peer.
  */
 final class StaticJoining implements Joining {
   static final long PAUSE_MILLIS = 1_000;
@@ -101,7 +103,7 @@ final class StaticJoining implements Joining {
             clusters.get(0).clusterId(), settings.name(), settings.peerUrls()));
   }
 
-  /** Waits for any member of the cluster, for some time. */
+  /** Waits a limited time for any member of the cluster to respond. */
   static JoinStep withoutCluster(ProbeTracker probes, List<String> urls) {
     if (urls.isEmpty()) {
       return new JoinStep.Refused("a member that joins needs the peer URL of another member");
@@ -113,7 +115,7 @@ final class StaticJoining implements Joining {
     return probes.probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, urls, JoinGrants.Callee.NOBODY, line);
   }
 
-  /** Takes the step only if no peer is left that might know better. */
+  /** Returns the step only once every peer that might contradict it has responded or is down. */
   private JoinStep afterAllAnswers(JoinStep step) {
     JoinStep next = step;
     for (Map.Entry<String, List<String>> peer : settings.listedPeers().entrySet()) {
@@ -146,7 +148,7 @@ final class StaticJoining implements Joining {
   }
 
   private Optional<MemberInfo> self(ClusterDescription cluster) {
-    // The name first: the log may still have this address for the member that had it before.
+    // Match the name first, because the log may still list this address for its previous owner.
     return cluster
         .member(settings.name())
         .or(
@@ -178,7 +180,8 @@ final class StaticJoining implements Joining {
         Text.format(
             "data directory %s is empty, and founding would start a second cluster: founder %s is a member of cluster %x, but the settings name cluster %x; to join that cluster, %s",
             settings.dataDir(), peer, cluster.clusterId(), settings.clusterId(), cure),
-        // One without a history may only have a mistake in its settings.
+        // Do not decline for good if the other cluster has no history: its settings may just be
+        // wrong.
         ClusterDescription.hasHistory(cluster.members()) ? settings.clusterId() : 0);
   }
 

@@ -10,34 +10,41 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a process with the setting {@code restore-from} has found there.
+ * Tells other instances which backup this instance has found at its {@code restore-from} path, and
+ * whether that backup is usable. Instances without data compare their offers to choose the backup
+ * for a new cluster.
  *
- * @param detail for people: the file if it is ready, else what is wrong
- * @param clusterId of the cluster that was saved; 0 unless it is ready, as is {@code revision}
- * @param ranking empty from release 0.5.0
+ * @param detail the file's path if the backup is ready; otherwise the problem, for messages
+ * @param clusterId the ID of the cluster that was backed up. Like {@code revision}, it is 0 unless
+ *     the backup is ready
+ * @param ranking empty if the offer comes from release 0.5.0
  */
 public record BackupOffer(
     State state, String detail, long clusterId, long revision, Optional<RankingInfo> ranking) {
-  /** Whether a cluster can begin with it. Release 0.5.0 reads these names, and no others. */
+  /** Says whether the backup can be restored. Release 0.5.0 accepts only these names. */
   public enum State {
-    /** It was read completely. */
+    /** The backup has been read completely. */
     READY,
-    /** It is being read. */
+    /** The backup is still being read. */
     CHECKING,
-    /** There is none. It may lie on another instance's disk. */
+    /** No backup was found. It may be on another instance's disk. */
     MISSING,
-    /** It cannot or must not be used, and may be newer than those of other instances. */
+    /**
+     * The backup cannot or must not be used, but may be newer than the other instances' backups.
+     */
     UNUSABLE
   }
 
   /**
-   * What a {@code RestoreChoice} needs to rank an offer.
+   * Holds the facts by which {@code RestoreChoice} ranks an offer.
    *
-   * @param isFile whether the order names a file, and not a directory
-   * @param isWithheld whether the order has expired or has acted, and waits for a person
-   * @param takenMillis 0 unless it is ready
-   * @param ancestors of its cluster, if the order names a directory
-   * @param caution to be logged if it is restored; empty for none
+   * @param isFile whether the request names a file rather than a directory
+   * @param isWithheld whether the request needs an operator, because it has expired or was already
+   *     carried out
+   * @param takenMillis when the backup was taken; 0 unless it is ready
+   * @param ancestors the clusters from which the backup's cluster descends, if the request names a
+   *     directory
+   * @param caution a warning to log if the backup is restored; empty for none
    */
   public record RankingInfo(
       RestoreRequest request,
@@ -50,7 +57,7 @@ public record BackupOffer(
       ancestors = List.copyOf(ancestors);
     }
 
-    /** Of an offer that is not ready. */
+    /** Creates the ranking for an offer that is not ready. */
     public static RankingInfo of(RestoreRequest request, boolean isFile) {
       return new RankingInfo(request, isFile, false, 0, List.of(), "");
     }
@@ -83,7 +90,7 @@ public record BackupOffer(
     return new BackupOffer(state, why, 0, 0, Optional.empty());
   }
 
-  /** It may turn out to be a file, so it ranks as one. */
+  /** Creates the offer for a path that is not verified yet. It ranks as a file, which it may be. */
   public static BackupOffer unchecked(RestoreRequest request) {
     return notReady(State.CHECKING, "the backup is being verified")
         .withRanking(RankingInfo.of(request, true));
@@ -102,7 +109,10 @@ public record BackupOffer(
     return state == State.READY;
   }
 
-  /** Without the terms, which follow all that release 0.5.0 reads. */
+  /**
+   * Writes the offer without its ranking, which must come after all fields that release 0.5.0
+   * reads.
+   */
   void encode(ByteWriter writer) {
     writer.text(state.name()).text(detail).fixed64(clusterId).fixed64(revision);
   }

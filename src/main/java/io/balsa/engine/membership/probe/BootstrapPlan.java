@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The first state of a managed cluster, on which its founders agree.
+ * Specifies how a new managed cluster begins: which instances are its first voters, and whether it
+ * restores a backup. All discovered instances must agree on the same plan before the cluster is
+ * bootstrapped.
  *
- * @param voters ordered by id; other instances enroll afterwards
- * @param restores whether it begins with the backup of its only voter
+ * @param voters the first voters, ordered by ID; other instances enroll afterwards
+ * @param restores whether the cluster begins with the backup of its only voter
  */
 public record BootstrapPlan(List<BootstrapPlan.Founder> voters, boolean restores) {
   /** One of the first voters. */
@@ -39,21 +41,22 @@ public record BootstrapPlan(List<BootstrapPlan.Founder> voters, boolean restores
     voters = List.copyOf(voters);
   }
 
-  /** The one with the backup founds alone, so that no other needs the file. */
+  /**
+   * Plans a restore. The instance with the backup is the only voter, so no other needs the file.
+   */
   public static BootstrapPlan restoredBy(Candidate holder) {
     return new BootstrapPlan(List.of(holder.self()), true);
   }
 
   /**
-   * That of an empty cluster; the same for the same candidates, in any order. The zones take turns,
-   * and within them the nodes.
+   * Plans an empty cluster, spreading the voters over zones and then over nodes. The result does
+   * not depend on the order of the candidates.
    */
   public static BootstrapPlan of(Collection<Candidate> candidates) {
     int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
     int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
     int odd = candidates.size() - 1 + candidates.size() % 2;
-    // An instance of release 0.5.0 neither names a node nor reads any, and must come to the same
-    // plan.
+    // Release 0.5.0 neither reports nor reads nodes, and its instances must compute the same plan.
     boolean hasNodes = candidates.stream().noneMatch(each -> each.node().isEmpty());
     Function<Candidate, FailureDomain> place =
         each -> new FailureDomain(each.self().profile().zone(), hasNodes ? each.node() : "");
@@ -72,14 +75,14 @@ public record BootstrapPlan(List<BootstrapPlan.Founder> voters, boolean restores
     return new BootstrapPlan(chosen.stream().map(Candidate::self).toList(), false);
   }
 
-  /** As random as the founders' ids. */
+  /** Derives the cluster ID from the plan. It is random because the founders' IDs are. */
   public long clusterId() {
     ByteWriter writer = new ByteWriter(256);
     encode(writer);
     return ChangePlanner.idOf(Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()));
   }
 
-  /** The highest cluster version that all founders know. */
+  /** Returns the highest cluster version that all founders support. */
   public int clusterVersion() {
     return voters.stream().mapToInt(founder -> founder.profile().release()).min().orElseThrow();
   }

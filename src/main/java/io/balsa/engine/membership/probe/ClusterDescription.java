@@ -10,15 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A cluster as one of its members knows it. The member may be behind.
+ * Describes a cluster and its members, as one member reports them in response to a probe. The
+ * description may be stale, because that member may lag behind the leader.
  *
- * @param memberId the member that answered
- * @param members all members, usually with {@code memberId}
- * @param learners ids of the members that do not vote; empty from releases up to 0.2.0
- * @param removed ids of removed members, which are never used again
- * @param seen ids of members whose data directory is known to have existed; empty from releases up
+ * @param memberId the member that responded
+ * @param members all members, usually including {@code memberId}
+ * @param learners IDs of the members that do not vote; empty from releases up to 0.2.0
+ * @param removed IDs of removed members, which are never used again
+ * @param seen IDs of members whose data directory is known to have existed; empty from releases up
  *     to 0.4.0
- * @param pulse of the member that answered
+ * @param pulse the responding member's own status, such as whether it has a leader
  */
 public record ClusterDescription(
     long clusterId,
@@ -36,7 +37,7 @@ public record ClusterDescription(
     seen = Set.copyOf(seen);
   }
 
-  /** From a member in manual mode. */
+  /** Creates the description that a member in manual mode sends. */
   public ClusterDescription(
       long clusterId,
       long memberId,
@@ -47,16 +48,18 @@ public record ClusterDescription(
     this(clusterId, memberId, members, learners, removed, seen, PeerInput.Pulse.NONE);
   }
 
-  /** False if the member has named another token, and so belongs to another team's cluster. */
+  /**
+   * Returns false if the member has reported a different token, and so is in an unrelated cluster.
+   */
   public boolean mayHaveToken(String token) {
     return pulse.token().isEmpty() || pulse.token().equals(token);
   }
 
   /**
-   * Whether this cluster was recovered from another one. A recovered cluster lists all members of
-   * the lost one as removed.
+   * Returns whether this cluster was recovered from the other cluster. A recovered cluster lists
+   * all members of the lost cluster as removed.
    *
-   * @param members of the other cluster
+   * @param members the members of the other cluster
    */
   public boolean wasRecoveredFrom(String token, long otherId, Collection<Long> members) {
     return pulse.token().equals(token)
@@ -64,7 +67,10 @@ public record ClusterDescription(
         && members.stream().anyMatch(removed::contains);
   }
 
-  /** The links from an ancestor with this token to this cluster; none if it is no descendant. */
+  /**
+   * Returns the restores and recoveries that lead from the ancestor to this cluster. The list is
+   * empty if this cluster has a different token or is not a descendant.
+   */
   public List<Lineage.Link> linksFrom(String token, long ancestor) {
     return pulse
         .log()
@@ -73,7 +79,9 @@ public record ClusterDescription(
         .orElse(List.of());
   }
 
-  /** The ID that people know from the status and the backups, as far as the member tells it. */
+  /**
+   * Returns the cluster ID that operators see in the status and backups, if the member reports it.
+   */
   public long shownId() {
     return pulse.log().map(LogSummary::clusterId).orElse(clusterId);
   }
@@ -83,7 +91,9 @@ public record ClusterDescription(
     return !voters().isEmpty();
   }
 
-  /** During a change, release 0.5.0 tells the new and the former voters as one list. */
+  /**
+   * Returns the voters. During a change, release 0.5.0 reports new and outgoing voters as one list.
+   */
   public List<Long> voters() {
     return pulse
         .log()
@@ -110,7 +120,7 @@ public record ClusterDescription(
     return members.stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
-  /** The members, for a transport whose own log does not have them yet. */
+  /** Returns the member list for the transport of a member whose own log does not have it yet. */
   public PeerInput.Members toMemberList() {
     return new PeerInput.Members(members, learners, removed);
   }

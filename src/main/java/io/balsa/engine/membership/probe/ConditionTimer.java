@@ -1,9 +1,12 @@
 package io.balsa.engine.membership.probe;
 
-/** How long something has been true in every round of questions. */
+/**
+ * Measures how long a condition, such as having no leader, has held without interruption across
+ * probe rounds.
+ */
 public final class ConditionTimer {
   private long sinceNanos;
-  private long millis = -1; // While it is false.
+  private long millis = -1; // Negative while the condition is false.
 
   public void update(boolean isTrue, long nowNanos) {
     sinceNanos = millis < 0 ? nowNanos : sinceNanos;

@@ -3,17 +3,18 @@ package io.balsa.engine.membership.probe;
 import java.util.List;
 
 /**
- * What discovery shows at one moment. Addresses may be old, wrong or missing.
+ * Lists the peers that discovery has found at one moment. Their addresses may be stale, wrong or
+ * missing.
  *
- * @param failure why it finds nobody; empty while it works
+ * @param failure why discovery finds no peers; empty while it works
  * @param isTransient whether the failure may end by itself
  */
 public record DiscoveryResult(
     List<DiscoveryResult.Peer> peers, String failure, boolean isTransient) {
-  /** Without discovery. */
+  /** The result when discovery is not used. */
   public static final DiscoveryResult NONE = new DiscoveryResult(List.of(), "", false);
 
-  /** A process, by its own account; a name may occur twice. */
+  /** Holds the name and URLs that a process has announced. Two processes may have the same name. */
   public record Peer(String name, List<String> peerUrls) {}
 
   public DiscoveryResult {

@@ -14,13 +14,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The grants of one process, and its own nonce: a number that it draws at its first start. A
- * process grants each member id to the first nonce that asks for it, for ever. Immutable.
+ * Prevents two processes from joining under the same member ID, by recording which process each ID
+ * was granted to.
  *
- * @param granted the nonce that has each member id
+ * <p>A process identifies itself by a nonce, a random number that it generates at its first start.
+ * Each ID is granted permanently to the first nonce that requests it. This immutable record holds
+ * one process's own nonce and the grants that it has given.
+ *
+ * @param granted maps each member ID to the nonce that it was granted to
  */
 public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
-  /** Before the first start. */
+  /** The state before the first start. */
   public static final JoinGrants NONE = new JoinGrants(Optional.empty(), new TreeMap<>());
 
   private static final String NONCE = "nonce";
@@ -31,9 +35,9 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
   }
 
   /**
-   * The process that is asked.
+   * Identifies the process that receives a request for a grant.
    *
-   * @param peers the ids that it grants while it waits to be admitted itself
+   * @param peers the IDs that it may grant while it is waiting to be admitted itself
    */
   public record Callee(long clusterId, long memberId, Set<Long> peers) {
     /** A process that does not know yet which member it will be. */
@@ -45,21 +49,21 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
   }
 
   /**
-   * An answer.
+   * Holds a response and the resulting grants.
    *
-   * @param after must be durable before the answer is sent
+   * @param after the grants, which must be durable before the response is sent
    */
   public record Outcome(JoinAnswer answer, JoinGrants after) {}
 
-  /** The same grants with this nonce. */
+  /** Returns a copy with this nonce. */
   public JoinGrants withNonce(long drawn) {
     return new JoinGrants(Optional.of(drawn), granted);
   }
 
   /**
-   * Answers a request.
+   * Responds to a request for a grant.
    *
-   * @param cluster as this process describes it; null if it has not read its log, or has none
+   * @param cluster this process's view of the cluster; null if it has no log or has not read it yet
    */
   public Outcome answer(JoinRequest request, Callee callee, ClusterDescription cluster) {
     long id = request.memberId();
@@ -70,7 +74,8 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
     if (cluster != null && cluster.removed().contains(id)) {
       return answer(callee, Verdict.REMOVED, Text.format("member %s was removed", member));
     }
-    if (cluster == null && callee.peers().isEmpty()) { // Its cluster may be a restored one.
+    // The cluster IDs cannot be compared yet, because the callee's cluster may have been restored.
+    if (cluster == null && callee.peers().isEmpty()) {
       return answer(callee, Verdict.LATER, "this member is still starting");
     }
     if (request.clusterId() != callee.clusterId()) {
@@ -113,7 +118,9 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
     return new JoinGrants(nonce, more).answer(callee, Verdict.GRANTED, "");
   }
 
-  /** If two processes wait as the same member, the one with the larger nonce gives way. */
+  /**
+   * Handles a claim to the callee's own ID. If both processes are waiting, the smaller nonce wins.
+   */
   private Outcome answerNamesake(JoinRequest request, Callee callee, boolean waits, String member) {
     boolean same = nonce.isPresent() && nonce.get() == request.nonce();
     boolean givesWay =
@@ -130,7 +137,7 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
     return new Outcome(new JoinAnswer(callee.memberId(), verdict, reason), this);
   }
 
-  /** What to store. */
+  /** Returns the lines to store in the data directory. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     nonce.ifPresent(number -> lines.add(NoteLine.write(NONCE, number)));
@@ -138,7 +145,7 @@ public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
     return lines;
   }
 
-  /** Reads {@link #lines}. */
+  /** Parses the output of {@link #lines}. */
   public static JoinGrants parse(List<String> lines) throws MalformedException {
     Optional<Long> nonce = Optional.empty();
     SortedMap<Long, Long> granted = new TreeMap<>();

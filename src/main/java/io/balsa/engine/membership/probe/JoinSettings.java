@@ -10,13 +10,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What the settings of a process say about its place in a cluster.
+ * Holds the settings that a process needs to bootstrap or join a cluster.
  *
- * @param dataDir for messages
- * @param peerUrls that it advertises
- * @param clusterId of the cluster that the founders would found
- * @param founders with their peer URLs, unless those are discovered
- * @param isNew false if it must join a cluster that exists
+ * @param dataDir the data directory, used only in messages
+ * @param peerUrls the peer URLs that the process advertises
+ * @param clusterId the ID of the cluster that the founders would bootstrap
+ * @param founders the initial members, with their peer URLs unless discovery supplies those
+ * @param isNew false if the process must join an existing cluster
  */
 public record JoinSettings(
     String name,
@@ -41,7 +41,7 @@ public record JoinSettings(
     return isNew && founderIds().contains(member);
   }
 
-  /** The listed peer URLs of the others, by name; empty if they are discovered. */
+  /** Returns the other founders' configured peer URLs by name; empty if discovery supplies them. */
   public Map<String, List<String>> listedPeers() {
     Map<String, List<String>> peers = new TreeMap<>();
     for (MemberInfo founder : founders) {

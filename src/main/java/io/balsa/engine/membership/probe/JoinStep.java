@@ -5,7 +5,10 @@ import io.balsa.storage.Identity;
 import java.util.List;
 import java.util.Optional;
 
-/** What the caller of a {@code Joining} does next. */
+/**
+ * Tells the code that drives a {@code Joining} what to do next: either probe the peers again, or
+ * act on a final outcome such as admission or refusal.
+ */
 public sealed interface JoinStep {
   /** The file in the data directory that has the ids of {@link JoinStep.Refused#declined}. */
   String DECLINED_FILE = "declined";
@@ -17,12 +20,13 @@ public sealed interface JoinStep {
   String CONFLICT_FILE = "conflict";
 
   /**
-   * Wait for the pause, ask at all URLs at once, and come back with one answer for each.
+   * The caller pauses, sends the question to all URLs in parallel, and returns one answer per URL.
    *
-   * @param granting as whom this process answers {@link JoinRequest}s from now on
-   * @param waitingFor a line for the log; empty for none
-   * @param candidate what a managed process answers to {@link PeerQuestion.Describe} from now on.
-   *     It must be kept, and then shown, before the questions are sent
+   * @param granting the identity under which this process responds to {@link JoinRequest}s from now
+   *     on
+   * @param waitingFor a line to log; empty for none
+   * @param candidate a managed process's response to {@link PeerQuestion.Describe} from now on. The
+   *     caller must store it, and then publish it, before sending the questions
    * @param needsOperator whether the line is a warning, because the wait is unlikely to end by
    *     itself
    * @param conflict why the member must not start until an operator has chosen a cluster, or empty.
@@ -65,48 +69,49 @@ public sealed interface JoinStep {
     }
   }
 
-  /** The data directory is a copy, and its member must be disqualified. */
+  /** The data directory is a copy, so it must never run under its member ID again. */
   record Outdated(String reason) implements JoinStep {}
 
   /**
-   * The cluster has forgotten this running member, and with it which of its proposals were applied.
-   * So the member must start again from its directory before it enrolls.
+   * The cluster has forgotten this running member, including which of its proposals were applied.
+   * So the member must restart from its directory before it enrolls again.
    */
   record Forgotten() implements JoinStep {}
 
   /**
-   * The member stops, and turns its data into a cluster of its own.
+   * The member stops, and turns its data into a new cluster.
    *
-   * @param clusterVersion of that cluster, which the instances in sight know
+   * @param clusterVersion the new cluster's version, which all reachable instances support
    */
   record Recover(RecoveryRequest request, int clusterVersion) implements JoinStep {}
 
   /**
-   * The member's cluster was recovered or restored without it. It stops, and joins that one as a
-   * new member.
+   * The member's cluster was recovered or restored without it. The member stops, and joins the
+   * successor cluster as a new member.
    */
   record Replaced(long successor) implements JoinStep {}
 
   /**
-   * The process founds a cluster of one voter, from the backup that it has offered.
+   * The process bootstraps a cluster of one voter from the backup that it has offered.
    *
-   * @param clusterVersion of that cluster, which the instances in sight know
+   * @param clusterVersion the new cluster's version, which all reachable instances support
    */
   record Restore(Identity identity, BackupOffer backup, int clusterVersion) implements JoinStep {}
 
   /**
-   * The process is this member.
+   * The process may start as this member.
    *
-   * @param cluster empty if the process knows the members without it
+   * @param cluster a peer's description of the cluster; empty if the process already knows the
+   *     members
    */
   record Admitted(Identity identity, Optional<ClusterDescription> cluster) implements JoinStep {}
 
   /**
    * The process must not start.
    *
-   * @param declined the id of a member that this data directory must never be, or of a cluster that
-   *     it must never found, which the caller stores before it ends: the witness may be down at the
-   *     next start. 0 for none.
+   * @param declined the ID of a member that this data directory must never become, or of a cluster
+   *     that it must never bootstrap; 0 for none. The caller stores it before exiting, because the
+   *     peer that revealed the conflict may be down at the next start
    */
   record Refused(String reason, long declined) implements JoinStep {
     public Refused(String reason) {

@@ -1,6 +1,9 @@
 package io.balsa.engine.membership.probe;
 
-/** What came of a {@link PeerQuestion} at one URL. */
+/**
+ * The result of sending a {@link PeerQuestion} to one URL: either the peer's response, or the
+ * reason why there was none.
+ */
 public sealed interface PeerAnswer
     permits ClusterDescription, Candidate, JoinAnswer, PeerAnswer.Enrolled, PeerAnswer.None {
   /**
@@ -11,9 +14,9 @@ public sealed interface PeerAnswer
   record Enrolled(String refusal) implements PeerAnswer {}
 
   /**
-   * The question was not answered.
+   * The peer gave no usable response.
    *
-   * @param detail for people; names the URL
+   * @param detail an explanation for messages, which includes the URL
    */
   record None(Cause cause, String detail) implements PeerAnswer {}
 
@@ -21,11 +24,11 @@ public sealed interface PeerAnswer
   enum Cause {
     /** No connection was made, or it was closed at once. */
     ABSENT,
-    /** A process has the port, but is starting, paused or overloaded. It may have data. */
+    /** A process listens on the port, but is starting, paused or overloaded. It may have data. */
     SLOW,
     /** The process says that it has no data either. */
     EMPTY,
-    /** A process has the port, but it and this one do not agree on TLS. It may have data. */
+    /** A process listens on the port, but disagrees with this process on TLS. It may have data. */
     UNTRUSTED,
     /** Another program answers, or the URL is malformed. */
     NOT_A_PEER

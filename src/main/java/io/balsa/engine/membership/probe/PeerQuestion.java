@@ -2,20 +2,25 @@ package io.balsa.engine.membership.probe;
 
 import java.util.List;
 
-/** What a process asks others before it is a member. Each may be asked any number of times. */
+/**
+ * A request that a process sends to its peers to find or join a cluster. Every request is safe to
+ * repeat.
+ */
 public sealed interface PeerQuestion
     permits PeerQuestion.Describe, PeerQuestion.Enroll, JoinRequest {
   /** How long the caller waits for the log to add a process. */
   public static final long ENROLL_MILLIS = 5_000;
 
-  /** Who is in your cluster? Answered by a {@link ClusterDescription}, or a {@link Candidate}. */
+  /**
+   * Requests the peer's {@link ClusterDescription}, or its {@link Candidate} if it is not a member.
+   */
   record Describe() implements PeerQuestion {}
 
   /**
-   * Add me as a learner. Answered by {@link PeerAnswer.Enrolled}.
+   * Requests that the sender be added as a learner. The response is {@link PeerAnswer.Enrolled}.
    *
-   * @param memberId that a managed process has drawn; 0 in manual mode
-   * @param heals whether it gives up damaged data
+   * @param memberId the random ID that a managed instance has chosen; 0 in manual mode
+   * @param heals whether the sender is abandoning damaged data
    * @param hasVoted whether that data was a copy, and has taken part in an election
    */
   record Enroll(

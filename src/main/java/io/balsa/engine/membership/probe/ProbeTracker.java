@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The rounds of questions of one {@code Joining}: tells an absent peer from a slow one, and gives
- * up on discovery that stays down.
+ * Tracks the responses to the probes that a process sends while it looks for its cluster. Across
+ * rounds, it distinguishes peers that are down from peers that are only slow and may have data. It
+ * also adapts the probe timeout, and gives up if discovery keeps failing.
  */
 public final class ProbeTracker {
   public static final PeerQuestion DESCRIBE = new PeerQuestion.Describe();
@@ -39,7 +40,7 @@ public final class ProbeTracker {
     this.settings = settings;
   }
 
-  /** Takes the answers of a round. */
+  /** Records the responses of one probe round. */
   public void recordRound(Map<String, PeerAnswer> round, long now) {
     if (!hasBegun) {
       hasBegun = true;
@@ -90,8 +91,8 @@ public final class ProbeTracker {
   }
 
   /**
-   * Why a peer with these URLs may still be a member with data; empty once it has answered, or is
-   * known to be absent.
+   * Returns why the peer with these URLs may still be a member with data. The result is empty once
+   * the peer has responded or is known to be down.
    */
   public Optional<PeerAnswer.None> doubt(List<String> urls) {
     if (urls.stream().anyMatch(url -> answers.containsKey(url) && !misses.containsKey(url))) {
@@ -137,14 +138,14 @@ public final class ProbeTracker {
         .collect(Collectors.joining());
   }
 
-  /** The next round. */
+  /** Builds the next probe round. */
   public JoinStep.ProbeRound probe(
       long pauseMillis,
       PeerQuestion question,
       List<String> urls,
       JoinGrants.Callee granting,
       String waitingFor) {
-    // An enrolment takes longer than the asked member waits for its log.
+    // The timeout of an enrolment must exceed the time for which the peer waits for its log.
     long extraMillis = question instanceof PeerQuestion.Enroll ? PeerQuestion.ENROLL_MILLIS : 0;
     return new JoinStep.ProbeRound(
         pauseMillis,
@@ -159,9 +160,9 @@ public final class ProbeTracker {
   }
 
   /**
-   * Waits or refuses while discovery is down; empty if it works.
+   * Returns a step that waits or refuses while discovery is down, or empty if discovery works.
    *
-   * @param state of the data directory, for the message
+   * @param state describes the data directory in the message
    */
   public Optional<JoinStep> withoutDiscovery(
       DiscoveryResult discovered, String state, JoinGrants.Callee granting) {
@@ -180,7 +181,7 @@ public final class ProbeTracker {
                 settings.dataDir(), state, discovered.failure())));
   }
 
-  /** The refusal of an id that an earlier start has declined. */
+  /** Builds the refusal for an ID that an earlier start has declined. */
   public JoinStep.Refused declinedEarlier(long id) {
     return new JoinStep.Refused(
         Text.format(

@@ -3,14 +3,17 @@ package io.balsa.engine.membership.recovery;
 import io.balsa.engine.membership.probe.BackupOffer;
 import java.util.Optional;
 
-/** The files that {@code restore-from} may name. Each call may wait for the disk. */
+/**
+ * Lists and verifies the backup files that the {@code restore-from} setting may refer to. Each call
+ * may block on IO.
+ */
 public interface BackupFiles {
-  /** The scheduled backups at this path; empty unless it is a directory. */
+  /** Lists the scheduled backups at this path, or returns empty if the path is not a directory. */
   Optional<BackupListing> list(String path);
 
-  /** Reads a whole backup. The offer has no {@link BackupOffer#ranking} yet. */
+  /** Verifies a backup by reading all of it. The offer has no {@link BackupOffer#ranking} yet. */
   BackupOffer verify(String file);
 
-  /** When a file that is ready was taken, as far as its name or the file system tell. */
+  /** Returns when a verified backup was taken, according to its name or the file system. */
   long takenMillis(String file);
 }

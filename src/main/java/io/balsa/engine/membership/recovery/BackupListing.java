@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The scheduled backups in a directory, of all clusters.
+ * Lists the scheduled backups in a backup directory, and finds the newest among them. The backups
+ * may come from several clusters, because each restore or recovery creates a new cluster.
  *
- * @param failure why it could not be read; empty if it could, or does not exist
+ * @param failure why the directory could not be read; empty if it was read or does not exist
  */
 public record BackupListing(
     String directory, List<BackupListing.ListedBackup> backups, String failure) {
-  /** Without a directory. */
+  /** The listing of an instance that has no backup directory. */
   public static final BackupListing NONE = new BackupListing("", List.of(), "");
 
   // Within one cluster the revision counts first, because clocks may be wrong.
@@ -29,11 +30,11 @@ public record BackupListing(
           .thenComparing(ListedBackup::path);
 
   /**
-   * One backup.
+   * Describes one backup file.
    *
-   * @param label needed only for the last backup of each cluster
-   * @param appliedIndex the log index of its state, or 0 if it is unknown; likewise needed only for
-   *     the last backup
+   * @param label needed only for the newest backup of each cluster
+   * @param appliedIndex the log index of the saved state, or 0 if it is unknown; likewise needed
+   *     only for the newest backup
    */
   public record ListedBackup(
       String path,
@@ -43,7 +44,7 @@ public record BackupListing(
       boolean isPinned,
       BackupLabel label,
       long appliedIndex) {
-    /** For people. */
+    /** Describes the backup's cluster and time, for messages. */
     public String origin() {
       return Text.format(
           "cluster %x%s, taken %s%s",
@@ -62,7 +63,7 @@ public record BackupListing(
     return new BackupListing(directory, List.of(), failure);
   }
 
-  /** The last backup of each cluster, the latest first. */
+  /** Returns the newest backup of each cluster, most recent first. */
   public List<ListedBackup> newestPerCluster() {
     return byCluster().stream()
         .map(own -> own.stream().max(BY_REVISION).orElseThrow())
@@ -86,10 +87,12 @@ public record BackupListing(
   }
 
   /**
-   * The backups that no recorded link leads on from, the latest first. If there is only one, it has
-   * the last state of the only history in the directory; otherwise a person must choose.
+   * Returns the final backup of each history, most recent first. A backup is final if no later
+   * cluster is recorded as continuing from it. A single result holds the latest state in the
+   * directory. With several results, an operator must choose.
    *
-   * @param token of the instance that would restore. No link to or from another one is followed
+   * @param token the cluster token of the instance that would restore. Links to or from clusters
+   *     with another token are ignored
    */
   List<ListedBackup> historyEnds(String token) {
     List<ListedBackup> last = newestPerCluster();
@@ -100,7 +103,10 @@ public record BackupListing(
         .toList();
   }
 
-  /** Pinned backups that later ones have not overtaken are of an earlier cluster with this ID. */
+  /**
+   * Returns the final backups under one cluster ID. There are two if a pinned backup has a higher
+   * revision than later backups, because it then comes from an earlier cluster with the same ID.
+   */
   private static List<ListedBackup> historyEndsOfCluster(List<ListedBackup> own) {
     ListedBackup highest = own.stream().max(BY_REVISION).orElseThrow();
     return own.stream()
@@ -123,7 +129,7 @@ public record BackupListing(
     return backup.label().token().isEmpty() || backup.label().token().equals(token);
   }
 
-  /** What to log when an empty cluster is founded beside these backups. */
+  /** Returns the warning to log when an empty cluster is bootstrapped although backups exist. */
   public Optional<String> bootstrapWarning() {
     return newest()
         .map(

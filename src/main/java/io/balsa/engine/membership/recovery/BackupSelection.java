@@ -11,12 +11,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Finds the backup that one instance's {@code restore-from} stands for. A directory stands for the
- * end of its only history. A file stands for itself, until the cluster that this order made of it
- * has left backups.
+ * Resolves one instance's {@code restore-from} setting to the backup file that it should restore.
  *
- * @param token of the instance
- * @param ownBackups what its {@code backup-dir} has
+ * <p>If the setting names a directory, the result is the newest backup there. If that directory
+ * holds backups of unrelated clusters, an operator must choose. If the setting names a file, the
+ * result is that file. However, a leftover setting must not discard newer data: the file is
+ * withheld if the same setting has restored it before and the restored cluster has since written
+ * backups.
+ *
+ * @param token the instance's cluster token
+ * @param ownBackups the contents of the instance's {@code backup-dir}
  */
 public record BackupSelection(
     RestoreRequest request,
@@ -26,7 +30,7 @@ public record BackupSelection(
     long clockMillis) {
   private static final int LISTED_MAX = 8;
 
-  /** Waits for the files. */
+  /** Selects and verifies the backup. This method blocks on IO. */
   public BackupOffer offer() {
     BackupOffer found = files.list(request.path()).map(this::ofDirectory).orElseGet(this::ofFile);
     BackupOffer.RankingInfo ranking = found.ranking().orElseThrow();
@@ -35,7 +39,10 @@ public record BackupSelection(
         : found;
   }
 
-  /** A file that was named long ago is rarely the newest backup. */
+  /**
+   * Withholds an expired request. The advice prefers the backup directory, because a file that was
+   * named long ago is rarely the newest backup.
+   */
   private BackupOffer expired(boolean isFile) {
     return BackupOffer.withheld(
         request,
@@ -125,7 +132,8 @@ public record BackupSelection(
           "restore-from=%s ignores newer backups; the newest is %s (%s)",
           request, newer.get().path(), newer.get().origin());
     }
-    // The backup directory may be what the disaster has taken.
+    // An unreadable backup directory only causes a warning, because the disaster may have destroyed
+    // it.
     return ownBackups.failure().isEmpty()
         ? ""
         : "restore-from proceeds without checking for newer backups: " + ownBackups.failure();

@@ -4,12 +4,15 @@ import io.balsa.engine.membership.probe.BackupOffer;
 import java.util.Optional;
 
 /**
- * What an empty process has found out about backups. Each call begins a new look, and never waits.
+ * Gives the joining logic non-blocking access to an instance's backups. Each call returns the
+ * latest known result and requests a refresh in the background.
  */
 public interface BackupView {
-  /** What {@link BackupSelection} has last made of {@code restore-from}; empty before that. */
+  /**
+   * Returns the backup last selected for {@code restore-from}, or empty before the first result.
+   */
   Optional<BackupOffer> offer();
 
-  /** What {@code backup-dir} last had; empty before the first look has ended. */
+  /** Returns the latest listing of {@code backup-dir}, or empty before the first result. */
   Optional<BackupListing> backupListing();
 }

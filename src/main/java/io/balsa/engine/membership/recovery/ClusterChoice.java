@@ -1,8 +1,9 @@
 package io.balsa.engine.membership.recovery;
 
 /**
- * Holds the steps that every message gives when it lets an operator choose the older of two
- * clusters.
+ * Holds advice text for an operator who must choose between two clusters, for example the original
+ * and a restored cluster. Several messages share the text, which explains how to keep fencing
+ * tokens rising if the older cluster is chosen.
  */
 public final class ClusterChoice {
   /**

@@ -18,9 +18,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * What a running managed member does while no member in sight has a leader. It tells a person how
- * to recover, carries out a {@link RecoveryRequest} that names it, and follows a {@link
- * SuccessorCluster}. A cluster with a leader follows none.
+ * Decides what a running managed member does while no reachable member has a leader.
+ *
+ * <p>The member advises the operator on how to recover. It starts a recovery if the operator's
+ * {@link RecoveryRequest} names it. If its cluster has already been recovered or restored
+ * elsewhere, it may join that {@link SuccessorCluster}. A cluster that has a leader never yields to
+ * a successor.
  */
 public final class LostQuorum {
   private final ManagedSettings settings;
@@ -34,7 +37,9 @@ public final class LostQuorum {
   private boolean hasSuccessor;
 
   /**
-   * @param replica gets the advice for the status
+   * Creates the rules for one member.
+   *
+   * @param replica receives the advice for the status
    */
   public LostQuorum(
       ManagedSettings settings,
@@ -47,7 +52,7 @@ public final class LostQuorum {
     this.replica = replica;
   }
 
-  /** Ends a round in which a member had a leader. */
+  /** Records a probe round in which some member had a leader. */
   public void sawLeader() {
     Stream.of(leaderless, requested, doubted).forEach(timer -> timer.update(false, 0));
     hasSuccessor = false;
@@ -55,10 +60,10 @@ public final class LostQuorum {
   }
 
   /**
-   * Ends any other round. Returns a step if the member must stop.
+   * Records a probe round in which no member had a leader. Returns a step if this member must stop.
    *
-   * @param probes has the answers of the seeds
-   * @param answers of all that were asked
+   * @param probes holds the responses of the seeds
+   * @param answers the responses from all probed addresses
    */
   public Optional<JoinStep> next(
       ClusterDescription self,
@@ -88,7 +93,7 @@ public final class LostQuorum {
             Stream.concat(Stream.of(self), answers.stream()).toList());
     List<RecoveryRequest> recoveryRequests = recoveryRequests(probes);
     Optional<BackupListing> backupListing =
-        backups.backupListing(); // So that the listing is ready when advice is due.
+        backups.backupListing(); // Start the listing now, so that it is ready when advice is due.
     advise(
         isLost() ? survivors.advice(recoveryRequests, backupListing, clockMillis.getAsLong()) : "");
     Optional<RecoveryRequest> own =
@@ -115,24 +120,31 @@ public final class LostQuorum {
         .flatMap(own -> SuccessorCluster.find(own, answers));
   }
 
-  /** Whether the member may be about to recover its cluster, or to give way to another. */
+  /** Returns whether the member may be about to recover its cluster, or to join a successor. */
   public boolean isDeciding() {
     return hasSuccessor || requested.isTrue();
   }
 
-  /** For the log: with users and without a quorum, nobody can log in to read the status. */
+  /**
+   * Returns the advice to log, or an empty string. The status is not enough, because without a
+   * quorum no user can log in to read it.
+   */
   public String line() {
-    // When all instances restart, one is the last to stop, and one the first to start.
+    // Wait before logging, because restarting all instances also leaves some without a leader for a
+    // while.
     boolean isDue = leaderless.hasLasted(settings.voterTimeoutMillis());
     return isDue && !advice.isEmpty() ? "no leader is known: " + advice : "";
   }
 
-  /** Whether it is more than an election. */
+  /** Returns whether the leader has been missing for longer than an election would explain. */
   private boolean isLost() {
     return leaderless.hasLasted(settings.steadyMillis());
   }
 
-  /** Of all instances in sight. New ones may have an order that the survivors' settings lack. */
+  /**
+   * Collects the recovery requests of all reachable instances. A new instance may have a request
+   * that the survivors' settings lack.
+   */
   private List<RecoveryRequest> recoveryRequests(ProbeTracker probes) {
     return Stream.concat(settings.recovery().stream(), probes.recoveryRequests().stream()).toList();
   }

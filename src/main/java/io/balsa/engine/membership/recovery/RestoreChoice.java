@@ -15,19 +15,23 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Which of several empty instances restores its backup. Their orders may differ, as in a rollout
- * that corrects one. Then one decides, and the others veto nothing: that with the later date, then
- * a file before a directory, then that with the later backup.
+ * Chooses which instance restores its backup when several instances without data bootstrap a
+ * cluster.
  *
- * @param holder the instance that restores; empty if none has an order, or none can
- * @param obstacle why none can
+ * <p>Their {@code restore-from} settings may differ, for example during a rollout that corrects the
+ * setting. The setting with the later expiry date wins. On a tie, a file wins over a directory, and
+ * then the newer backup wins. The losing settings cannot block the restore.
+ *
+ * @param holder the instance that restores; empty if no instance has the setting, or none can
+ *     restore
+ * @param obstacle why no instance can restore
  */
 public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacle) {
   private static final Comparator<Candidate> BY_REVISION =
       Comparator.<Candidate>comparingLong(each -> offer(each).revision())
           .thenComparingLong(Candidate::id);
 
-  /** The same for the same candidates, in any order. */
+  /** Makes the choice. The result does not depend on the order of the candidates. */
   public static RestoreChoice among(Collection<Candidate> candidates, long clockMillis) {
     List<Candidate> offering =
         candidates.stream()
@@ -37,7 +41,8 @@ public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacl
     if (offering.isEmpty()) {
       return new RestoreChoice(Optional.empty(), Optional.empty());
     }
-    // An instance of release 0.5.0 takes all orders for one, and must come to the same plan.
+    // Release 0.5.0 treats all requests as the same request, and its instances must compute the
+    // same plan.
     if (candidates.stream().anyMatch(each -> each.release() < ClusterVersion.LINEAGE)
         || offering.stream().anyMatch(each -> offer(each).ranking().isEmpty())) {
       return ofOneRequest(offering);
@@ -49,7 +54,10 @@ public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacl
     return ofOneRank(offering.stream().filter(each -> byRank.compare(each, best) == 0).toList());
   }
 
-  /** A date that has not passed is a newer decision than a standing {@code always}. */
+  /**
+   * Ranks an unexpired date above {@code always}, because it is the operator's more recent
+   * decision.
+   */
   private static long dateRank(RestoreRequest request, long clockMillis) {
     long until = request.untilMillis();
     return request.isAlways() ? 0 : clockMillis < until ? until : until - Long.MAX_VALUE;
@@ -82,7 +90,10 @@ public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacl
     return ranking(one).request().isSame(ranking(other).request());
   }
 
-  /** Each instance may have other files at the same path. Only one needs the backup. */
+  /**
+   * Chooses among instances with the same request. Each may have different files at that path, and
+   * only one instance needs to have the backup.
+   */
   private static RestoreChoice ofOneRequest(List<Candidate> offering) {
     List<Candidate> ready = offering.stream().filter(each -> offer(each).isReady()).toList();
     Optional<Candidate> lacking =

@@ -14,29 +14,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A cluster in sight that was restored or recovered from a member's own, and what that member does
- * about it. It gives its data up only if nothing is lost that a person has not given up already.
+ * Decides what a member does when it finds a cluster that was restored or recovered from its own
+ * cluster: join it, stay apart, or wait for an operator.
  *
- * @param advice for people; empty if it follows
+ * <p>Joining sets the member's data aside. So the member joins only if that loses no writes beyond
+ * those that an operator has already agreed to lose.
+ *
+ * @param advice instructions for the operator; empty if the member joins
  */
 public record SuccessorCluster(
     ClusterDescription cluster, boolean isRecovered, Verdict verdict, String advice) {
-  /** From the most cautious. */
+  /** The possible decisions, the most cautious first. */
   public enum Verdict {
-    /** It does not serve until a person has decided. */
+    /** The member does not serve until an operator has chosen a cluster. */
     WAIT,
-    /** Its cluster was recovered by mistake, and has gone on. */
+    /**
+     * The member stays, because its cluster was recovered by mistake and has accepted writes since.
+     */
     STAY,
-    /** It joins as a new member, and keeps its files. */
+    /** The member joins the successor as a new member, and keeps its old files. */
     FOLLOW
   }
 
   /**
-   * The member that looks for one.
+   * Describes the member that is looking for a successor cluster.
    *
-   * @param clusterId by which the members know each other
-   * @param members of which a cluster that has no lineage lists one as removed if it was recovered
-   * @param service empty if it is not known
+   * @param clusterId the cluster ID that the members use among themselves
+   * @param members IDs from the member's cluster. A cluster without a recorded lineage counts as a
+   *     successor if it lists one of them as removed
+   * @param service the record from when the member last had a leader; empty if it is not known
    */
   public record Predecessor(
       ManagedSettings settings,
@@ -45,7 +51,9 @@ public record SuccessorCluster(
       LogSummary log,
       Optional<ServiceRecord> service) {}
 
-  /** For a member that does not follow, also because its own cluster has a leader. */
+  /**
+   * Explains why the member does not join, which may be because its own cluster still has a leader.
+   */
   public String whyNotFollowed() {
     return advice.isEmpty()
         ? choice(cluster, "which still has a leader", isRecovered, Optional.empty())
@@ -100,7 +108,10 @@ public record SuccessorCluster(
             choice(cluster, "and this member has newer writes than that backup", false, request)));
   }
 
-  /** An order that was there all along is no decision against this member's writes. */
+  /**
+   * Returns whether the member was given the successor's restore request after it last had a
+   * leader. A request that was set all along is not a decision to discard this member's writes.
+   */
   private static boolean hasGainedRequest(Predecessor own, List<Lineage.Link> path) {
     return own.settings()
         .restore()

@@ -20,17 +20,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members of a cluster without a leader that answer, and which of them a recovery may go on
- * with: one whose log is the most complete, by the rule of an election (Raft paper §5.4.1). None
- * may while a majority of the voters can be among those that answer.
+ * Chooses the member from which a cluster can be recovered after losing its majority, and builds
+ * the advice for the operator.
  *
- * @param members those that are asked in every round, and the waiting members that report their
- *     logs
- * @param answers all of one round
+ * <p>The member must have the most up-to-date log among the reachable members, as in an election
+ * (Raft paper §5.4.1). No member is chosen while a majority of the voters might be reachable,
+ * because they could still elect a leader.
+ *
+ * @param members the members that are probed in every round, and the waiting members that report
+ *     their logs
+ * @param answers all responses of one probe round
  */
 public record Survivors(
     long clusterId, List<ClusterDescription> members, List<PeerAnswer> answers) {
-  /** For a member that was admitted, but has got no data. */
+  /** The advice for a member that was admitted, but has received no data. */
   public static final String UNDO_JOIN_ADVICE =
       "stop this instance, and move the folder member out of its data directory; if the data"
           + " directory has a folder member.replaced, that folder may be the last copy: rename it"
@@ -44,7 +47,12 @@ public record Survivors(
   private static final Comparator<ClusterDescription> BEST_LAST =
       BY_LOG.thenComparingLong(ClusterDescription::memberId);
 
-  /** One of {@code steady} must be of this cluster, and all of them among {@code answers}. */
+  /**
+   * Collects the survivors from one probe round.
+   *
+   * @param steady the members that are probed in every round. At least one must belong to this
+   *     cluster, and all must be among {@code answers}
+   */
   public static Survivors among(
       long clusterId, List<ClusterDescription> steady, Collection<PeerAnswer> answers) {
     return new Survivors(
@@ -59,7 +67,7 @@ public record Survivors(
     return answer instanceof Candidate candidate ? candidate.asSurvivor().stream() : Stream.empty();
   }
 
-  /** The one of these orders that may be carried out now. */
+  /** Returns the recovery request that may be carried out now, if any. */
   Optional<RecoveryRequest> choose(List<RecoveryRequest> requests) {
     if (obstacle().isPresent()) {
       return Optional.empty();
@@ -147,7 +155,8 @@ public record Survivors(
     }
     List<String> refusals =
         of(PeerAnswer.None.class).stream()
-            // To an instance that lacks the secret, a member that requires it seems to be no peer.
+            // To an instance that lacks the secret, a member that requires it looks like another
+            // program.
             .filter(
                 none ->
                     none.cause() == PeerAnswer.Cause.UNTRUSTED
@@ -173,9 +182,9 @@ public record Survivors(
   }
 
   /**
-   * Whether one of those that answer could win an election, by the voters as it knows them.
+   * Returns whether any responding member could win an election under its own configuration.
    *
-   * @param unknown how many more answer that may be any voter
+   * @param unknown how many unidentified processes responded, each of which may be any voter
    */
   private boolean mayElect(int unknown) {
     return described().stream()
@@ -211,7 +220,7 @@ public record Survivors(
     return answers.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  /** The highest cluster version that all instances in sight are known to have. */
+  /** Returns the highest cluster version that all reachable instances are known to support. */
   int commonVersion() {
     boolean isAnyOld =
         described().stream().anyMatch(each -> each.pulse().log().isEmpty())
