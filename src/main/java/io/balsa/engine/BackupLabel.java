@@ -6,15 +6,15 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 
 /**
- * What a backup says about its cluster beside the ID. Releases up to 0.5.0 neither write nor read
- * it.
+ * Records in a backup the token and the restore history of the cluster that wrote it. The cluster
+ * ID is stored separately. Releases up to 0.5.0 neither write nor read the label.
  *
  * @param token the cluster's {@code initial-cluster-token}; empty in manual mode
  */
 public record BackupLabel(String token, Lineage lineage) {
   public static final BackupLabel NONE = new BackupLabel("", Lineage.NONE);
 
-  /** Later releases may append to it. */
+  /** Encodes the label. Later releases may append fields. */
   public Bytes encode() {
     ByteWriter writer = new ByteWriter(128).text(token);
     lineage.encode(writer);

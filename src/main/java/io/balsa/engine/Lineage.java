@@ -9,24 +9,29 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The restores and recoveries that have led to a cluster. It never changes, and is in the cluster's
- * state from {@link ClusterVersion#LINEAGE} on, and in its backups.
+ * Lists the restores and recoveries that led to a cluster. Each of them creates a new cluster from
+ * an earlier cluster's data, so the list tells whether one cluster descends from another.
  *
- * @param links the newest first. The oldest are dropped beyond {@link #LINKS_MAX}
+ * <p>A cluster's lineage never changes. It is stored in backups and, from {@link
+ * ClusterVersion#LINEAGE} on, in the replicated state.
+ *
+ * @param links one link per restore or recovery, newest first; at most {@link #LINKS_MAX} are kept
  */
 public record Lineage(List<Lineage.Link> links) {
-  /** Of a cluster that began empty, or before clusters had a lineage. */
+  /** The lineage of a cluster that started empty, or that was created before lineages existed. */
   public static final Lineage NONE = new Lineage(List.of());
 
   static final int LINKS_MAX = 32;
 
   /**
-   * How a cluster began. Without either order, it was restored on the command line.
+   * Describes the restore or recovery that created a cluster. If both requests are empty, the
+   * cluster was restored on the command line.
    *
-   * @param predecessor the ID in the status of the cluster whose data it took; 0 for one of etcd
-   * @param revision of the predecessor, in that data
-   * @param index of the last entry of the predecessor's log in that data
-   * @param beganMillis the time of day; 0 if it is not known
+   * @param predecessor the ID of the cluster that supplied the data, as its status showed it; 0 for
+   *     an etcd cluster
+   * @param revision the predecessor's revision in that data
+   * @param index the index of the predecessor's last log entry in that data
+   * @param beganMillis the wall-clock time at which the new cluster was created; 0 if unknown
    */
   public record Link(
       long predecessor,
@@ -44,13 +49,14 @@ public record Lineage(List<Lineage.Link> links) {
     links = List.copyOf(links);
   }
 
-  /** That of a successor. */
+  /** Returns the lineage of a successor of this cluster. */
   public Lineage followedBy(Link link) {
     return new Lineage(Stream.concat(Stream.of(link), links.stream()).limit(LINKS_MAX).toList());
   }
 
   /**
-   * The links that lead from an ancestor to this cluster, the oldest first; none for a stranger.
+   * Returns the links from an ancestor to this cluster, oldest first. The list is empty if the
+   * given cluster is not an ancestor.
    */
   public List<Link> since(long ancestor) {
     List<Link> path = new ArrayList<>();

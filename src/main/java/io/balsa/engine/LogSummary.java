@@ -8,14 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a managed member has, so that it and others can judge a recovery or a successor.
+ * Summarizes a member's data in managed mode: its cluster, the voters, and how recent its writes
+ * are. Members use these summaries to check a disaster recovery, and to decide whether joining a
+ * restored or recovered cluster would drop writes.
  *
- * @param clusterId as the status and the backups have it
- * @param voters as far as it has applied its log
- * @param outgoing the former voters during a change; else empty
- * @param revision as far as it has applied its log
- * @param pendingIndex of the last entry in the rest of its log that may be a write; 0 for none
- * @param wroteMillis as in {@link ServiceRecord}; 0 if it is not known
+ * @param clusterId the cluster ID that the status and the backups show
+ * @param voters the voters in the member's applied state
+ * @param outgoing the former voters during a joint configuration change; otherwise empty
+ * @param revision the revision of the member's applied state
+ * @param pendingIndex the index of the last unapplied entry that may be a write; 0 if there is none
+ * @param wroteMillis see {@link ServiceRecord}; 0 if unknown
  */
 public record LogSummary(
     long clusterId,
@@ -30,12 +32,12 @@ public record LogSummary(
     outgoing = List.copyOf(outgoing);
   }
 
-  /** Whether it may have writes that a successor did not take over. */
+  /** Returns whether the member may have writes that the successor cluster lacks. */
   public boolean mayHaveWritesAfter(Lineage.Link successor) {
     return revision > successor.revision() || pendingIndex > successor.index();
   }
 
-  /** Later releases may append to it. */
+  /** Encodes the summary. Later releases may append fields. */
   public Bytes encode() {
     ByteWriter writer = new ByteWriter(128).fixed64(clusterId);
     lineage.encode(writer);

@@ -7,106 +7,122 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What members tell each other outside Raft, as the content of a {@link Message.Signal}. A signal
- * may be lost, and a member skips one that its release does not know, so safety must not depend on
- * any.
+ * Defines the hints that members send each other outside the Raft protocol, such as "my disk is
+ * full". Each hint is the content of a {@link Message.Signal}.
+ *
+ * <p>Safety must never depend on a signal. Signals may be lost, and a member ignores the kinds that
+ * its release does not know.
  */
 public sealed interface PeerSignal extends Message.Signal.Content {
   /**
-   * A voter to all other members: its leader priority, and whether it can take over in the signal's
-   * term.
+   * Tells all other members a voter's leader priority, and whether the voter can take over
+   * leadership in the signal's term.
    *
-   * @param priority in the range of {@link LeaderPriority}
+   * @param priority a value in the range of {@link LeaderPriority}
    */
   record Priority(int priority, Readiness readiness) implements PeerSignal {}
 
   /** Whether a voter can take over leadership. */
   enum Readiness {
     READY,
-    /** It knows no leader, lags in applying entries, or does not reach a quorum. */
+    /** The voter knows no leader, lags in applying entries, or cannot reach a quorum. */
     BEHIND,
-    /** Its disk is full or stalled, it has diverged, or it is stopping or being removed. */
+    /** The voter has a full or stalled disk, has diverged, or is stopping or being removed. */
     UNFIT
   }
 
   /** Follower to leader: the state of the follower's disk. */
   enum Disk implements PeerSignal {
     HAS_ROOM,
-    /** Only the reserve is left. */
+    /** Only the reserved space is left. */
     FULL,
-    /** Half of the reserve is used too. */
+    /** Half of the reserved space is used too. */
     EXHAUSTED
   }
 
   /** Leader to its successor: an operator has requested the transfer that follows. */
   record LeaderMoved() implements PeerSignal {}
 
-  /** Follower to leader: whether it has watchers or lock waiters, who need each commit at once. */
+  /**
+   * Tells the leader whether a follower has watchers or lock waiters. These clients need each new
+   * commit index immediately.
+   */
   record Watched(boolean isWatched) implements PeerSignal {}
 
   /**
-   * Leader to a learner: its snapshot has to wait.
+   * Tells a learner that the leader has queued its snapshot transfer.
    *
-   * @param ahead how many members get theirs first; at least 1
+   * @param ahead how many members get their snapshots first; at least 1
    */
   record Queued(int ahead) implements PeerSignal {}
 
   /**
-   * What only a member itself knows. It goes to the leader; from a member that stops without one,
-   * to the voters.
+   * Reports facts that only the member itself knows. The member sends it to the leader, or to the
+   * voters if it is stopping and knows no leader.
    *
-   * @param node the machine that it runs on; empty for none
-   * @param isHung whether its disk has finished nothing for a third of the voter timeout
-   * @param isNew whether it has run for less than that time
+   * @param node the host on which the member runs; empty if unknown
+   * @param isHung whether the member's disk has completed nothing for a third of the voter timeout
+   * @param isNew whether the member has run for less than a third of the voter timeout
    */
   record Condition(String node, boolean isHung, boolean isNew, boolean isStopping)
       implements PeerSignal {
-    /** Of a member that reports nothing. */
+    /** The condition of a member that has nothing to report. */
     public static final Condition PLAIN = new Condition("", false, false, false);
   }
 
   /**
-   * Leader to all other members: what lowers the cluster's redundancy.
+   * Lists the problems that reduce the cluster's redundancy. The leader sends it to all other
+   * members.
    *
-   * @param impairments by member, without {@link Impairment#NONE}
-   * @param criticalNode a node whose loss would end the quorum; empty for none
+   * @param impairments the impaired members by id; never contains {@link Impairment#NONE}
+   * @param criticalNode a host whose failure would cost the cluster its quorum; empty if there is
+   *     none
    */
   record Assessment(Map<Long, Impairment> impairments, String criticalNode) implements PeerSignal {
-    /** All is well, or nothing is known. */
+    /** Means that all members are healthy, or that nothing is known. */
     public static final Assessment CLEAR = new Assessment(Map.of(), "");
 
     public Assessment {
       impairments = Collections.unmodifiableMap(new TreeMap<>(impairments));
     }
 
-    /** What keeps the member from its work. */
+    /** Returns the member's impairment, or {@link Impairment#NONE}. */
     public Impairment of(long member) {
       return impairments.getOrDefault(member, Impairment.NONE);
     }
   }
 
-  /** Why a member does not store the log as a voter must, from the mildest to the worst. */
+  /** The reasons why a member fails to keep up with the log, from the mildest to the worst. */
   enum Impairment {
     NONE,
-    /** It lacks an entry that was committed a third of the voter timeout ago, but still works. */
+    /**
+     * The member lacks an entry that was committed a third of the voter timeout ago, but still
+     * counts as working.
+     */
     SLOW,
-    /** It lacks an entry that was committed a voter timeout ago, and has just come or returned. */
+    /**
+     * The member recently joined or returned, and lacks an entry that was committed a voter timeout
+     * ago.
+     */
     CATCHING_UP,
-    /** It lacks such an entry, and has fallen behind or has been catching up for too long. */
+    /**
+     * The member lacks an entry that was committed a voter timeout ago. It has either fallen behind
+     * or been catching up for too long.
+     */
     LAGGING,
-    /** Its disk takes only entries that store no more. */
+    /** The member's disk accepts only entries that do not grow the store. */
     DISK_FULL,
     /** See {@link Condition#isHung}. */
     DISK_HUNG,
     /** A voter that has sent the leader nothing for an election timeout. */
     SILENT;
 
-    /** Whether the member counts as redundancy. */
+    /** Returns whether the member counts towards the cluster's redundancy. */
     public boolean works() {
       return this == NONE || this == SLOW;
     }
 
-    /** Whether the member answers, and has a fault that time alone may not cure. */
+    /** Returns whether the member is reachable but has a fault that may not clear by itself. */
     public boolean isFault() {
       return this == LAGGING || this == DISK_FULL || this == DISK_HUNG;
     }

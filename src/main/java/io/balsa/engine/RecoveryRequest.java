@@ -7,17 +7,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A person's decision to give up a cluster that has lost its majority, and to go on with the data
- * of one survivor. It names the end of that survivor's log. So it is void for good once that log
- * has changed, as it does with the next leader.
+ * Represents an operator's request to abandon a cluster that has lost its majority, and to continue
+ * with the data of one surviving member. It is the parsed value of the setting {@code recover}.
  *
- * @param clusterId by which the members know each other
+ * <p>The request names the last entry of the survivor's log. It therefore becomes invalid for good
+ * once that log changes, for example when the next leader is elected.
+ *
+ * @param clusterId the cluster ID that the members use among themselves
  */
 public record RecoveryRequest(long clusterId, long survivor, EntryId last) {
   private static final Pattern FORM =
       Pattern.compile("(?i)([0-9a-f]{1,16})-([0-9a-f]{1,16})-([0-9]{1,18})-([0-9]{1,18})");
 
-  /** Reads what {@link #toString} wrote; empty for any other text. */
+  /** Parses the output of {@link #toString}. Returns empty for any other text. */
   public static Optional<RecoveryRequest> parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
@@ -30,7 +32,7 @@ public record RecoveryRequest(long clusterId, long survivor, EntryId last) {
             new EntryId(Long.parseLong(parts.group(3)), Long.parseLong(parts.group(4)))));
   }
 
-  /** The value of the setting {@code recover}. */
+  /** Returns the request as a value of the setting {@code recover}. */
   @Override
   public String toString() {
     return Text.format("%x-%x-%d-%d", clusterId, survivor, last.term(), last.index());

@@ -6,28 +6,34 @@ import io.balsa.data.MalformedException;
 import java.time.LocalDate;
 
 /**
- * A person's decision that a new cluster begins with a backup: the setting {@code restore-from}.
+ * Represents an operator's request to bootstrap a new cluster from a backup. It is the parsed value
+ * of the setting {@code restore-from}, which may include an expiry date.
  *
- * @param path of a backup, or of a directory of scheduled backups
- * @param untilMillis the end of its date, or else of that of {@code found}; {@link #UNDATED}
- *     without either, or {@link #ALWAYS}
- * @param hasOwnDate if not, it acts whenever a cluster may be founded
+ * @param path the path of a backup, or of a directory of scheduled backups
+ * @param untilMillis the end of the request's date, or of the date in the setting {@code found} if
+ *     the request has none. It is {@link #UNDATED} if neither has a date, and {@link #ALWAYS} for
+ *     "always"
+ * @param hasOwnDate false if the request has no date, and so applies whenever bootstrapping is
+ *     permitted
  */
 public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) {
   public static final long UNDATED = 0;
   public static final long ALWAYS = Long.MAX_VALUE;
 
-  /** How far ahead a date may be. One that is left in place must expire before the next loss. */
+  /**
+   * How many days ahead the date may be. A request that is left in the configuration must expire
+   * before the cluster is lost again.
+   */
   public static final int DAYS_AHEAD_MAX = 7;
 
   private static final long DAY_MILLIS = 24 * 60 * 60 * 1_000L;
 
-  /** The day of a time, in UTC. */
+  /** Returns the UTC date of a wall-clock time. */
   public static LocalDate dayOf(long clockMillis) {
     return LocalDate.ofEpochDay(Math.floorDiv(clockMillis, DAY_MILLIS));
   }
 
-  /** The date to suggest for a first order. Today's may end within minutes. */
+  /** Returns the date to suggest for a first request. Today's date might expire within minutes. */
   public static LocalDate tomorrow(long clockMillis) {
     return dayOf(clockMillis).plusDays(1);
   }
@@ -36,7 +42,7 @@ public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) 
     return untilMillis == ALWAYS;
   }
 
-  /** Whether its own date permits a founding at this time of day. */
+  /** Returns whether the request's own date permits bootstrapping at the given wall-clock time. */
   public boolean permitsBootstrap(long clockMillis) {
     return hasOwnDate && clockMillis < untilMillis;
   }
@@ -45,7 +51,10 @@ public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) 
     return hasOwnDate && clockMillis >= untilMillis;
   }
 
-  /** Whether the two are one order. Instances may mount a volume at different paths. */
+  /**
+   * Returns whether the two requests have the same date and file name. The rest of the path is
+   * ignored, because instances may mount a volume at different paths.
+   */
   public boolean isSame(RestoreRequest other) {
     return untilMillis == other.untilMillis && name().equals(other.name());
   }
@@ -54,7 +63,10 @@ public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) 
     return path.substring(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1);
   }
 
-  /** A date that makes a new order, which prevails over this one while instances differ. */
+  /**
+   * Returns a date for a new request, which takes precedence over this request while the instances'
+   * settings differ.
+   */
   public LocalDate nextDate(long clockMillis) {
     LocalDate tomorrow = tomorrow(clockMillis);
     LocalDate latest = dayOf(clockMillis).plusDays(DAYS_AHEAD_MAX);
@@ -62,7 +74,7 @@ public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) 
     return later.isBefore(tomorrow) ? tomorrow : later.isAfter(latest) ? latest : later;
   }
 
-  /** A line to paste, with the {@link #nextDate}. */
+  /** Returns a configuration line for the operator to paste, dated with {@link #nextDate}. */
   public String suggestedSetting(String otherPath, long clockMillis) {
     return "restore-from=" + otherPath + "@" + nextDate(clockMillis);
   }
@@ -79,7 +91,7 @@ public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) 
     return request;
   }
 
-  /** A value of the setting that makes this order. */
+  /** Returns the request as a value of the setting {@code restore-from}. */
   @Override
   public String toString() {
     return untilMillis == UNDATED

@@ -7,13 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The entries of a managed cluster about its members. From {@link ClusterVersion#MANAGED} on. */
+/**
+ * Defines the log entries that update the roster, which is the replicated record of which members
+ * are running, stopping or absent. In managed mode, the leader uses the roster to choose the voters
+ * automatically.
+ *
+ * <p>These entries exist from {@link ClusterVersion#MANAGED} on.
+ */
 public sealed interface RosterEntry extends Envelope.Notice {
   /**
-   * What the leader must know of a member to give it a vote.
+   * The facts that the leader needs before it makes a member a voter.
    *
-   * @param zone empty for none
-   * @param release the highest cluster version that it knows
+   * @param zone the member's availability zone; empty if it has none
+   * @param release the highest cluster version that the member supports
    */
   record Profile(String zone, int release) {
     public void encode(ByteWriter writer) {
@@ -25,17 +31,18 @@ public sealed interface RosterEntry extends Envelope.Notice {
     }
   }
 
-  /** Its proposer runs in managed mode, and stays or has begun to stop. */
+  /** Announces that the proposing member runs in managed mode, and whether it has begun to stop. */
   record Presence(Profile profile, boolean isLeaving) implements RosterEntry {}
 
-  /** Its proposer no longer runs in managed mode. */
+  /** Announces that the proposing member no longer runs in managed mode. */
   record Withdrawal() implements RosterEntry {}
 
   /**
-   * A step that changes no vote.
+   * Records a step that does not change the voters, such as marking a learner absent.
    *
-   * @param basis as of an {@link Envelope.Change}
-   * @param members those that it is about
+   * @param basis the fingerprint of the configuration on which the step was decided, as in {@link
+   *     Envelope.Change}
+   * @param members the members that the step affects
    */
   record Mark(Step step, long basis, List<Long> members) implements RosterEntry {
     public Mark {
@@ -44,13 +51,13 @@ public sealed interface RosterEntry extends Envelope.Notice {
   }
 
   /**
-   * Something that the cluster did by itself.
+   * Describes a membership action that the cluster took automatically.
    *
-   * @param clockMillis when it was decided, by the clock of its proposer
-   * @param reason what and why, for people
+   * @param clockMillis when the step was decided, by the proposer's clock
+   * @param reason a description of the step and its cause, for operators
    */
   record Step(Kind kind, long clockMillis, String reason) {
-    // Each is at the index of its number in the log and in snapshots: only append.
+    // A kind's position in this list is its number in the log and in snapshots, so only append.
     private static final List<Kind> KINDS =
         List.of(
             Kind.ENROLL,
@@ -65,7 +72,7 @@ public sealed interface RosterEntry extends Envelope.Notice {
             Kind.COPY_VOTED);
 
     public Step {
-      reason = reason.replaceAll("\\p{Cntrl}", "?"); // It quotes names and URLs.
+      reason = reason.replaceAll("\\p{Cntrl}", "?"); // The reason quotes names and URLs.
     }
 
     public void encode(ByteWriter writer) {
@@ -93,13 +100,16 @@ public sealed interface RosterEntry extends Envelope.Notice {
   enum Kind {
     /** A process became a learner. */
     ENROLL,
-    /** The same for a process whose data was corrupt or a copy. */
+    /** A process whose data was corrupt or copied rejoined as a learner. */
     HEAL,
-    /** The same for a copy that has voted. From {@link ClusterVersion#LINEAGE} on. */
+    /**
+     * A process whose copied data directory had voted rejoined as a learner. This kind exists from
+     * {@link ClusterVersion#LINEAGE} on.
+     */
     COPY_VOTED,
     /** The number of voters rose. */
     PROMOTE,
-    /** A learner took a voter's vote. */
+    /** A learner replaced a voter. */
     SWAP,
     /** The number of voters fell, because of announced stops. */
     SHRINK,
@@ -107,18 +117,18 @@ public sealed interface RosterEntry extends Envelope.Notice {
     DISMISS,
     /** A silent learner no longer counts, until it returns. */
     ABSENT,
-    /** An absent learner is no member any more. It may enroll again. */
+    /** An absent learner was removed from the cluster. It may enroll again. */
     FORGET,
-    /** All members have a newer release: the time in which it can be rolled back has begun. */
+    /** All members run a newer release, and the period for rolling it back has begun. */
     UPGRADE;
 
-    /** For logs, metrics and documents. */
+    /** Returns the name that logs, metrics and documents use. */
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  /** Writes an entry without its kind of envelope. */
+  /** Writes an entry, without the tag that gives the kind of its envelope. */
   static void encode(RosterEntry entry, ByteWriter writer) {
     if (entry instanceof Presence presence) {
       presence.profile().encode(writer.u8(1));

@@ -7,17 +7,20 @@ import io.balsa.data.MalformedException;
 import java.util.Optional;
 
 /**
- * What a managed member remembers of the last time that it had a leader, which its log cannot tell.
- * It decides whether the member may give its data up for a successor's.
+ * Records when a member last applied a client's write, and which restore and recovery settings it
+ * had when it last knew a leader. The Raft log holds neither fact.
  *
- * @param restore that its settings had then
- * @param wroteMillis no client's write was applied after this time of day
- * @param recovery the setting "recover" at that time, which is the empty text for none. Absent from
- *     a record of 0.6.0
+ * <p>In managed mode, a member uses this record to decide whether it may give up its data and join
+ * a cluster that was restored or recovered without it.
+ *
+ * @param restore the setting {@code restore-from} when the member last knew a leader
+ * @param wroteMillis a wall-clock time after which the member applied no client's write
+ * @param recovery the setting "recover" when the member last knew a leader, or the empty string if
+ *     it was not set. It is absent from records that release 0.6.0 wrote
  */
 public record ServiceRecord(
     Optional<RestoreRequest> restore, long wroteMillis, Optional<String> recovery) {
-  /** The scratch file that keeps it. */
+  /** The name of the scratch file that stores the record. */
   public static final String FILE = "service";
 
   /** Returns the stored form of the setting {@code recover}. */

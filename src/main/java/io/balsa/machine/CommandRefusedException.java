@@ -5,11 +5,12 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Refuses a command or query with a code that callers can test. A {@link Machine} throws it, or a
- * subclass. The caller gets a {@code RefusedException} of the kind {@code command-refused} with the
- * same code and message.
+ * Thrown by a {@link Machine} to refuse a command or query with an error code that callers can
+ * test, such as {@code out-of-stock}. The caller gets a {@code RefusedException} of the kind {@code
+ * command-refused} with the same code and message.
  *
- * <p>It records no stack trace, because a refusal is an ordinary outcome.
+ * <p>Applications may subclass this exception. It records no stack trace, because a refusal is an
+ * ordinary outcome.
  */
 public class CommandRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

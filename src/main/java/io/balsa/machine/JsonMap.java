@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
-/** A map is a JSON object, so its keys must be scalars. */
+/**
+ * Reads and writes Java maps as JSON objects. The keys become field names, so they must be scalars
+ * such as strings, numbers or enums.
+ */
 final class JsonMap extends JsonType {
   private static final Map<Class<?>, Supplier<Map<Object, Object>>> FACTORIES =
       Map.of(
@@ -113,7 +116,7 @@ final class JsonMap extends JsonType {
       throw out.refusal(keyRule(type.raw));
     }
     String name = scalar.print(out, key);
-    // Jackson reads that in a string, but not in a name.
+    // Jackson accepts an unpaired surrogate in a string, but not in a field name.
     if (out.isStrict
         && name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
       throw out.refusal("a key of the map has half of a surrogate pair, expected Unicode text");

@@ -7,7 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds components, variants or enum constants by their encoded name or their Java name. */
+/**
+ * Looks up the record component, sealed subtype or enum constant that a name in JSON refers to.
+ * Both the Java name and the name given by {@link EncodedAs} are accepted.
+ */
 final class JsonNames<T> {
   private final Set<String> encoded = new LinkedHashSet<>();
   private final Map<String, T> byName = new HashMap<>();
@@ -17,14 +20,17 @@ final class JsonNames<T> {
     return annotation == null ? javaName : annotation.value();
   }
 
-  /** An encoded name takes precedence over another's Java name, since stored bytes use it. */
+  /**
+   * Registers an element under both names. An encoded name takes precedence over another element's
+   * Java name, because stored data uses the encoded name.
+   */
   void add(String encodedName, String javaName, T named) {
     Checks.argument(encoded.add(encodedName), "the name %s is used twice", encodedName);
     byName.put(encodedName, named);
     byName.putIfAbsent(javaName, named);
   }
 
-  /** Null if the name is unknown. */
+  /** Returns the element with the given name, or null if the name is unknown. */
   T get(String name) {
     return byName.get(name);
   }

@@ -7,7 +7,10 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 
-/** What is declared as {@code Object}: the values that JSON itself can tell apart. */
+/**
+ * Reads and writes JSON for values whose declared type is {@code Object}. It supports only strings,
+ * numbers, booleans, lists and maps, because no other type can be recognized from the JSON alone.
+ */
 final class JsonPlain extends JsonType {
   static final JsonType INSTANCE = new JsonPlain();
 
@@ -30,7 +33,10 @@ final class JsonPlain extends JsonType {
     return token.isBoolean() ? Boolean.valueOf(token == JsonToken.VALUE_TRUE) : in.parser.getText();
   }
 
-  /** A double, unless that would lose digits. */
+  /**
+   * Reads a fractional number as a double, or as a {@code BigDecimal} if a double would lose
+   * digits.
+   */
   private static Object fraction(JsonDecoder in) throws IOException {
     BigDecimal exact = (BigDecimal) JsonTypes.of(BigDecimal.class).read(in);
     double nearest = Double.parseDouble(in.parser.getText());

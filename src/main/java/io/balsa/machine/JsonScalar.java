@@ -32,7 +32,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** A type that is one JSON token, and so can also be the key of a map. */
+/**
+ * Reads and writes Java values that are a single JSON string, number or boolean, such as
+ * primitives, enums, UUIDs and dates. Only these types can be map keys.
+ */
 final class JsonScalar extends JsonType {
   private enum Token {
     NUMBER,
@@ -40,7 +43,7 @@ final class JsonScalar extends JsonType {
     STRING
   }
 
-  /** Its parser throws or returns null for a text that is no value. */
+  /** Converts one type to and from text. The parser throws or returns null for invalid text. */
   private record Format(
       Token token, String expected, Function<String, ?> parser, Function<Object, String> printer) {}
 
@@ -81,7 +84,7 @@ final class JsonScalar extends JsonType {
     string(ZoneId.class, ZoneId::of);
     string(ZoneOffset.class, ZoneOffset::of);
     string(MonthDay.class, MonthDay::parse);
-    // For a year after 9999, the parse methods of these two need a sign that toString omits.
+    // After the year 9999, Year.parse and YearMonth.parse need a sign that toString omits.
     string(Year.class, text -> Year.of(Integer.parseInt(text)));
     add(
         Token.STRING,
@@ -186,7 +189,7 @@ final class JsonScalar extends JsonType {
               + " either way");
     }
     String text = format.printer().apply(value);
-    // The constructors of these two accept parts that their text does not preserve.
+    // The constructors of Locale and URI accept parts that their text form does not preserve.
     if (out.isStrict
         && (value instanceof Locale || value instanceof URI)
         && !value.equals(parseOrNull(text))) {
@@ -217,7 +220,7 @@ final class JsonScalar extends JsonType {
     return new Format(Token.STRING, names.expected(), names::get, byConstant::get);
   }
 
-  /** The encoded name of a constant of this enum. */
+  /** Returns the encoded name of a constant of this enum. */
   String nameOf(Object constant) {
     return format.printer().apply(constant);
   }
@@ -226,7 +229,7 @@ final class JsonScalar extends JsonType {
     return new Locale.Builder().setLanguageTag(tag).build();
   }
 
-  /** Vert.x writes the URL alphabet. */
+  /** Decodes Base64 in either alphabet, because Vert.x writes the URL-safe alphabet. */
   private static byte[] bytes(String base64) {
     return Base64.getDecoder().decode(base64.replace('-', '+').replace('_', '/'));
   }

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Supplier;
 
-/** A collection or an array. */
+/** Reads and writes Java collections and arrays as JSON arrays. */
 final class JsonSequence extends JsonType {
   @SuppressWarnings("JdkObsolete")
   private static final Map<Class<?>, Supplier<Collection<Object>>> FACTORIES =
@@ -34,7 +34,7 @@ final class JsonSequence extends JsonType {
           entry(Collection.class, ArrayList::new),
           entry(List.class, ArrayList::new),
           entry(ArrayList.class, ArrayList::new),
-          // Unlike ArrayDeque, it takes null and has equals.
+          // Unlike ArrayDeque, LinkedList accepts null and implements equals.
           entry(Queue.class, LinkedList::new),
           entry(Deque.class, LinkedList::new),
           entry(LinkedList.class, LinkedList::new),

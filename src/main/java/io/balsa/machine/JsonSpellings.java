@@ -7,8 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Turns what other languages and databases write into the codec's own spelling. Only for commands
- * and queries: stored values were written by the codec.
+ * Normalizes numbers and timestamps, as other languages and databases write them, into the form
+ * that the JSON codec parses. For example, {@code 1.5e3} becomes {@code 1500}.
+ *
+ * <p>Only commands and queries are normalized, because stored values were written by the codec
+ * itself.
  */
 final class JsonSpellings {
   private static final Pattern DATE_TIME =
@@ -18,7 +21,10 @@ final class JsonSpellings {
 
   private JsonSpellings() {}
 
-  /** The digits of 1500.0 or 1.5e3; empty for a fraction, or beyond the codec's limits. */
+  /**
+   * Converts a whole number such as 1500.0 or 1.5e3 to plain digits. Returns empty for a fraction,
+   * or for a number beyond the codec's limits.
+   */
   static Optional<String> wholeNumber(String text) {
     try {
       return Optional.of(new BigDecimal(text))
@@ -30,7 +36,10 @@ final class JsonSpellings {
     }
   }
 
-  /** ISO 8601 for a time with a space or with an offset such as +0000. Never adds an offset. */
+  /**
+   * Converts a time that contains a space, or an offset such as +0000, to ISO 8601. It never adds a
+   * missing offset.
+   */
   static Optional<String> dateTime(String text) {
     Matcher parts = DATE_TIME.matcher(text);
     if (!parts.matches()) {

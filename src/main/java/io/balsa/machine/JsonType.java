@@ -5,11 +5,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads and writes one declared type. Having both directions in one object keeps the writer from
- * accepting what the reader refuses. Immutable once {@link JsonTypes} has returned it.
+ * Converts the values of one declared Java type to and from JSON. One object handles both
+ * directions, so that the writer does not accept values that the reader would reject.
+ *
+ * <p>An instance is immutable once {@link JsonTypes} has returned it.
  */
 abstract class JsonType {
-  final Class<?> raw; // The wrapper class, for a primitive type.
+  final Class<?> raw; // For a primitive type, this is its wrapper class.
 
   JsonType(Class<?> raw) {
     this.raw = raw;
@@ -25,7 +27,7 @@ abstract class JsonType {
     return null;
   }
 
-  /** The value of a component that the JSON lacks, so that a later version can add one. */
+  /** Returns the default for a missing record component, so that later code can add components. */
   Object missing() {
     return null;
   }
@@ -33,11 +35,11 @@ abstract class JsonType {
   /**
    * Throws {@code IllegalArgumentException} if a part of this type cannot be read.
    *
-   * @param seen ends the descent into recursive types
+   * @param seen the types already visited, so that the check of a recursive type ends
    */
   void check(String path, Set<JsonType> seen) {}
 
-  /** An optional is its content or null. */
+  /** Reads and writes an {@code Optional} as its content, or as null if it is empty. */
   static final class OptionalOf extends JsonType {
     private final JsonType content;
 
@@ -72,7 +74,10 @@ abstract class JsonType {
     }
   }
 
-  /** Fails only on use: a component of such a type may be null, or part of a result. */
+  /**
+   * Represents a type that the codec cannot read. It fails only on use, because a component of such
+   * a type may be null, or part of a result.
+   */
   static final class Unsupported extends JsonType {
     final String reason;
 

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Resolves a class, and the types that it names or permits, to cached {@link JsonType}s. */
+/**
+ * Builds and caches the {@link JsonType} that converts a Java class to and from JSON. It
+ * recursively resolves the class's record components, type arguments and sealed subtypes.
+ */
 final class JsonTypes {
   // A record Nest<T>(Nest<List<T>> next) names infinitely many types.
   private static final int EXPANSIONS_MAX = 6;
@@ -55,7 +58,7 @@ final class JsonTypes {
     if (!outlivesBalsa(type)) {
       return UNLOADABLE.get(type);
     }
-    // Not computeIfAbsent: resolving initializes enums, whose code may call the codec.
+    // Avoid computeIfAbsent, because resolving initializes enums, whose code may call the codec.
     JsonType created = new JsonTypes().resolve(type, Map.of());
     LONG_LIVED.put(type, created);
     return created;
@@ -69,7 +72,7 @@ final class JsonTypes {
     return loader == type.getClassLoader();
   }
 
-  /** The type of a value for which nothing is declared. */
+  /** Returns the type of a value that has no declared type, based on its runtime class. */
   static JsonType ofValue(Object value) {
     JsonType own = of(classOf(value));
     if (own instanceof Unsupported) {
@@ -82,7 +85,9 @@ final class JsonTypes {
     return own == JsonPlain.INSTANCE ? new Unsupported(Object.class) : own;
   }
 
-  /** An enum constant with a body has a class of its own. */
+  /**
+   * Returns the value's class, or the enum for a constant whose body gives it a class of its own.
+   */
   static Class<?> classOf(Object value) {
     return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
   }
@@ -133,7 +138,7 @@ final class JsonTypes {
       return RECURSIVE;
     }
     type = create(raw, arguments);
-    resolved.put(key, type); // Before its parts, which may refer to it.
+    resolved.put(key, type); // Register the type before resolving its parts, which may refer to it.
     expanding.add(raw);
     Map<Type, JsonType> variables = new HashMap<>();
     TypeVariable<?>[] parameters = raw.getTypeParameters();
@@ -187,7 +192,10 @@ final class JsonTypes {
     }
   }
 
-  /** For {@code Ok<V> implements Result<V>}, gives V the argument of Result. */
+  /**
+   * Passes a sealed interface's type arguments on to a subtype. In {@code Ok<V> implements
+   * Result<V>}, V gets the argument of Result.
+   */
   private static Map<Type, JsonType> inherited(
       Class<?> permitted, Class<?> sealed, Map<Type, JsonType> variables) {
     Map<Type, JsonType> inherited = new HashMap<>();

@@ -6,7 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** A sealed interface. Its records are wrapped in their names, and its enums are strings. */
+/**
+ * Reads and writes the implementations of a sealed interface as JSON. A record is wrapped in an
+ * object that names it, such as {@code {"Reserve":{"count":3}}}. An enum constant is written as a
+ * string.
+ */
 final class JsonVariants extends JsonType {
   private final Map<Class<?>, JsonType> byClass = new LinkedHashMap<>();
   private final JsonNames<RecordShape> records = new JsonNames<>();
@@ -19,7 +23,7 @@ final class JsonVariants extends JsonType {
 
   void add(JsonType variant) {
     if (byClass.putIfAbsent(variant.raw, variant) != null) {
-      return; // It implements two subinterfaces.
+      return; // The variant was already added through another subinterface.
     }
     try {
       if (variant instanceof RecordShape record) {

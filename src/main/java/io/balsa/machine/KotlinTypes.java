@@ -4,7 +4,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What to tell Kotlin's users about their types. Goes by names: Balsa does not depend on Kotlin.
+ * Recognizes Kotlin classes, so that the JSON codec's error messages can give Kotlin-specific
+ * advice. It compares class names, because Balsa does not depend on Kotlin.
  */
 final class KotlinTypes {
   static final String NULLABLE_RULE =
@@ -17,7 +18,7 @@ final class KotlinTypes {
         .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
   }
 
-  /** The cure for an unsupported type; empty if Kotlin did not compile it. */
+  /** Returns advice on replacing an unsupported type, or empty if it is not a Kotlin type. */
   static Optional<String> advice(Class<?> type) {
     if (type.getName().equals("kotlin.Unit")) {
       return Optional.of("declare the result as Void, and return null");

@@ -12,8 +12,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Applies a put that adds to a number. Its refusals are answers, so that a session remembers them:
- * a delayed attempt must not be applied after its caller was told that it was refused.
+ * Applies an atomic counter update, which adds a delta to the decimal number stored under a key.
+ *
+ * <p>A refusal, such as an overflow, is stored in the client's session like any other result.
+ * Otherwise a delayed duplicate of the request could be applied after the client was told that it
+ * was refused.
  */
 final class Addition implements Store.Applying {
   private final Store store;
@@ -22,9 +25,9 @@ final class Addition implements Store.Applying {
   private boolean isWaiting;
 
   /**
-   * Begins one.
+   * Prepares an addition.
    *
-   * @param once under which the answer is remembered, or null
+   * @param once the idempotency key under which the result is stored, or null
    */
   Addition(Store store, Op.Put put, Once once) {
     this.store = store;

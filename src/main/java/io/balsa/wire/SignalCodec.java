@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Writes and reads the fields of a {@code Signal}. */
+/**
+ * Encodes and decodes {@link PeerSignal}s as Protocol Buffers. Signals are the hints that members
+ * exchange beside Raft messages, such as "my disk is full".
+ */
 final class SignalCodec {
   private static final int PRIORITY = 1;
   private static final int DISK = 2;
@@ -34,7 +37,7 @@ final class SignalCodec {
   private static final int CONDITION = 5;
   private static final int ASSESSMENT = 6;
   private static final int QUEUED = 7;
-  // Each value is at the index of its number in the schema.
+  // A value's position in its list is its enum number in the protobuf schema.
   private static final List<Readiness> READINESS =
       List.of(Readiness.BEHIND, Readiness.READY, Readiness.UNFIT);
   private static final List<Disk> DISKS = List.of(Disk.HAS_ROOM, Disk.FULL, Disk.EXHAUSTED);
@@ -82,7 +85,9 @@ final class SignalCodec {
     }
   }
 
-  /** Reads up to the limit of {@code in}; empty for an unknown kind or enum value. */
+  /**
+   * Reads a signal up to the limit of {@code in}. Returns empty for an unknown kind or enum value.
+   */
   static Optional<PeerSignal> read(CodedInputStream in) throws IOException, MalformedException {
     Optional<PeerSignal> signal = Optional.empty();
     boolean hasKind = false;
@@ -158,7 +163,9 @@ final class SignalCodec {
     return Optional.of(new PeerSignal.Assessment(impairments, node(assessment.getCriticalNode())));
   }
 
-  /** A node appears in logs and warnings, so any other text counts as none. */
+  /**
+   * Replaces an invalid node name with the empty string, because names appear in logs and warnings.
+   */
   private static String node(String text) {
     return Names.isNodeName(text) ? text : "";
   }

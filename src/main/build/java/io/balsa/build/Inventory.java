@@ -13,8 +13,11 @@ import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
 /**
- * Tells scanners what a jar bundles: in a CycloneDX SBOM, and in a {@code pom.properties} for each
- * library, which is what most of them read in a jar. The server's jar keeps the libraries' own.
+ * Lists the libraries that a jar bundles, so that vulnerability scanners can find them.
+ *
+ * <p>Both jars get a CycloneDX SBOM. The shaded jar also gets a {@code pom.properties} for each
+ * library, because that is the file that most scanners read. The server's jar keeps the libraries'
+ * own {@code pom.properties}.
  */
 public final class Inventory {
   private static final String COMPONENT =
@@ -43,8 +46,8 @@ public final class Inventory {
   private Inventory() {}
 
   /**
-   * Writes the server's SBOM. Takes that file, its group and version, and its {@code
-   * THIRD-PARTY.txt}.
+   * Writes the server's SBOM. The arguments are the output file, the server's group and version,
+   * and the path of its {@code THIRD-PARTY.txt}.
    */
   public static void main(String[] arguments) throws IOException {
     List<Artifact> libraries = libraries(Files.readString(Path.of(arguments[3])));
@@ -53,9 +56,9 @@ public final class Inventory {
   }
 
   /**
-   * The files of the shaded jar, by path.
+   * Returns the files to add to the shaded jar, keyed by path.
    *
-   * @param thirdParty its {@code THIRD-PARTY.txt}
+   * @param thirdParty the content of the jar's {@code THIRD-PARTY.txt}
    */
   static Map<String, byte[]> of(String group, String version, String thirdParty) {
     Artifact self = new Artifact(group, "balsa-shaded", version);

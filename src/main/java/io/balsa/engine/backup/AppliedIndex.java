@@ -5,14 +5,17 @@ import io.balsa.storage.bolt.BoltReader;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 
-/** Reads up to which log index a backup goes. That takes a few pages, and verifies nothing. */
+/**
+ * Reads from a backup file the index of the last log entry that the backup includes. It reads only
+ * a few pages, and does not verify the backup.
+ */
 public final class AppliedIndex {
   private AppliedIndex() {}
 
   /**
-   * The index; 0 if the database has none.
+   * Returns the applied index, or 0 if the database has none.
    *
-   * @param length of the database: the file may have a checksum behind it
+   * @param length the database's length, without the checksum that may follow it in the file
    */
   public static long of(StoreFile file, long length) throws IOException, MalformedException {
     long[] index = {0};

@@ -10,18 +10,20 @@ import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 
 /**
- * Checks the structure of a backup that Balsa wrote, and decodes each change of a key. Unlike
- * {@link EtcdBackupReader} it builds no index: it needs heap for one value, and a bit for each
- * page.
+ * Verifies that a backup written by Balsa is readable, by checking its structure and decoding every
+ * stored change of a key.
+ *
+ * <p>Unlike {@link EtcdBackupReader}, it builds no index. It needs heap only for one value at a
+ * time, plus one bit per page.
  */
 public final class EtcdBackupCheck {
-  /** The state that a backup holds. */
+  /** The cluster ID and the revision found in a backup. */
   public record Found(long clusterId, long revision) {}
 
   private final BoltReader database;
   private final long length;
   private final Progress progress;
-  private long revision = 1; // A store without changes.
+  private long revision = 1; // A store without changes is at revision 1.
   private long pagesReported;
 
   private EtcdBackupCheck(BoltReader database, long length, Progress progress) {
@@ -31,9 +33,9 @@ public final class EtcdBackupCheck {
   }
 
   /**
-   * Reads a whole database.
+   * Reads and checks a whole database.
    *
-   * @param length of the database: the file may have a checksum behind it
+   * @param length the database's length, without the checksum that may follow it in the file
    */
   public static Found check(StoreFile file, long length, Progress progress)
       throws IOException, MalformedException, StorageException {
@@ -60,7 +62,7 @@ public final class EtcdBackupCheck {
 
   private void change(Bytes revisionKey, Bytes message)
       throws MalformedException, StorageException {
-    revision = EtcdSchema.revision(revisionKey); // The last one is that of the store.
+    revision = EtcdSchema.revision(revisionKey); // The last change gives the store's revision.
     EtcdRecords.change(revisionKey, message);
     reportProgress();
   }

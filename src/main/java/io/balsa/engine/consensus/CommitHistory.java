@@ -4,16 +4,20 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What one leader had committed at earlier times. It errs towards too little. */
+/**
+ * Samples a leader's commit index over time, so that the leader can tell how long a follower has
+ * been behind. A lookup may return a lower index than was committed at that time, but never a
+ * higher index.
+ */
 final class CommitHistory {
   private static final int SAMPLES_MAX = 100;
 
   private final NavigableMap<Long, Long> commitByTick = new TreeMap<>();
 
   /**
-   * Notes the commit index.
+   * Records the commit index at a tick.
    *
-   * @param keptTicks the greatest age that will be asked for
+   * @param keptTicks how far back lookups will reach
    */
   void add(long tick, long commit, long keptTicks) {
     Map.Entry<Long, Long> last = commitByTick.lastEntry();
@@ -27,7 +31,7 @@ final class CommitHistory {
     }
   }
 
-  /** An index that was committed at this tick; 0 before the first note. */
+  /** Returns an index that was committed by the given tick, or 0 before the first sample. */
   long at(long tick) {
     Map.Entry<Long, Long> sample = commitByTick.floorEntry(tick);
     return sample == null ? 0 : sample.getValue();

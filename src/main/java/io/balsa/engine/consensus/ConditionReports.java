@@ -11,14 +11,18 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Reports this member's {@link Condition}, and keeps the reports of others. Reports are repeated
- * and expire, so nothing is stored; a member with nothing to say sends nothing.
+ * Sends this member's health report to the leader, and collects the reports of other members. A
+ * report is a {@link Condition}, which says for example that the member is stopping or that its
+ * disk hangs.
+ *
+ * <p>Reports are repeated periodically and otherwise expire, so nothing is persisted. A member with
+ * nothing to report sends nothing.
  */
 final class ConditionReports {
-  /** After so many election timeouts without a repetition, a signal no longer holds. */
+  /** A signal expires unless it is repeated within this many election timeouts. */
   static final int EXPIRY_ELECTION_TIMEOUTS = 3;
 
-  // In manual mode; the ratio of the two settings' defaults.
+  // The voter timeout in manual mode, in election timeouts. This is the ratio of their defaults.
   private static final int VOTER_TIMEOUT_ELECTIONS = 30;
   private static final Condition EXITED = new Condition("", false, false, true);
   private static final long NEVER = Long.MAX_VALUE;
@@ -31,10 +35,12 @@ final class ConditionReports {
   private final Consumer<Message> toPeers;
   private final Runnable onChange;
   private final Map<Long, Received> received = new TreeMap<>();
-  private final Set<Long> exited = new TreeSet<>(); // Since there last was a leader.
+  // The members that have exited since a leader was last known.
+  private final Set<Long> exited = new TreeSet<>();
   private RaftInput.Managed managed; // Null in manual mode.
   private boolean isStopping;
-  private long diskProbedAt = NEVER; // The oldest question that the disk writer has not answered.
+  // The tick of the oldest probe to which the disk writer has not responded.
+  private long diskProbedAt = NEVER;
   private long stalledTicks;
   private Condition own = Condition.PLAIN;
   private Condition sent = Condition.PLAIN;
@@ -42,7 +48,7 @@ final class ConditionReports {
   private long ticks;
 
   /**
-   * Nothing is known yet.
+   * Creates an instance without reports.
    *
    * @param onChange runs when {@link #all} has changed
    */
@@ -62,7 +68,7 @@ final class ConditionReports {
     update();
   }
 
-  /** For how long a voter may fail to work. */
+  /** Returns the voter timeout, which is how long a voter may be impaired. */
   long voterTimeoutTicks() {
     return managed == null
         ? (long) VOTER_TIMEOUT_ELECTIONS * electionTicks
@@ -74,7 +80,10 @@ final class ConditionReports {
     update();
   }
 
-  /** The disk writer was asked for its figures, which shows a hang in an idle cluster too. */
+  /**
+   * Records that statistics were requested from the disk writer. This probe reveals a hung disk
+   * even in an idle cluster.
+   */
   void diskProbed() {
     diskProbedAt = Math.min(diskProbedAt, ticks);
   }
@@ -84,9 +93,9 @@ final class ConditionReports {
   }
 
   /**
-   * A tick has passed.
+   * Advances time by one tick, expires old reports, and repeats this member's report if it is due.
    *
-   * @param storingTicks for how long the disk has worked on its present write
+   * @param storingTicks how long the disk has worked on its current write
    */
   void tick(long storingTicks) {
     ticks++;
@@ -105,7 +114,8 @@ final class ConditionReports {
   }
 
   /**
-   * A learner that returns speaks only to the leader. While there is one, the log has the stops.
+   * Forgets the recorded exits once there is a leader, because the log then records the stops. They
+   * would otherwise go stale, since a restarted learner sends messages only to the leader.
    */
   private void forgetExits() {
     if (node.leader() != Message.NOBODY && !exited.contains(node.leader())) {
@@ -120,7 +130,10 @@ final class ConditionReports {
     return node.status().isVoter(id) || node.status().configuration().learners().contains(id);
   }
 
-  /** A new leader may give a vote away at once, so it must not wait for the next repetition. */
+  /**
+   * Reports to a new leader immediately, because it may promote a member before the next periodic
+   * report.
+   */
   void leaderChanged() {
     if (!own.equals(Condition.PLAIN)) {
       send();
@@ -155,9 +168,9 @@ final class ConditionReports {
     }
   }
 
-  // ---- The others
+  // ---- Other members
 
-  /** Sees each message from a peer, and takes it if it is a report. */
+  /** Inspects every message from a peer. Consumes it and returns true if it is a report. */
   boolean take(Message message) {
     if (!exited.isEmpty() && exited.remove(message.from())) {
       onChange.run();
@@ -173,14 +186,14 @@ final class ConditionReports {
     return false;
   }
 
-  /** The process of another member has ended. */
+  /** Records that another member's process has exited. */
   void memberExited(long member) {
     received.remove(member);
     exited.add(member);
     onChange.run();
   }
 
-  /** The condition of a member, which may be this one. */
+  /** Returns the condition of any member, including this member. */
   Condition of(long member) {
     if (member == self) {
       return own;
@@ -189,7 +202,7 @@ final class ConditionReports {
     return report == null ? Condition.PLAIN : report.condition();
   }
 
-  /** Those that are not {@link Condition#PLAIN}, by member. */
+  /** Returns all conditions other than {@link Condition#PLAIN}, keyed by member id. */
   Map<Long, Condition> all() {
     Map<Long, Condition> all = new TreeMap<>();
     received.forEach((member, each) -> all.put(member, each.condition()));

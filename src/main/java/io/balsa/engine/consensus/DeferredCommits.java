@@ -8,20 +8,23 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Holds back a leader's appends that only raise a follower's commit index, so that the next message
- * can carry the index instead. To the core this is delay or loss of a message.
+ * Saves messages by delaying a leader's empty appends, whose only purpose is to raise a follower's
+ * commit index. The next message to that follower can then carry the index instead. The Raft core
+ * sees only a delayed or lost message.
  *
- * <p>It applies only to a follower that has said that no watcher or lock waiter depends on it, and
- * that has forwarded no request lately. Followers of older releases never say so.
+ * <p>Appends are delayed only if none of the follower's clients waits for the commit. The follower
+ * must have reported that it has no watchers or lock waiters, and must not have forwarded a request
+ * recently. Followers on older releases never send that report.
  */
 final class DeferredCommits {
-  private static final int REQUEST_TICKS = 2; // A forwarded request counts for one tick at least.
+  // A forwarded request suspends deferral for at least one full tick.
+  private static final int REQUEST_TICKS = 2;
 
   /** A follower without watchers. */
   private static final class Follower {
     private long sentCommit;
-    private long deferredFrom; // A tick.
-    private Message.AppendRequest held; // Null for none.
+    private long deferredFrom; // The tick from which appends may be deferred.
+    private Message.AppendRequest held; // The deferred append, or null.
   }
 
   private final RaftLoopOptions options;
@@ -31,12 +34,12 @@ final class DeferredCommits {
   private int holding;
   private long ticks;
   private boolean isWatched;
-  private long reportedInTerm; // 0 if the leader must be told again.
+  private long reportedInTerm; // 0 if the report to the leader must be repeated.
 
   /**
-   * Defers nothing yet.
+   * Creates an instance that defers nothing until a follower reports.
    *
-   * @param toPeers takes the messages that are to be sent now
+   * @param toPeers receives the messages to send now
    */
   DeferredCommits(RaftLoopOptions options, RawNode node, Consumer<Message> toPeers) {
     this.options = options;
@@ -53,7 +56,7 @@ final class DeferredCommits {
 
   // ---- As a follower
 
-  /** Whether this member's clients wait for entries that others propose. */
+  /** Sets whether this member's clients wait for entries that other members propose. */
   void watched(boolean isWatchedNow) {
     isWatched = isWatchedNow;
     reportedInTerm = 0;
@@ -71,7 +74,7 @@ final class DeferredCommits {
 
   // ---- As a leader
 
-  /** A follower has said in this term whether it is watched. */
+  /** Handles a follower's report of whether it has watchers or lock waiters. */
   void reported(long member, long term, PeerSignal.Watched report) {
     if (report.isWatched()) {
       forget(member);
@@ -80,7 +83,10 @@ final class DeferredCommits {
     }
   }
 
-  /** A follower has forwarded a proposal or a read, whose client waits for the commit index. */
+  /**
+   * Suspends deferral for a follower that has forwarded a proposal or a read, because its client
+   * waits for the commit index.
+   */
   void requested(long member) {
     Follower follower = followers.get(member);
     if (follower != null) {
@@ -88,7 +94,7 @@ final class DeferredCommits {
     }
   }
 
-  /** Defers nothing for this member until it reports again. */
+  /** Stops deferring appends to the given member until it reports again. */
   void forget(long member) {
     Follower follower = followers.remove(member);
     if (follower != null) {
@@ -96,7 +102,7 @@ final class DeferredCommits {
     }
   }
 
-  /** The same for all members. */
+  /** Stops deferring appends to every member until it reports again. */
   void forgetAll() {
     release();
     followers.clear();
@@ -138,7 +144,7 @@ final class DeferredCommits {
     return holding > 0;
   }
 
-  /** Sends all that is held back. */
+  /** Sends all deferred appends. */
   void release() {
     followers.values().forEach(this::release);
   }

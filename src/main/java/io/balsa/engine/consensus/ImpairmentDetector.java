@@ -12,16 +12,19 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Finds, on the leader, the members that do not work and a node that the quorum depends on, and
- * tells the other members by an {@link Assessment}. While all is well it sends nothing.
+ * Detects members that are unreachable, lag behind the log, or have a full or hung disk. It also
+ * detects a host that runs so many voters that its failure would cost the quorum.
  *
- * <p>A member without a leader keeps the last assessment: it may say why there is none.
+ * <p>The leader does the detection, and broadcasts the result as an {@link Assessment}. It sends
+ * nothing while the cluster stays healthy. A member that loses its leader keeps the last
+ * assessment, which may explain why there is no leader.
  */
 final class ImpairmentDetector {
-  // Bounds the signal, which goes to every member.
+  // Limits the size of the signal, which is sent to every member.
   private static final int LEARNERS_REPORTED_MAX = 8;
   private static final int CATCH_UP_VOTER_TIMEOUTS = 10;
-  // A rollout or a swap ends most crowding sooner.
+  // How long a host must have too many voters before it is reported. A rollout or a voter swap
+  // usually spreads the voters sooner.
   private static final int CROWDED_VOTER_TIMEOUTS = 2;
   private static final long HAS_KEPT_UP = Long.MIN_VALUE;
 
@@ -33,15 +36,15 @@ final class ImpairmentDetector {
   private final LongPredicate isActive;
   private final Consumer<Message> toPeers;
   private final Runnable onChange;
-  private Leadership leadership; // Null unless this member leads.
+  private Leadership leadership; // Null until this member is first the leader.
   private Assessment known = Assessment.CLEAR;
-  private long ageTicks; // Of what is known; counts only while there is a leader.
+  private long ageTicks; // The known assessment's age; advances only while there is a leader.
   private long ticks;
 
   /**
-   * Nothing is known yet.
+   * Creates a detector that knows of no impairments.
    *
-   * @param isActive whether a message from the member came within an election timeout
+   * @param isActive tests whether a member has sent a message within the last election timeout
    * @param onChange runs when {@link #current} may have changed
    */
   ImpairmentDetector(
@@ -74,7 +77,7 @@ final class ImpairmentDetector {
     }
   }
 
-  /** Takes the message if it is an assessment. */
+  /** Consumes the message if it is an assessment, and returns whether it was. */
   boolean take(Message message) {
     if (message instanceof Message.Signal signal
         && signal.content() instanceof Assessment reported) {
@@ -94,13 +97,14 @@ final class ImpairmentDetector {
     }
   }
 
-  /** The leader's assessment, with this member's own disk as it is now. */
+  /** Returns the leader's assessment, updated with the current state of this member's disk. */
   Assessment current(Status status) {
     if (node.isLeader()) {
       return leadership().assess(status);
     }
     Map<Long, Impairment> impairments = new TreeMap<>(known.impairments());
-    if (node.leader() == Message.NOBODY) { // Whom a former leader did not hear says nothing.
+    if (node.leader() == Message.NOBODY) {
+      // A member that the former leader could not reach may well be healthy.
       impairments.values().removeIf(Impairment.SILENT::equals);
     }
     impairments.remove(node.leader(), Impairment.SILENT);
@@ -127,16 +131,19 @@ final class ImpairmentDetector {
     return leadership;
   }
 
-  /** What this member has seen in one term as leader. */
+  /** Holds this member's observations during one term as leader. */
   private final class Leadership {
     private final long term = node.term();
     private final CommitHistory commits = new CommitHistory();
-    // When each active member came or returned, until it has kept up once.
+    // The tick at which each active member joined or returned. It becomes HAS_KEPT_UP once the
+    // member has caught up.
     private final Map<Long, Long> activeSince = new TreeMap<>();
-    private long lastCommit = node.commit(); // At the last look.
-    private List<Long> crowded = List.of(); // The voters, while a node has too many of them.
+    private long lastCommit = node.commit(); // The commit index at the previous check.
+    // All voters while one host runs too many of them; otherwise empty.
+    private List<Long> crowded = List.of();
     private long crowdedAt;
-    private Assessment sent = known; // The followers know what this member knew.
+    // The followers start with the same assessment from the former leader as this member.
+    private Assessment sent = known;
     private long sentAt = ticks - electionTicks;
 
     void checkMembers(Status status) {
@@ -193,7 +200,10 @@ final class ImpairmentDetector {
           : Impairment.LAGGING;
     }
 
-    /** Empty with fewer than three voters: these tolerate no failure, wherever they run. */
+    /**
+     * Returns a host that runs at least half of the voters, or the empty string. Fewer than three
+     * voters tolerate no failure wherever they run, so no host is reported for them.
+     */
     private String criticalNode(List<Long> voters) {
       Map<String, Integer> counts = new TreeMap<>();
       for (long voter : voters) {

@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Stands between the raft loop and its peers, and saves messages: see {@link ReadQuorum} and {@link
- * DeferredCommits}. The core stays as its reference has it. Safety does not depend on when a held
- * message is released.
+ * Reduces the traffic between members by delaying or dropping redundant Raft messages. {@link
+ * ReadQuorum} saves heartbeats for reads, and {@link DeferredCommits} saves appends that carry only
+ * a commit index.
+ *
+ * <p>This class sits between the Raft loop and the peers, so that the Raft core can keep matching
+ * its reference implementation. Safety does not depend on when a delayed message is sent.
  */
 final class PeerMessageOptimizer {
   private final Outbox out;
@@ -30,7 +33,10 @@ final class PeerMessageOptimizer {
     this.reads = new ReadQuorum(options, node, configuration, commits::send);
   }
 
-  /** Sees each message from a peer before the core; returns true if the core must not get it. */
+  /**
+   * Inspects every message from a peer before the core does. Returns true if the message is
+   * consumed and must not reach the core.
+   */
   boolean take(Message message) {
     if (message instanceof Message.HeartbeatResponse response) {
       reads.answered(response);
@@ -68,7 +74,7 @@ final class PeerMessageOptimizer {
     return reads.isHolding() || commits.isHolding();
   }
 
-  /** The next {@link #send} leaves nothing held back. */
+  /** Makes the next {@link #send} include all messages that are held back. */
   void release() {
     mustRelease = true;
   }
@@ -84,18 +90,18 @@ final class PeerMessageOptimizer {
     release();
   }
 
-  /** This member has become leader, and has not appended an entry yet. */
+  /** Resets the state. Call it when this member becomes leader, before it appends an entry. */
   void elected() {
     reads.elected();
     commits.forgetAll();
   }
 
-  /** Whether this member's clients wait for entries that others propose. */
+  /** Sets whether this member's clients wait for entries that other members propose. */
   void watched(boolean isWatched) {
     commits.watched(isWatched);
   }
 
-  /** The member may come back as another process. */
+  /** Forgets an unreachable member's report, because the member may return as a new process. */
   void unreachable(long member) {
     commits.forget(member);
   }

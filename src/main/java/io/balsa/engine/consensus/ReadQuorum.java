@@ -11,24 +11,26 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
- * Confirms a leader's reads with fewer messages than the core, which asks every member.
+ * Reduces the heartbeats that a leader sends to confirm linearizable reads (ReadIndex). The Raft
+ * core would send a heartbeat to every member.
  *
- * <p>The heartbeats of a read go to the quorum that answered first last time. Those for the other
- * members are held back, and dropped when the read is confirmed. To the core this is delay or loss
- * of a message.
+ * <p>This class sends the heartbeats only to the quorum that responded first last time. It holds
+ * back the other heartbeats, and drops them once the read is confirmed. The core sees only delayed
+ * or lost messages.
  *
- * <p>A follower's read needs no heartbeat if that follower and the leader are a quorum. A member
- * forwards a request only to the leader of its own term, and terms only rise. So when the request
- * left, which is after the read began, the follower had not voted in a later term than the
- * leader's. The leader has not either, so no later leader was elected before the read began.
+ * <p>A follower's read needs no heartbeat at all if that follower and the leader form a quorum.
+ * This is safe because a follower forwards a request only to the leader of its own term, and terms
+ * only rise. So the follower had not voted in a later term when it sent the request, which was
+ * after the read began. The leader has not voted in a later term either. Therefore no later leader
+ * was elected before the read began.
  */
 final class ReadQuorum {
-  /** Another member, in one term of this leader. */
+  /** Tracks another member's read heartbeats during one term of this leader. */
   private static final class Follower {
-    private long requested; // The newest position that the core has sent it.
+    private long requested; // The newest read position that the core has sent to this follower.
     private long answered;
-    private boolean isSpare; // The others confirmed the last read without it.
-    private Message.Heartbeat held; // Null for none.
+    private boolean isSpare; // Whether the last read was confirmed without this follower.
+    private Message.Heartbeat held; // The heartbeat that is held back, or null.
   }
 
   private final RaftLoopOptions options;
@@ -37,14 +39,14 @@ final class ReadQuorum {
   private final Consumer<Message> toPeers;
   private final Map<Long, Follower> followers = new TreeMap<>();
   private int holding;
-  private long confirmed; // A position.
-  private long lastOfEarlierTerms; // An index.
+  private long confirmed; // The newest read position that a quorum has confirmed.
+  private long lastOfEarlierTerms; // The last log index before this leader's term.
   private long ticks;
 
   /**
-   * Holds nothing back yet.
+   * Creates an instance that holds back no heartbeats yet.
    *
-   * @param toPeers takes the messages that are to be sent now
+   * @param toPeers receives the messages to send now
    */
   ReadQuorum(
       RaftLoopOptions options,
@@ -57,7 +59,7 @@ final class ReadQuorum {
     this.toPeers = toPeers;
   }
 
-  /** This member has become leader, and has not appended an entry yet. */
+  /** Resets the state. Call it when this member becomes leader, before it appends an entry. */
   void elected() {
     followers.clear();
     holding = 0;
@@ -67,16 +69,17 @@ final class ReadQuorum {
 
   void tick() {
     if (++ticks % options.electionTicks() == 0) {
-      followers.values().forEach(follower -> follower.isSpare = false); // It may be faster now.
+      // Try every follower again, because a slow follower may be faster now.
+      followers.values().forEach(follower -> follower.isSpare = false);
     }
   }
 
-  /** Answers a follower's request if that takes no heartbeats; returns whether it did. */
+  /** Responds to a follower's request if no heartbeats are needed, and returns whether it did. */
   boolean answer(Message.ReadIndexRequest request) {
     long reader = request.from();
     boolean isConfirmed =
         node.isLeader()
-            && node.commit() > lastOfEarlierTerms // Or the commit index may be too low.
+            && node.commit() > lastOfEarlierTerms // Otherwise the commit index may be stale.
             && reader != options.memberId()
             && isQuorum(member -> member == reader);
     if (isConfirmed) {
@@ -91,7 +94,7 @@ final class ReadQuorum {
   void send(Message message) {
     if (message instanceof Message.Heartbeat heartbeat && heartbeat.readPosition() > 0) {
       Follower follower = followers.computeIfAbsent(heartbeat.to(), id -> new Follower());
-      // The heartbeat of a tick repeats the position, and must go.
+      // A periodic heartbeat repeats the last read position, and must always be sent.
       boolean isHeld = follower.isSpare && heartbeat.readPosition() > follower.requested;
       follower.requested = heartbeat.readPosition();
       hold(follower, isHeld ? heartbeat : null);
@@ -107,7 +110,7 @@ final class ReadQuorum {
     follower.held = heartbeat;
   }
 
-  /** Notes a response, which the core gets too. */
+  /** Records a heartbeat response. The core receives the response too. */
   void answered(Message.HeartbeatResponse response) {
     long position = response.readPosition();
     Follower sender = followers.get(response.from());
@@ -131,7 +134,7 @@ final class ReadQuorum {
     return follower != null && follower.answered >= position;
   }
 
-  /** Whether this member and those that pass the test are a quorum. */
+  /** Returns whether this member and the members that pass the test form a quorum. */
   private boolean isQuorum(LongPredicate passes) {
     ConfState members = configuration.get();
     return isMajority(members.voters(), passes)
@@ -150,7 +153,7 @@ final class ReadQuorum {
     return holding > 0;
   }
 
-  /** Sends all that is held back. */
+  /** Sends all heartbeats that are held back. */
   void release() {
     for (Follower follower : followers.values()) {
       if (follower.held != null) {

@@ -17,11 +17,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Lets a leader send a few snapshots at a time, since they share its disk and its network with the
- * clients. Learners take their turns in the order of their arrival, and are told that they wait. A
- * voter never waits: the quorum may depend on it.
+ * Limits how many snapshots a leader sends at once, because the transfers compete with clients for
+ * its disk and network.
  *
- * <p>The core asks again for a member that was turned down, whenever that answers a heartbeat.
+ * <p>Learners wait in arrival order, and are told their position in the queue. A voter never waits,
+ * because the quorum may depend on it. The Raft core retries a postponed transfer whenever the
+ * learner responds to a heartbeat.
  */
 final class SnapshotQueue {
   static final int TRANSFERS_MAX = 3;
@@ -33,14 +34,16 @@ final class SnapshotQueue {
   private final Runnable onChange;
   private final Logger logger;
   private final Set<Long> receivers = new TreeSet<>();
-  private final Map<Long, Long> requestedAt =
-      new LinkedHashMap<>(); // By member, the first in front.
-  private int ahead; // Of this member in its leader's queue; 0 unless it waits there.
+  // The waiting learners in queue order, each with the tick of the latest request for its
+  // snapshot.
+  private final Map<Long, Long> requestedAt = new LinkedHashMap<>();
+  // How many members precede this member in the leader's queue; 0 if it is not queued.
+  private int ahead;
   private long notifiedAt;
   private long ticks;
 
   /**
-   * Nobody waits yet.
+   * Creates an empty queue.
    *
    * @param onChange runs when {@link #waitReason} may have changed
    */
@@ -58,7 +61,10 @@ final class SnapshotQueue {
     this.logger = logger;
   }
 
-  /** Whether the member may be sent a snapshot now. It keeps its place until {@link #sending}. */
+  /**
+   * Returns whether the member may be sent a snapshot now. A learner keeps its place in the queue
+   * until {@link #sending} is called.
+   */
   boolean maySendTo(long member) {
     Status status = node.status();
     receivers.remove(member);
@@ -70,7 +76,7 @@ final class SnapshotQueue {
     return receivers.size() + new ArrayList<>(requestedAt.keySet()).indexOf(member) < TRANSFERS_MAX;
   }
 
-  /** The member's transfer begins. */
+  /** Records that the transfer to the given member has begun. */
   void sending(long member) {
     requestedAt.remove(member);
     receivers.add(member);
@@ -110,7 +116,7 @@ final class SnapshotQueue {
     }
   }
 
-  /** The leader says that this member waits. */
+  /** Handles the leader's signal that this member's snapshot is queued. */
   void onQueued(PeerSignal.Queued queued) {
     if (ahead == 0) {
       logger.info("waiting for the leader's snapshot membersAhead={}", queued.ahead());
@@ -120,13 +126,13 @@ final class SnapshotQueue {
     onChange.run();
   }
 
-  /** This member has its snapshot. */
+  /** Records that this member has received its snapshot. */
   void received() {
     ahead = 0;
     onChange.run();
   }
 
-  /** Why this member does not catch up, while it waits in its leader's queue. */
+  /** Explains why this member is not catching up, if it is waiting in the leader's queue. */
   Optional<String> waitReason() {
     return ahead == 0
         ? Optional.empty()

@@ -4,31 +4,35 @@ import io.balsa.engine.RaftInput;
 import java.util.Optional;
 
 /**
- * Decides when the raft loop gets its ticks. The caller asks {@link #take} before each input and
- * when its timer fires, and sets that timer after each flush.
+ * Decides when the Raft loop receives its clock ticks. The caller calls {@link #take} before each
+ * input and when its timer fires, and sets that timer after each flush.
  *
- * <p>A follower is woken by each heartbeat anyway, so its tick waits for the next input, for at
- * most one interval. It still precedes that input and keeps its place in the rhythm, so a silent
- * leader is noticed no later.
+ * <p>To save wake-ups, a follower's tick is delayed until the next input, which is usually a
+ * heartbeat, by at most one interval. The tick is still processed before that input, and later
+ * ticks stay on schedule. A failed leader is therefore detected just as quickly.
  *
- * <p>Ticks that were missed in a pause of the process are dropped. They would arrive at once and
- * before the leader's messages, and this member would start an election against a healthy leader.
+ * <p>Ticks that were missed while the process was paused are dropped. They would otherwise arrive
+ * in a burst ahead of the leader's messages, and this member would start an election against a
+ * healthy leader.
  */
 public final class TickSchedule {
-  // Timers of a busy machine are late by less.
+  // Shorter delays are normal for timers on a busy host, and do not count as pauses.
   private static final long PAUSE_NANOS_MIN = 100_000_000;
 
   private final long intervalNanos;
   private long dueNanos;
   private boolean isDeferred;
 
-  /** The first tick is due one interval from now. */
+  /** Creates a schedule whose first tick is due one interval from now. */
   public TickSchedule(long intervalNanos, long nowNanos) {
     this.intervalNanos = intervalNanos;
     this.dueNanos = nowNanos + intervalNanos;
   }
 
-  /** The pause that has just ended, if the timer is that late. Ask before {@link #take}. */
+  /**
+   * Returns the process pause that has just ended, if the timer is late enough to indicate a pause.
+   * Call it before {@link #take}.
+   */
   public Optional<RaftInput> pause(long nowNanos) {
     long lateNanos = nowNanos - dueNanos - (isDeferred ? intervalNanos : 0);
     return lateNanos < PAUSE_NANOS_MIN
@@ -36,7 +40,7 @@ public final class TickSchedule {
         : Optional.of(new RaftInput.Paused(lateNanos));
   }
 
-  /** The number of ticks that the raft loop must get now: 0, 1 or 2. */
+  /** Returns how many ticks the Raft loop must receive now: 0, 1 or 2. */
   public int take(long nowNanos) {
     long lateNanos = nowNanos - dueNanos;
     if (lateNanos < 0) {
@@ -50,9 +54,9 @@ public final class TickSchedule {
   }
 
   /**
-   * Returns the time for the caller's timer.
+   * Returns the time at which the caller's timer should fire.
    *
-   * @param mayDefer as {@link RaftLoop#mayDeferTick} says after the flush
+   * @param mayDefer the result of {@link RaftLoop#mayDeferTick} after the flush
    */
   public long plan(boolean mayDefer) {
     isDeferred = mayDefer;

@@ -12,7 +12,13 @@ import io.balsa.storage.file.StorageException;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The {@link JoinGrants} of one process, in their file. Any thread; waits for the disk. */
+/**
+ * Persists this process's {@link JoinGrants} in the data directory. A grant promises a member id to
+ * one joining process. It must survive restarts, so that the id is never granted to a second
+ * process.
+ *
+ * <p>This class is thread-safe, and its methods block on disk I/O.
+ */
 public final class JoinGrantStore {
   private static final String FILE = "entry";
 
@@ -25,9 +31,9 @@ public final class JoinGrantStore {
   }
 
   /**
-   * Reads the earlier grants.
+   * Reads the stored grants.
    *
-   * @throws StorageException if they cannot be read: then nothing may be granted
+   * @throws StorageException if they cannot be read, in which case the process must grant nothing
    */
   public static JoinGrantStore open(DataDir directory) throws StorageException {
     NoteFile note = directory.note(FILE);
@@ -38,7 +44,10 @@ public final class JoinGrantStore {
     }
   }
 
-  /** The nonce of this data directory: drawn at the first call, then always the same. */
+  /**
+   * Returns the random number that identifies this data directory. The first call generates and
+   * stores it.
+   */
   public synchronized long nonce(RandomGenerator random) throws StorageException {
     if (grants.nonce().isEmpty()) {
       persist(grants.withNonce(random.nextLong()));
@@ -46,7 +55,10 @@ public final class JoinGrantStore {
     return grants.nonce().orElseThrow();
   }
 
-  /** As {@link JoinGrants#answer}; a grant is durable before this returns. */
+  /**
+   * Responds to a join request as {@link JoinGrants} decides. A new grant is durable before this
+   * method returns.
+   */
   public synchronized JoinAnswer answer(
       JoinRequest request, JoinGrants.Callee callee, ClusterDescription cluster)
       throws StorageException {

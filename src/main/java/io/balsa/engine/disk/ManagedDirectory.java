@@ -11,8 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps of a {@link Run} that only read and move the files of its data directory. One thread at
- * a time; waits for the disk.
+ * Inspects a member's data directory in managed mode, and sets its data aside when that is corrupt
+ * or belongs to a replaced cluster. These are the life-cycle steps of {@link Run} that only read
+ * and move files.
+ *
+ * <p>This class is not thread-safe, and its methods block on disk I/O.
  */
 public record ManagedDirectory(DataDir directory, RejoinLimiter rejoinLimiter) {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedDirectory.class);
@@ -22,7 +25,7 @@ public record ManagedDirectory(DataDir directory, RejoinLimiter rejoinLimiter) {
   }
 
   public Run.Contents inspect() throws StorageException, IOException {
-    directory.discard(DataDir.RECOVERING); // A crash has left it.
+    directory.discard(DataDir.RECOVERING); // A crash during a recovery may have left it behind.
     Optional<Identity> member = directory.identity();
     boolean hasFormerData = member.isEmpty() && directory.hasFormerData();
     return new Run.Contents(
@@ -31,7 +34,10 @@ public record ManagedDirectory(DataDir directory, RejoinLimiter rejoinLimiter) {
         member.isPresent() || hasFormerData ? Optional.empty() : notes().candidate());
   }
 
-  /** As {@link Run#permitHealing}. */
+  /**
+   * Checks that the member may rejoin as a new member, and returns what the directory still says
+   * about the former member.
+   */
   public JoinReason.Damaged permitHealing(String damage) throws StorageException {
     rejoinLimiter.check(directory, damage);
     LOG.warn(
@@ -53,7 +59,7 @@ public record ManagedDirectory(DataDir directory, RejoinLimiter rejoinLimiter) {
     LOG.info("kept the old data path={}", directory.root().resolve(DataDir.REPLACED));
   }
 
-  /** As {@link Run#findDirectoryGone}. */
+  /** Returns why the data directory is missing, or empty if it is present. */
   public Optional<String> findGone() {
     try {
       directory.checkPresent();

@@ -24,11 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The small files in which a data directory keeps what must hold whatever its log says. Releases up
- * to 0.4.0 ignore them. One thread at a time; waits for the disk.
+ * Reads and writes the small files in a data directory that hold membership facts outside the Raft
+ * log. Examples are the ids that the directory must never use, and the mark that it must never vote
+ * again. These facts apply whatever the log says. Releases up to 0.4.0 ignore the files.
+ *
+ * <p>This class is not thread-safe, and its methods block on disk I/O.
  */
 public record MembershipFiles(DataDir directory) {
-  /** The file that marks a member's data as incomplete, and the {@link DamagedException#file}. */
+  /**
+   * The name of the file that marks a member's data as incomplete. The resulting exception reports
+   * this name as its {@link DamagedException#file}.
+   */
   public static final String DISQUALIFIED = "disqualified";
 
   private static final Logger LOG = LoggerFactory.getLogger(MembershipFiles.class);
@@ -37,7 +43,10 @@ public record MembershipFiles(DataDir directory) {
   private static final String CANDIDATE = "candidate";
   private static final String DECLINED = "id";
 
-  /** The ids that this directory must never take, and of clusters that it must never found. */
+  /**
+   * Returns the member ids that this directory must never use, and the ids of clusters that it must
+   * never bootstrap.
+   */
   public Set<Long> declined() throws StorageException {
     Set<Long> ids = new TreeSet<>();
     try {
@@ -51,7 +60,7 @@ public record MembershipFiles(DataDir directory) {
     return ids;
   }
 
-  /** What an earlier start of a managed directory has kept; empty if that cannot be read. */
+  /** Returns the candidate that an earlier start stored, or empty if it is missing or corrupt. */
   public Optional<Candidate> candidate() throws StorageException {
     try {
       List<String> lines = directory.note(CANDIDATE).read().orElse(List.of());
@@ -65,7 +74,10 @@ public record MembershipFiles(DataDir directory) {
     }
   }
 
-  /** Stores the founding that a candidate agrees to, if that is new: others may found with it. */
+  /**
+   * Stores the candidate if it has agreed to a new bootstrap plan, because other instances may
+   * bootstrap a cluster with that plan.
+   */
   public void store(Candidate candidate) throws StorageException {
     if (candidate.plan().isPresent()
         && !candidate().flatMap(Candidate::plan).equals(candidate.plan())) {
@@ -101,14 +113,19 @@ public record MembershipFiles(DataDir directory) {
     }
   }
 
-  /** The directory has a member now. If that is lost, the next one must have another id. */
+  /**
+   * Clears the stored candidate once the directory has a member. If that member's data is lost, the
+   * next member must get a different id.
+   */
   public void dropCandidate() throws StorageException {
     if (candidate().isPresent()) {
       directory.note(CANDIDATE).write(List.of());
     }
   }
 
-  /** Stores what a refusal has found, and returns the failure of the start. */
+  /**
+   * Stores the id that was refused, if any, and returns the exception with which the start fails.
+   */
   public StorageException refuse(JoinStep.Refused refused) {
     StorageException failure = new StorageException(refused.reason().replaceAll("\\p{Cntrl}", "?"));
     try {
@@ -126,7 +143,7 @@ public record MembershipFiles(DataDir directory) {
     return failure;
   }
 
-  /** Marks the member's data as incomplete, and returns the failure that ends it. */
+  /** Marks the member's data as incomplete, and returns the exception that stops the member. */
   public DamagedException disqualify(String reason) {
     String line = reason.replaceAll("\\p{Cntrl}", "?");
     try {
@@ -139,7 +156,10 @@ public record MembershipFiles(DataDir directory) {
     return disqualified(directory.root(), line);
   }
 
-  /** The same for a member that has voted since its start, without the entries that it lacks. */
+  /**
+   * Works like {@link #disqualify}, and also records that the member has voted since its start
+   * although its log lacks entries.
+   */
   DamagedException disqualifyVoter(String reason) {
     try {
       directory.memberNote(VOTED).write(List.of(VOTED));
@@ -153,7 +173,7 @@ public record MembershipFiles(DataDir directory) {
         reason + ", and it has voted in an election, so acknowledged writes may be lost");
   }
 
-  /** Whether {@link #disqualifyVoter} has marked it. */
+  /** Returns whether {@link #disqualifyVoter} has marked this directory. */
   boolean hasVotedAsCopy() throws StorageException {
     return directory.memberNote(VOTED).read().isPresent();
   }
@@ -161,13 +181,13 @@ public record MembershipFiles(DataDir directory) {
   /**
    * Checks that the member may start.
    *
-   * @throws DamagedException if an earlier run has found its data to be incomplete
+   * @throws DamagedException if the member's data was marked as incomplete before this start
    */
   public void checkQualified() throws StorageException {
     checkQualified(directory.memberNote(DISQUALIFIED), directory.root());
   }
 
-  /** The same for a directory that is not open. */
+  /** Checks that the member may start, without opening its data directory. */
   public static void checkQualified(FileSystem files, Path root) throws StorageException {
     checkQualified(DataDir.memberNote(files, root, DISQUALIFIED), root);
   }
@@ -189,8 +209,9 @@ public record MembershipFiles(DataDir directory) {
   }
 
   /**
-   * Counts this start. A note that cannot be read or written does not prevent it: the member then
-   * tells its peers nothing new, because they would hold it against the next start.
+   * Records this start in the directory's history. If the file cannot be read or written, the
+   * member still starts, but does not announce the start to its peers. They would otherwise mistake
+   * the directory for an outdated copy at the next start.
    */
   public KnownDirectories start(StartupIdentity self, RandomGenerator random) {
     KnownDirectories stored = new KnownDirectories();

@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file by which a data directory remembers that it refuses plain text among members. It lies
- * beside the member's data, so it outlasts a healing and a recovery. Releases up to 0.4.0 ignore
- * it. One thread at a time; waits for the disk.
+ * Records in the data directory that the member requires TLS from its peers, so that a restart
+ * cannot fall back to plain text.
+ *
+ * <p>The file lies outside the member's data, so it survives a disaster recovery and the
+ * replacement of corrupt data. Releases up to 0.4.0 ignore it.
+ *
+ * <p>This class is not thread-safe, and its methods block on disk I/O.
  */
 public record PeerTlsFile(DataDir directory) {
   static final String FILE = "peer-tls";
@@ -19,7 +23,10 @@ public record PeerTlsFile(DataDir directory) {
   private static final List<String> STRICT = List.of("strict");
   private static final List<String> SEALED = List.of("sealed");
 
-  /** The stage of a start with a secret, which is stored before the directory gets any data. */
+  /**
+   * Decides and stores the stage of a member that starts with a cluster secret. The stage must be
+   * stored before the directory gets any data.
+   */
   public Stage start(boolean allowsPlainText) throws StorageException {
     Stage stage = Stage.atStart(read(), directory.hasHistory(), allowsPlainText);
     store(stage);
@@ -37,7 +44,7 @@ public record PeerTlsFile(DataDir directory) {
     store(Stage.MIXED);
   }
 
-  /** Stores a stage, if that is new. */
+  /** Stores the stage if it has changed. */
   public void store(Stage stage) throws StorageException {
     if (read().orElse(Stage.MIXED) != stage) {
       directory
@@ -52,8 +59,9 @@ public record PeerTlsFile(DataDir directory) {
   }
 
   /**
-   * Remembers, in a second file, that the secrets no longer count as release 0.5.0 read them. The
-   * log says so too, but a start may apply it only once it has a leader.
+   * Records, in a second file, that secrets are no longer accepted in the form in which release
+   * 0.5.0 read them. The log records this too, but a restarted member may not apply that entry
+   * until it has a leader.
    */
   public void endFormerSecrets() throws StorageException {
     directory.note(SECRET_FILE).write(STRICT);
@@ -74,7 +82,7 @@ public record PeerTlsFile(DataDir directory) {
           .read()
           .filter(lines -> !lines.isEmpty())
           .map(lines -> lines.equals(STRICT) ? Stage.STRICT : Stage.SEALED);
-    } catch (DamagedException corrupt) { // Damage must not open the port.
+    } catch (DamagedException corrupt) { // A corrupt file must not allow plain text.
       return Optional.of(Stage.SEALED);
     }
   }

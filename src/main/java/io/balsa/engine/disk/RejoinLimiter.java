@@ -14,8 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a managed member replace its corrupt data at most once a day: a disk that keeps corrupting
- * data needs a person. One thread at a time; waits for the disk.
+ * Limits how often a member may set aside corrupt data and automatically rejoin its cluster as a
+ * new member. The limit is once a day, because a disk that keeps corrupting data needs an operator.
+ *
+ * <p>This class is not thread-safe, and its methods block on disk I/O.
  */
 public final class RejoinLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(RejoinLimiter.class);
@@ -23,22 +25,24 @@ public final class RejoinLimiter {
   private static final Duration INTERVAL_MIN = Duration.ofDays(1);
 
   private final Supplier<Instant> clock;
-  private Instant last; // Null for none. Also here, because the directory may be deleted.
+  // The time of the last rejoin, or null. It is also kept in memory, because the data directory may
+  // be deleted.
+  private Instant last;
 
   public RejoinLimiter(Supplier<Instant> clock) {
     this.clock = clock;
   }
 
   /**
-   * Checks that the member may rejoin as a new one.
+   * Checks that the member may rejoin as a new member.
    *
-   * @param damage what was found
-   * @throws StorageException if it has done so within a day
+   * @param damage a description of the corruption, for the error message
+   * @throws StorageException if the member already rejoined less than a day ago
    */
   void check(DataDir directory, String damage) throws StorageException {
     Optional<Instant> stored = stored(directory);
     Instant rejoinedAt = stored.orElse(last);
-    // A clock that was far ahead at that time must not block healing for years.
+    // A clock that was far ahead at the last rejoin must not block rejoining for years.
     if (rejoinedAt != null
         && Duration.between(rejoinedAt, clock.get()).abs().compareTo(INTERVAL_MIN) < 0) {
       throw new StorageException(
@@ -61,12 +65,16 @@ public final class RejoinLimiter {
     }
   }
 
-  /** Makes the directory fresh, once a majority has admitted the new member. */
+  /**
+   * Sets the old data aside and records the time. Call it once a majority has admitted the new
+   * member.
+   */
   void complete(DataDir directory) throws StorageException {
     if (directory.setAside(DataDir.DAMAGED)) {
       LOG.info("kept the old data path={}", directory.root().resolve(DataDir.DAMAGED));
     }
-    // Not before the move: after a crash, the same damage would count twice.
+    // Record the time only after the move. Otherwise a crash in between would make the same
+    // corruption count twice.
     last = clock.get().truncatedTo(ChronoUnit.SECONDS);
     directory.note(FILE).write(List.of(last.toString()));
   }

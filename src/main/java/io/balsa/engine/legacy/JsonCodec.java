@@ -7,7 +7,11 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/** The default codec of release 0.3.0. */
+/**
+ * Converts a state machine's commands, results and values to and from JSON exactly as the default
+ * codec of release 0.3.0 did. Commands logged in that release's format must have the same effect on
+ * every member, so this behaviour must not change.
+ */
 final class JsonCodec implements Codec {
   static final JsonCodec INSTANCE = new JsonCodec();
   static final int DEPTH_MAX = 100;
@@ -25,7 +29,7 @@ final class JsonCodec implements Codec {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // Class.cast fails for long.class and its like.
+  @SuppressWarnings("unchecked") // Class.cast fails for primitive types such as long.class.
   public <T> T decode(byte[] bytes, Class<T> type) {
     return (T) JsonDecoder.decode(bytes, type);
   }

@@ -33,7 +33,11 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Reads JSON as a declared type. It creates only the classes which that type names or permits. */
+/**
+ * Parses JSON into a value of a given Java type, exactly as release 0.3.0 did. It instantiates only
+ * classes that the type refers to, or permits as a sealed interface, so the input cannot choose an
+ * arbitrary class.
+ */
 final class JsonDecoder {
   // Arithmetic with 1e999999999 would hold up the whole cluster.
   private static final int SCALE_MAX = 1_000;
@@ -41,7 +45,8 @@ final class JsonDecoder {
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          // Its table is shared, and what it refuses depends on the names that it has seen.
+          // Jackson's table of field names is shared, so whether it rejects an input depends on
+          // earlier inputs.
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .build();
 
@@ -64,7 +69,7 @@ final class JsonDecoder {
   private static final Map<Class<?>, Function<String, Object>> TEXTS =
       Map.of(
           String.class, text -> text,
-          // Vert.x writes the URL alphabet.
+          // Vert.x writes Base64 with the URL-safe alphabet.
           byte[].class,
               text -> Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')),
           UUID.class, UUID::fromString,
@@ -97,7 +102,7 @@ final class JsonDecoder {
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("JSON: " + e.getOriginalMessage(), e);
     } catch (IOException e) {
-      throw new IllegalArgumentException("JSON: " + e.getMessage(), e); // A wrong encoding.
+      throw new IllegalArgumentException("JSON: " + e.getMessage(), e); // Invalid encoding.
     }
   }
 
@@ -155,7 +160,7 @@ final class JsonDecoder {
     return shape.create(components);
   }
 
-  /** So that a later version can add a component. */
+  /** Returns the default for a missing record component, so that later code can add components. */
   private static Object missing(Type type) {
     Class<?> raw = raw(type);
     if (raw.isPrimitive()) {

@@ -20,7 +20,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the one JSON text of a value: without spaces, and with sets and maps sorted. */
+/**
+ * Writes a value as canonical JSON, exactly as release 0.3.0 did. It omits spaces and sorts sets
+ * and maps, so that every member produces the same bytes.
+ */
 final class JsonEncoder {
   private final StringBuilder json = new StringBuilder();
 
@@ -69,7 +72,10 @@ final class JsonEncoder {
         || value instanceof BigInteger;
   }
 
-  /** Double.toString prints some numbers differently from Java 19 on. */
+  /**
+   * Writes a float or double with Jackson, because {@code Double.toString} prints some numbers
+   * differently from Java 19 on.
+   */
   private void floating(Number number) {
     Checks.argument(Double.isFinite(number.doubleValue()), "JSON: has no number %s", number);
     json.append(

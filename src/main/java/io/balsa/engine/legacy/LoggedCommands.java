@@ -26,14 +26,19 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies commands and timers by running their code. All later entries wait for that. */
+/**
+ * Applies log entries in the format of release 0.3.0 that contain a command or timer of an
+ * application's state machine. Every member runs the application's code for such an entry, and all
+ * later entries wait until that code returns.
+ */
 public final class LoggedCommands {
   private static final Logger LOG = LoggerFactory.getLogger(LoggedCommands.class);
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final MachineCode code;
-  private final Lane lane = new Lane(Long.MAX_VALUE); // One member may finish what another gave up.
-  private MachineEntry.Work work; // The last one that was begun.
+  // There is no timeout, because one member might finish a command that another member abandoned.
+  private final Lane lane = new Lane(Long.MAX_VALUE);
+  private MachineEntry.Work work; // The entry whose run began most recently.
   private MachineRun run; // Null between entries.
   private long logAfterNanos;
 
@@ -41,7 +46,7 @@ public final class LoggedCommands {
     this.code = code;
   }
 
-  /** A command's id as operators see it. */
+  /** Returns a command's id as operators see it. */
   public static String id(MachineEntry.Work work) {
     return HexFormat.of().toHexDigits(work.stamp().seed());
   }
@@ -61,26 +66,26 @@ public final class LoggedCommands {
     return code.skipped().contains(entry.stamp().seed());
   }
 
-  /** False if the timer has fired or changed since it was proposed. */
+  /** Returns false if the timer has fired or changed since it was proposed. */
   public static boolean isPending(MachineEntry.Timer timer, Store store) {
     return PinnedReader.first(store, KeyRange.of(timer.due()), 1).stream()
         .anyMatch(found -> found.modRevision() == timer.modRevision());
   }
 
-  /** The run that the next entry waits for; null for none. */
+  /** Returns the run that the next entry waits for, or null. */
   public MachineRun run() {
     return run;
   }
 
-  /** That run, if a thread should execute it now; else null. */
+  /** Returns the pending run if a thread should execute it now, and otherwise null. */
   public MachineRun take(long nowNanos) {
     return lane.take(run, nowNanos);
   }
 
   /**
-   * Applies an entry of a machine that is active, or does the next step of it.
+   * Applies an entry of an active machine, or continues to apply it.
    *
-   * @return null until its {@link #run} has an outcome
+   * @return null until the entry's {@link #run} has an outcome
    * @throws InvariantException if this member cannot run the command, and must stop
    */
   public Result apply(MachineEntry.Work entry, int version, Store store, Effort effort) {
@@ -106,7 +111,8 @@ public final class LoggedCommands {
     if (!store.footprint().hasRoom(growth, entry.stamp().ceiling())) {
       String reason =
           "the command would exceed the store's quota, or the memory for its keys: delete keys first";
-      if (entry instanceof MachineEntry.Timer) { // It stays due, and the leader fires it again.
+      if (entry instanceof MachineEntry.Timer) {
+        // The timer stays due, and the leader fires it again.
         return new Result.Refused(Refusal.SPACE_EXCEEDED, reason);
       }
       outcome = MachineRun.Outcome.refused(Refusal.SPACE_EXCEEDED, reason);
@@ -121,7 +127,10 @@ public final class LoggedCommands {
         : new Task.Timer(((MachineEntry.Timer) entry).due(), stamp.millis(), stamp.seed(), false);
   }
 
-  /** Other members may have the memory or the class, so a refusal would make this one diverge. */
+  /**
+   * Stops this member if the command lacked memory or a class. The command may succeed on other
+   * members, so refusing it would make this member diverge.
+   */
   private void checkFailure(Throwable thrown) {
     if (thrown instanceof OutOfMemoryError || thrown instanceof LinkageError) {
       InvariantException stop =
@@ -144,14 +153,14 @@ public final class LoggedCommands {
           "a timer of machine {} was refused and is dropped: {}", timer.machine(), answer.value());
     }
     Once once = entry instanceof MachineEntry.Call call ? call.once() : null;
-    // Without a refusal's code, which a member of 0.3.0 could not read in a snapshot.
+    // Omit the refusal's code, which a member on release 0.3.0 could not read in a snapshot.
     OpResult.Answered plain = new OpResult.Answered(answer.refusal(), answer.value());
     return outcome.writes().commit(store, entry.machine(), plain, once, effort);
   }
 
   // ---- A command that does not return
 
-  /** Logs such a command with its stack, at growing intervals. */
+  /** Logs a stuck command with its stack trace, at growing intervals. */
   public void tick(long nowNanos) {
     lane.tick(nowNanos);
     if (run != null && lane.ranNanos() >= logAfterNanos) {
@@ -160,7 +169,10 @@ public final class LoggedCommands {
     }
   }
 
-  /** Empty, or the command that holds up all writes, and the way out. */
+  /**
+   * Describes the stuck command that blocks all writes, and the remedy. Returns empty if no command
+   * is stuck.
+   */
   public Optional<String> stuck() {
     if (lane.ranNanos() < STUCK_NANOS) {
       return Optional.empty();

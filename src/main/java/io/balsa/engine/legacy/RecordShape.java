@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** How to take a record apart and put it together. */
+/**
+ * Reads the components of a Java record and creates new instances by reflection, for the JSON codec
+ * of release 0.3.0. One instance is cached per record class.
+ */
 final class RecordShape {
   private static final ClassValue<RecordShape> SHAPES =
       new ClassValue<>() {
@@ -23,7 +26,7 @@ final class RecordShape {
 
   final List<String> names = new ArrayList<>();
   final List<Type> types = new ArrayList<>();
-  final String tag; // Null unless it implements a sealed interface.
+  final String tag; // The record's simple name if it implements a sealed interface, or null.
   private final List<Method> accessors = new ArrayList<>();
   private final Constructor<?> constructor;
 
@@ -68,7 +71,7 @@ final class RecordShape {
     }
   }
 
-  /** What the record's own code has thrown, such as a check in its constructor. */
+  /** Unwraps an exception from the record's own code, such as a failed check in its constructor. */
   private static RuntimeException unwrapped(ReflectiveOperationException e) {
     Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
     if (cause instanceof Error error) {

@@ -18,9 +18,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Creates the entries of commands and timers. */
+/**
+ * Creates log entries for state machine commands and timers in the format of release 0.3.0, where
+ * every member runs each command. It stamps each entry with the time, a random seed and the store's
+ * size limit, so that all members compute the same result.
+ */
 public final class Stamping {
-  // What a timer will write is not known, so few are in flight. Of each machine.
+  // Limits the timers in flight per machine, because it is unknown how much a timer will write.
   private static final int TIMERS_MAX = 16;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -30,7 +34,7 @@ public final class Stamping {
   private final Map<PinnedReader.Found, Long> proposedNanos = new HashMap<>();
 
   /**
-   * Takes the proposer's view.
+   * Creates an instance that uses the proposing member's random numbers, clock and quotas.
    *
    * @param ceiling the size up to which the quotas let the store grow
    */
@@ -44,7 +48,7 @@ public final class Stamping {
     return new MachineEntry.Call(machine, command, once, by, stamp());
   }
 
-  /** The due timers of a machine that the leader should propose now. */
+  /** Returns entries for the machine's due timers that the leader should propose now. */
   public List<MachineEntry> timers(String machine, Store store, long nowNanos) {
     proposedNanos.values().removeIf(nanos -> nowNanos - nanos >= RETRY_NANOS);
     KeyRange due = new MachineKeys(machine).dueBy(clockMillis.getAsLong());

@@ -1,9 +1,10 @@
 /**
- * Machines as cluster version 3 (release 0.3.0) has them: the log carries commands, and every
- * member runs them. It serves old logs, and a cluster whose upgrade is not complete.
+ * Runs application state machines as release 0.3.0 (cluster version 3) did: the log carries
+ * commands, and every member runs them. This package is needed to replay old logs, and while a
+ * cluster's upgrade is incomplete.
  *
- * <p>Nothing here may change what a command does, or members would diverge from those of 0.3.0. So
- * the JSON codec is that release's, with all its refusals.
+ * <p>No change here may alter what a command does, or members would diverge from members on 0.3.0.
+ * The package therefore keeps that release's JSON codec, which must also reject the same inputs.
  *
  * <p>{@link io.balsa.engine.legacy.LoggedCommands} applies such entries, and {@link
  * io.balsa.engine.legacy.Stamping} creates them.

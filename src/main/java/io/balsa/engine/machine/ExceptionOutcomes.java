@@ -9,8 +9,11 @@ import java.io.StringWriter;
 import java.util.Objects;
 
 /**
- * What the application's code has thrown, as text. An exception's methods are the application's
- * code too, so only the run's own thread calls them.
+ * Converts an exception from an application's state machine into a refusal of the command or query.
+ * If the exception looks like a bug, its stack trace is captured too.
+ *
+ * <p>Methods such as {@code getMessage} are application code as well, so only the thread that ran
+ * the command may call them.
  */
 final class ExceptionOutcomes {
   private static final int REASON_CHARS_MAX = 1_000;
@@ -19,9 +22,9 @@ final class ExceptionOutcomes {
   private ExceptionOutcomes() {}
 
   /**
-   * The outcome of a run that has thrown.
+   * Returns the outcome of a run that threw an exception.
    *
-   * @param attempt knows whether the codec was the cause
+   * @param attempt tells whether the exception came from the codec
    */
   static MachineRun.Outcome outcome(Throwable thrown, Attempt attempt) {
     String reason;
@@ -43,7 +46,7 @@ final class ExceptionOutcomes {
     return new MachineRun.Outcome(answer, new StagedWrites(), thrown, bug);
   }
 
-  /** Whether an exception looks like a rule of the application, and not like a bug. */
+  /** Returns whether the exception looks like a deliberate refusal rather than a bug. */
   private static boolean isDeliberate(Throwable thrown) {
     Class<?> type = thrown.getClass();
     return type == IllegalArgumentException.class

@@ -17,8 +17,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Tells deployments of a machine apart by its version, and by the names of the records and
- * components in its commands. Fingerprints are stored, so their computation must never change.
+ * Computes a hash that tells different deployments of an application's state machine apart. The
+ * hash covers the machine's version, and the names of the records and record components in its
+ * commands.
+ *
+ * <p>Fingerprints are stored, so their computation must never change.
  */
 final class Fingerprint {
   private final Set<Type> seen = new HashSet<>();
@@ -26,7 +29,10 @@ final class Fingerprint {
 
   private Fingerprint() {}
 
-  /** Null if no command has a record, or the codec is not the JSON codec. */
+  /**
+   * Returns the fingerprint, or null if no command contains a record or the machine does not use
+   * the JSON codec.
+   */
   static Bytes of(MachineType<?, ?> type, int version) {
     Fingerprint found = new Fingerprint();
     if (type.codec().equals(Codec.json())) {

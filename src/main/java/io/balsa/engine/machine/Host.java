@@ -1,16 +1,21 @@
 package io.balsa.engine.machine;
 
-/** What a {@link MachineRun} needs from the driver that executes it. Called on the run's thread. */
+/**
+ * Gives a {@link MachineRun}, which is one execution of an application's state machine code, a
+ * lock, a clock, and a way to wait for values from disk. The driver that executes the run
+ * implements this interface. All methods are called on the run's thread.
+ */
 public interface Host {
-  /** The monitor that guards the store and the run. */
+  /** Returns the monitor that guards the store and the run. */
   Object lock();
 
-  /** A monotonic clock. */
+  /** Returns the time of a monotonic clock. */
   long nanos();
 
   /**
-   * Has the replica flushed until the run {@linkplain MachineRun#isLoading loads} no more. If it
-   * returns earlier, the attempt is discarded, and the run can be taken again later.
+   * Keeps the replica flushing until the run is no longer {@linkplain MachineRun#isLoading loading}
+   * values. If this method returns earlier, the attempt is discarded, and the run can be taken
+   * again later.
    */
   void awaitValues(MachineRun run);
 }

@@ -11,8 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The writes of outcomes that are proposed and not yet applied, which later commands read in place
- * of the store. A run reads it without a lock, so it may change only between runs.
+ * Holds the writes of state machine commands that the leader has proposed but not yet applied.
+ * Later commands read these writes on top of the store, so they need not wait for a commit.
+ *
+ * <p>A running command reads the overlay without a lock, so the overlay may change only between
+ * runs.
  */
 public final class Overlay {
   /** The newest write of a key; a null value is a deletion. */
@@ -26,7 +29,7 @@ public final class Overlay {
         .forEach((key, value) -> writes.put(key, new Write(proposed, value.orElse(null))));
   }
 
-  /** The store has these writes now. Keys that later outcomes have written again stay. */
+  /** Removes writes that the store has applied. Keys that later outcomes have overwritten stay. */
   @SuppressWarnings("ReferenceEquality") // A later outcome may have equal writes.
   public void remove(StagedWrites applied) {
     for (Bytes key : applied.all().keySet()) {
@@ -34,7 +37,7 @@ public final class Overlay {
     }
   }
 
-  /** For the next runs, while an abandoned one may still read this. */
+  /** Returns a copy for later runs, because an abandoned run may still be reading this overlay. */
   public Overlay copy() {
     Overlay copy = new Overlay();
     copy.writes.putAll(writes);
@@ -45,12 +48,15 @@ public final class Overlay {
     return writes.containsKey(key);
   }
 
-  /** The value of a key that it {@linkplain #touches touches}; null if the key is deleted. */
+  /**
+   * Returns the value of a key that the overlay {@linkplain #touches touches}, or null if the key
+   * is deleted.
+   */
   Bytes value(Bytes key) {
     return writes.get(key).value();
   }
 
-  /** As {@link Store#valueLength}, of the store beneath this overlay. */
+  /** Works like {@link Store#valueLength}, with this overlay's writes on top of the store. */
   public int valueLength(Bytes key, Store store) {
     Write write = writes.get(key);
     if (write == null) {
@@ -59,7 +65,10 @@ public final class Overlay {
     return write.value() == null ? -1 : write.value().length();
   }
 
-  /** The writes in a range that has an end, up to so many puts. An empty value is a deletion. */
+  /**
+   * Returns the first writes in a bounded key range, stopping after the given number of puts. An
+   * empty optional is a deletion.
+   */
   SortedMap<Bytes, Optional<Bytes>> first(KeyRange keys, int puts) {
     SortedMap<Bytes, Optional<Bytes>> found = new TreeMap<>();
     int left = puts;

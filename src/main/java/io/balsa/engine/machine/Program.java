@@ -7,10 +7,12 @@ import io.balsa.machine.MachineType;
 import io.balsa.mvcc.command.MachineKeys;
 
 /**
- * One version of a machine, with what it said about itself when it was installed.
+ * Bundles one installed version of an application's state machine with its metadata. The type and
+ * version are read from the application's code once, at installation.
  *
- * @param fingerprint as {@link Fingerprint#of}; may be null
- * @param isLogged whether every member runs it, and so by the rules of cluster version 3
+ * @param fingerprint the result of {@link Fingerprint#of}; may be null
+ * @param isLogged whether the rules of cluster version 3 apply, under which every member runs each
+ *     command
  */
 public record Program<C, R>(
     Machine<C, R> code,
@@ -26,7 +28,7 @@ public record Program<C, R>(
         code, type, version, new MachineKeys(type.name()), Fingerprint.of(type, version), false);
   }
 
-  /** For the entries of cluster version 3. */
+  /** Returns a copy that runs the log entries of cluster version 3 with the given codec. */
   public Program<C, R> logged(Codec codec) {
     return new Program<>(
         code,

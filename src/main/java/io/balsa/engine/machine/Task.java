@@ -2,7 +2,10 @@ package io.balsa.engine.machine;
 
 import io.balsa.data.Bytes;
 
-/** What a {@link MachineRun} does. */
+/**
+ * Describes one unit of work for an application's state machine: a query, a command, a due timer,
+ * or the handling of a failed timer. A {@link MachineRun} executes it.
+ */
 public sealed interface Task {
   /** A client's query. */
   record Query(Bytes input) implements Task {}
@@ -10,8 +13,8 @@ public sealed interface Task {
   /**
    * A client's command.
    *
-   * @param millis the time of day
-   * @param seed of its random numbers
+   * @param millis the wall-clock time
+   * @param seed the seed of the command's random numbers
    */
   record Command(Bytes input, long millis, long seed) implements Task {}
 
@@ -19,18 +22,18 @@ public sealed interface Task {
    * Deletes a timer and applies its command.
    *
    * @param due the key that holds the command
-   * @param isOfNewerCode whether newer code may have set it. Its command is then decoded like a
-   *     client's, so that no component is dropped
+   * @param isOfNewerCode whether newer code may have set the timer. Its command is then decoded as
+   *     strictly as a client's command, so that no unknown record component is dropped
    */
   record Timer(Bytes due, long millis, long seed, boolean isOfNewerCode) implements Task {}
 
-  /** Sets a failed timer aside. Runs no code of the application. */
+  /** Sets a failed timer aside, without running application code. */
   record Park(Bytes due, String reason) implements Task {}
 
   /**
-   * Deletes a parked timer. Runs no code of the application.
+   * Retries or drops a parked timer, without running application code.
    *
-   * @param isRetried whether it becomes due at {@code millis}
+   * @param isRetried whether the timer becomes due again at {@code millis}
    */
   record Unpark(Bytes timer, boolean isRetried, long millis) implements Task {}
 }

@@ -5,18 +5,20 @@ import io.balsa.mvcc.StagedWrites;
 import io.balsa.mvcc.command.MachineKeys;
 
 /**
- * The machine's times for a timer that was set while they were ahead of the leader's clock. Such a
- * timer is due after its delay by the leader's clock, and its command must still find that the
- * delay has passed.
+ * Records the start and end of a timer that was set while a state machine's time was ahead of the
+ * leader's clock. This happens, for example, if an earlier leader's clock was fast.
+ *
+ * <p>Such a timer fires after its delay on the leader's clock. Its command must still see that the
+ * delay has passed in the machine's time.
  *
  * @param setMillis the machine's time when the timer was set
  * @param endMillis that time plus the delay
  */
 record TimerAhead(long setMillis, long endMillis) {
-  /** Up to this skew between leaders, a timer waits for the machine's time. */
+  /** Up to this clock skew between leaders, a timer is simply scheduled by the machine's time. */
   static final long SKEW_MILLIS_MAX = 1_000;
 
-  /** Null for an ordinary timer. */
+  /** Reads a timer's stored times. Returns null for an ordinary timer. */
   static TimerAhead read(Bytes due, MachineKeys keys, Attempt attempt) {
     Bytes key = keys.ahead(due);
     if (!attempt.contains(key)) {
@@ -42,7 +44,7 @@ record TimerAhead(long setMillis, long endMillis) {
         && clockMillis < endMillis;
   }
 
-  /** Makes it an ordinary timer that is due at its end. */
+  /** Turns the timer into an ordinary timer that is due at {@code endMillis}. */
   void postpone(Bytes due, MachineKeys keys, Attempt attempt) {
     Bytes name = keys.timerOf(due);
     StagedWrites writes = attempt.writes();

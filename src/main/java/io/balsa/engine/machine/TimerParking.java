@@ -7,8 +7,10 @@ import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.OpResult;
 
 /**
- * Moves timers to and from their parked keys. It writes past the limits of a command, because the
- * largest timer must fit too.
+ * Parks a state machine's failed timer, by moving it to separate keys where it no longer fires. It
+ * also retries or drops a parked timer on request.
+ *
+ * <p>These writes bypass the size limits of a command, because even the largest timer must fit.
  */
 final class TimerParking {
   static final OpResult.Answered DONE = new OpResult.Answered(null, Bytes.EMPTY);

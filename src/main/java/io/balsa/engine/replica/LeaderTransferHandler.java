@@ -17,7 +17,10 @@ import io.balsa.engine.replica.store.StateReader;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Message;
 
-/** Serves the requests to move leadership, and answers each when its new leader is known. */
+/**
+ * Handles clients' requests to transfer Raft leadership. It validates the target, passes the
+ * request to the leader, and replies once the new leader is known.
+ */
 final class LeaderTransferHandler implements ReplicaPart {
   private final ReplicaState state;
   private final AnswerBatches answers;
@@ -30,7 +33,7 @@ final class LeaderTransferHandler implements ReplicaPart {
     this.reader = reader;
   }
 
-  /** Asks the leader to hand over; returns null, or the answer if there is nothing to wait for. */
+  /** Queues a transfer and returns null, or returns the reply if there is nothing to wait for. */
   Reply begin(ClientRequest clientRequest, String targetName) {
     Membership membership = state.membership();
     long self = state.self();
@@ -52,7 +55,8 @@ final class LeaderTransferHandler implements ReplicaPart {
     } else if (membership.confState().voters().size() == 1) {
       return new Reply.Refused(Refusal.CONFLICT, "there is no other voter");
     } else if (!state.view().isLeader() && membership.isVoter(self)) {
-      target = self; // Only the leader knows whose log is longest; this member at least is alive.
+      // Only the leader knows which log is longest. This member is at least known to be alive.
+      target = self;
     }
     if (target != Message.NOBODY && target == leader) {
       return reader.members(leader);

@@ -21,9 +21,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Admits reads of this member's state within their limit. A read of more than keys is deferred
- * while an entry is applied in steps. A backup waits until the other members have compared its
- * state with theirs.
+ * Starts clients' reads and backups of this member's state, and refuses them when too many are
+ * waiting.
+ *
+ * <p>A large log entry is applied in several steps. Reads of keys continue meanwhile, but backups
+ * and reads of a lease's keys wait for the last step. A backup also waits, for a limited time,
+ * until the members have compared their state hashes, so that it does not copy diverged data.
  */
 final class ReadHandler implements ReplicaPart {
   private final ReplicaState state;
@@ -34,9 +37,9 @@ final class ReadHandler implements ReplicaPart {
   private final Backups backups;
   private final HashChecks checks;
   private final List<ClientRequest> deferred = new ArrayList<>();
-  private final List<Unchecked> unchecked = new ArrayList<>(); // No more than are open.
+  private final List<Unchecked> unchecked = new ArrayList<>(); // Bounded by the open backups.
 
-  /** A backup of the state at an index, which has no verdict yet. */
+  /** A backup that waits for the hash check of the state at its index. */
   private record Unchecked(
       ClientRequest clientRequest, AnswerWork first, long index, long untilNanos) {}
 
@@ -57,7 +60,9 @@ final class ReadHandler implements ReplicaPart {
     this.checks = checks;
   }
 
-  /** Counts a read that is answered at once. Returns null, or a refusal. */
+  /**
+   * Checks and counts a read that the caller serves at once. Returns a refusal, or null if it may.
+   */
   Reply admit(ClientRequest clientRequest) {
     if (isFull()) {
       return tooMany();
@@ -108,8 +113,9 @@ final class ReadHandler implements ReplicaPart {
   }
 
   /**
-   * Without a majority there is no verdict, and a backup is needed most. Nor is there one for the
-   * last backup of a stopping member, which has left consensus.
+   * Begins the backup unless it should still wait for the hash check, and returns whether it did.
+   * Without a majority the check cannot finish, and that is when a backup is needed most. Nor can
+   * it finish for the shutdown backup of a stopping member, which has left consensus.
    */
   private boolean tryBegin(Unchecked backup) {
     boolean mayBegin =
@@ -133,12 +139,15 @@ final class ReadHandler implements ReplicaPart {
     return null;
   }
 
-  /** Keeps a read if an entry is applied in part, and there is room. Returns whether it has. */
+  /** Defers a read if an entry is partly applied and the queue has room. Returns whether it did. */
   boolean defer(ClientRequest clientRequest) {
     return state.store().isChanging() && !isFull() && deferred.add(clientRequest);
   }
 
-  /** Takes the deferred reads once their entry is applied; the caller routes them again. */
+  /**
+   * Removes and returns the deferred reads once the entry is applied, for the caller to route
+   * again.
+   */
   List<ClientRequest> takeReady() {
     return deferred.isEmpty() || state.store().isChanging() ? List.of() : takeDeferred(any -> true);
   }

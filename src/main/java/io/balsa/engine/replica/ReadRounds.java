@@ -14,7 +14,11 @@ import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.request.Reply;
 import java.util.List;
 
-/** The requests that wait for a read index, and the rounds that ask the leader for one. */
+/**
+ * Queues linearizable requests until this member has obtained a read index from the leader and
+ * applied the log up to it. Waiting requests are batched, so that one ReadIndex round serves many
+ * of them.
+ */
 final class ReadRounds implements ReplicaPart {
   private final ReplicaState state;
   private final AnswerBatches answers;
@@ -22,9 +26,9 @@ final class ReadRounds implements ReplicaPart {
   private final Reads<ClientRequest> reads;
 
   /**
-   * Begins without requests.
+   * Creates an empty queue.
    *
-   * @param firstContext as of {@link Reads}
+   * @param firstContext the id of the first round; see {@link Reads} for why it is random
    */
   ReadRounds(ReplicaState state, AnswerBatches answers, SlowRequests slow, long firstContext) {
     this.state = state;
@@ -55,7 +59,7 @@ final class ReadRounds implements ReplicaPart {
     }
   }
 
-  /** Begins a round that no request waits for. */
+  /** Begins a round without requests, to test the contact with the leader. */
   void probe() {
     state.out().toRaft(new RaftInput.ReadIndex(reads.probe()));
   }
@@ -64,7 +68,7 @@ final class ReadRounds implements ReplicaPart {
     reads.confirmed(ready.context(), ready.index());
   }
 
-  /** Takes the requests whose read index is applied. */
+  /** Removes and returns the requests whose read index is applied. */
   List<ClientRequest> takeReady() {
     return reads.takeReady(state.applied().index());
   }

@@ -36,7 +36,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Creates and connects the parts of a replica, and tells all of them of each event. */
+/**
+ * Creates and wires together the components of a replica, such as the handlers of reads, writes and
+ * watches. It forwards each event, such as a tick or a leader change, to all of them in a fixed
+ * order.
+ */
 final class ReplicaParts implements ReplicaPart {
   final ReplicaState state;
   final AnswerBatches answers = new AnswerBatches();
@@ -63,13 +67,15 @@ final class ReplicaParts implements ReplicaPart {
   final LeaderTransferHandler transfers;
   final StatusReport status;
 
-  private final ReplicaPart[] all; // An array: each turn walks it, and must not allocate.
+  // This is an array because every turn of the replica iterates over it, and must not allocate.
+  private final ReplicaPart[] all;
 
   /**
-   * Begins without requests.
+   * Creates the components.
    *
-   * @param installed takes the state of an installed snapshot
-   * @param isApplying as of {@link LeaderContact#tick}
+   * @param installed receives the state of an installed snapshot
+   * @param isApplying tells whether committed entries are being applied; see {@link
+   *     LeaderContact#tick}
    */
   ReplicaParts(
       ReplicaState state,
@@ -114,7 +120,7 @@ final class ReplicaParts implements ReplicaPart {
     this.all = inNotificationOrder(isApplying);
   }
 
-  /** The parts in the order in which they learn of an event. */
+  /** Returns the parts in the order in which they are notified of an event. */
   private ReplicaPart[] inNotificationOrder(BooleanSupplier isApplying) {
     return new ReplicaPart[] {
       checks,
@@ -130,11 +136,12 @@ final class ReplicaParts implements ReplicaPart {
       hashes,
       backups,
       unanswered,
-      slow, // After all that report timeouts to it.
-      onTick(() -> checkContact(isApplying.getAsBoolean())), // The next two act on its verdict.
+      slow, // Must follow all parts that report timeouts to it.
+      onTick(() -> checkContact(isApplying.getAsBoolean())), // The next two parts use its result.
       watches,
       lockWaits,
-      answers // Last: it also drops what the others have answered to a client that is gone.
+      // Must be last, so that it also drops the other parts' replies to a client that is gone.
+      answers
     };
   }
 

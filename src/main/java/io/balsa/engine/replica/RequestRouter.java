@@ -7,8 +7,10 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 
 /**
- * Hands each type of request to the part that serves it, after the wait that its {@code
- * RequestPolicy} demands. A method returns the reply, or null if the part answers.
+ * Dispatches each type of client request to the replica component that serves it. A request arrives
+ * here after any wait that its {@code RequestPolicy} requires, such as the wait for a read index.
+ *
+ * <p>Each method returns the reply, or null if the component sends the reply itself.
  */
 final class RequestRouter implements Request.Handler<ClientRequest, Reply> {
   private final ReplicaParts parts;
@@ -218,7 +220,10 @@ final class RequestRouter implements Request.Handler<ClientRequest, Reply> {
     return null;
   }
 
-  /** A request about an open watch has no reply, so {@link RequestHandler} serves it on arrival. */
+  /**
+   * Returns the error for a request about an open watch. Such a request has no reply, so {@link
+   * RequestHandler} serves it on arrival and never routes it.
+   */
   private static InvariantException notRouted(Request request) {
     return new InvariantException("a request about an open watch was routed: " + request);
   }

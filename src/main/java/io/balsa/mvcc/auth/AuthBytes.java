@@ -3,9 +3,12 @@ package io.balsa.mvcc.auth;
 import io.balsa.mvcc.auth.AuthState.User;
 import java.util.List;
 
-/** Estimates the heap of users and roles. A character counts as two bytes. */
+/**
+ * Estimates how much heap memory users, roles and permissions occupy. Each character counts as two
+ * bytes.
+ */
 final class AuthBytes {
-  private static final int ENTRY_BYTES = 128; // In a map, with a record and a list.
+  private static final int ENTRY_BYTES = 128; // The overhead of a map entry, a record and a list.
   private static final int TEXT_BYTES = 48;
   private static final long PERMISSION_BYTES = 128;
 
@@ -34,13 +37,17 @@ final class AuthBytes {
     return TEXT_BYTES + 2L * text.length();
   }
 
-  /** What a command adds at most; 0 if it must be taken however much there is. */
+  /**
+   * Returns the most bytes that a command can add, or 0 if the command must be accepted regardless
+   * of memory use.
+   */
   static long growth(AuthCommand command) {
     if (command instanceof AuthCommand.UserAdd add) {
       return ENTRY_BYTES + of(add.name()) + of(add.hash());
     }
     if (command instanceof AuthCommand.UserChangePassword change) {
-      return change.hash().length() > ENTRY_BYTES ? of(change.hash()) : 0; // Bcrypt has 60.
+      // A bcrypt hash has 60 characters, so an ordinary password change is always accepted.
+      return change.hash().length() > ENTRY_BYTES ? of(change.hash()) : 0;
     }
     if (command instanceof AuthCommand.UserGrantRole grant) {
       return of(grant.role());

@@ -7,10 +7,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The direct memory through which files read and write heap buffers. The JDK would allocate it
- * during the call, and keep as much as the largest call for each thread.
+ * Pools a few direct buffers through which file reads and writes are copied, to bound the use of
+ * direct memory. Given a heap buffer, the JDK would allocate direct memory during the call, and
+ * each thread would keep as much as its largest call needed.
  *
- * <p>All of it is reserved at the first use, which for a member is its start. Any thread.
+ * <p>The whole pool is allocated at its first use, which for a member is at startup. This class is
+ * thread-safe.
  */
 final class TransferBuffers {
   static final int BUFFER_BYTES = 128 << 10;
@@ -18,7 +20,7 @@ final class TransferBuffers {
 
   private Deque<ByteBuffer> idle; // Null until the first use.
 
-  /** Allocates direct memory, or says which flag to raise. */
+  /** Allocates direct memory, or throws an exception that names the JVM flag to raise. */
   static ByteBuffer reserve(int bytes) throws IOException {
     try {
       return ByteBuffer.allocateDirect(bytes);
@@ -28,7 +30,7 @@ final class TransferBuffers {
     }
   }
 
-  /** Waits, if all are in use, until the read or write of another thread returns. */
+  /** Takes a buffer from the pool. If all are in use, it waits until another thread returns one. */
   synchronized ByteBuffer take() throws IOException {
     if (idle == null) {
       ByteBuffer all = reserve(COUNT * BUFFER_BYTES);

@@ -9,10 +9,12 @@ import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A run of the application's code on a leader, with all that is needed to repeat it.
+ * Records the inputs and the effect of one command or timer that a simulated leader ran. The
+ * simulator repeats the run from this record to check that the application's state machine is
+ * deterministic.
  *
- * @param isUpgraded whether it was the code of the upgrade
- * @param isOfNewerCode as of {@link Task.Timer}
+ * @param isUpgraded whether the run used the new code of a simulated upgrade
+ * @param isOfNewerCode see {@link Task.Timer}
  * @param input a client's command, or the key of a timer
  */
 record Execution(
@@ -24,7 +26,7 @@ record Execution(
     long seed,
     Effect effect)
     implements Serializable {
-  /** Null unless it is a command or timer. The run must have an outcome. */
+  /** Records a run, which must have an outcome. Returns null unless it ran a command or a timer. */
   static Execution of(MachineRun run, Releases releases) {
     boolean isUpgraded = releases.isUpgrade(run.program());
     if (run.task() instanceof Task.Timer timer) {
@@ -57,7 +59,10 @@ record Execution(
     return Bytes.wrap(input.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  /** The same run on a store as it is now, with nothing in flight. The caller must close it. */
+  /**
+   * Creates the same run on the store's current state, without any writes in flight. The caller
+   * must close the run.
+   */
   MachineRun again(Releases releases, Store store) {
     Task task =
         isTimer

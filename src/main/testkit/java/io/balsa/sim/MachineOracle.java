@@ -36,10 +36,18 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The part of the {@link Oracle} that judges a machine. Each outcome that takes effect is that of a
- * leader's run, and equals a run on the true state, with nothing in flight; no command or timer
- * takes effect twice; the invariants hold after each; a query is answered from a revision that was
- * current while it was under way; no code below the active version runs.
+ * Checks during a simulation that an application's state machine is executed correctly. It compares
+ * the cluster's behaviour with the reference state that the {@link Oracle} keeps, and requires
+ * that:
+ *
+ * <ul>
+ *   <li>Every applied result and its writes were computed by a leader, and running the command
+ *       again on the reference state reproduces them.
+ *   <li>No command or timer takes effect twice.
+ *   <li>The application's invariants hold after every command and timer.
+ *   <li>A query sees a revision that was current at some point during the query.
+ *   <li>No code older than the machine's active version runs.
+ * </ul>
  */
 final class MachineOracle {
   private static final int RECENT_MAX = 8;
@@ -49,13 +57,13 @@ final class MachineOracle {
   private final MachineKeys keys;
   private final Map<MachineEntry.Ticket, Bytes> commands = new HashMap<>();
   private final Map<Effect, Set<Execution>> executed = new HashMap<>();
-  private final Map<Long, Execution> committed = new HashMap<>(); // By index.
+  private final Map<Long, Execution> committed = new HashMap<>(); // Keyed by log index.
   private final Map<Once, Reply> replies = new HashMap<>();
   private final Map<Bytes, Reply> repliesWithoutSession = new HashMap<>(); // By command.
   private final Set<Bytes> refusedWithoutSession = new HashSet<>();
   private final Set<KeyValue> fired = new HashSet<>(); // The keys of timers, as they were set.
   private final Deque<String> recent = new ArrayDeque<>();
-  private String lastRun; // Names the run of the last outcome; null if it had none.
+  private String lastRun; // Describes the run of the last outcome; null if no code ran.
   private long accepted;
 
   MachineOracle(Simulation world, SimMachine machine) {
@@ -64,26 +72,29 @@ final class MachineOracle {
     this.keys = new MachineKeys(machine.name());
   }
 
-  /** Of the entry at an index; null unless that is the outcome of the application's code. */
+  /**
+   * Returns the execution behind the entry at a log index, or null unless the entry is an outcome
+   * of application code.
+   */
   Execution executionAt(long index) {
     return committed.get(index);
   }
 
-  /** The one answer to a command; null if it has not run. */
+  /** Returns the only correct reply to a command, or null if the command has not run. */
   Reply replyTo(Request.MachineCommand command) {
     return command.once() == null
         ? repliesWithoutSession.get(command.command())
         : replies.get(command.once());
   }
 
-  /** A client was told that a command without a session has had no effect, and never will. */
+  /** Records that a client was told that a command without a session will never take effect. */
   void refused(Bytes command) {
     Violation.unless(
         !repliesWithoutSession.containsKey(command), "refused %s took effect", command);
     refusedWithoutSession.add(command);
   }
 
-  /** How many commands after the set-up the machine has not refused. */
+  /** Returns how many commands the machine has accepted since the set-up. */
   long accepted() {
     return accepted;
   }
@@ -93,12 +104,12 @@ final class MachineOracle {
     return commands == 0 || replies.containsKey(new Once(SimMachine.FIRST_SESSION, commands));
   }
 
-  /** A line break and the last commands. */
+  /** Lists the last commands for an error message, starting with a line break. */
   String recent() {
     return "\nthe last commands, oldest first:\n  " + String.join("\n  ", recent);
   }
 
-  /** The active version at a revision; 0 for none. */
+  /** Returns the machine's active version at a revision, or 0 if it was not active. */
   int versionAt(long revision) {
     return world.oracle.itemsAt(keys.versions(), revision).stream()
         .mapToInt(item -> keys.versionOf(item.key()))
@@ -107,7 +118,7 @@ final class MachineOracle {
 
   // ---- Commands
 
-  /** A leader has received commands. */
+  /** Records the commands that a leader has received. */
   void submitted(List<Entry> entries) {
     for (Entry entry : entries) {
       try {
@@ -122,7 +133,7 @@ final class MachineOracle {
     }
   }
 
-  /** A member has run the application's code to its end. */
+  /** Checks and records a run that a member has completed. */
   void ran(MachineRun run) {
     int version = run.program().version();
     int active = versionAt(run.revision());
@@ -148,11 +159,11 @@ final class MachineOracle {
     }
   }
 
-  /** Has the true state apply an outcome, and repeats its run on the state before. */
+  /** Applies an outcome to the reference state, and repeats its run on the preceding state. */
   EngineInsight.Applied apply(MachineEntry.Outcome outcome, Supplier<EngineInsight.Applied> apply) {
     Store store = world.oracle.store();
     List<Execution> candidates = candidates(outcome);
-    // Twice each, on one instance: state in a field shows.
+    // Run each candidate twice on the same instance, to reveal state that is kept in a field.
     List<MachineRun> runs =
         candidates.stream()
             .flatMap(each -> Stream.of(each, each))
@@ -169,7 +180,10 @@ final class MachineOracle {
     return applied;
   }
 
-  /** The leaders' runs that may have had this outcome; none if Balsa has made it without code. */
+  /**
+   * Returns the leaders' runs that may have produced this outcome. The list is empty if Balsa
+   * created the outcome without application code.
+   */
   private List<Execution> candidates(MachineEntry.Outcome outcome) {
     OpResult.Answered answer = outcome.answer();
     if (answer == null
@@ -196,7 +210,7 @@ final class MachineOracle {
     return outcome.writes().within(parked).values().stream().anyMatch(Optional::isPresent);
   }
 
-  /** Returns the candidate whose two runs have its effect again. */
+  /** Returns a candidate whose effect both repeated runs reproduce, or throws if there is none. */
   private Execution repeat(List<Execution> candidates, List<MachineRun> runs) {
     MachineDefect defect = null;
     for (int i = candidates.size() - 1; i >= 0; i--) {
@@ -223,9 +237,9 @@ final class MachineOracle {
   }
 
   /**
-   * The oracle has applied an entry.
+   * Checks an entry that the oracle has applied.
    *
-   * @param before the revision before it
+   * @param before the revision before the entry
    */
   void applied(MachineEntry entry, Result result, long before) {
     if (entry instanceof MachineEntry.Activation && versionAt(before) > 0) {
@@ -306,9 +320,9 @@ final class MachineOracle {
   // ---- Queries
 
   /**
-   * A member has answered a query, or its machine has refused it.
+   * Checks a member's reply to a query, which is a result or the machine's refusal.
    *
-   * @param since the newest revision that any client knew when it was sent
+   * @param since the newest revision that any client knew when the query was sent
    */
   void answered(Bytes query, Reply reply, long since) {
     long last = world.oracle.revision();
@@ -347,7 +361,10 @@ final class MachineOracle {
                 machine.releases.suspects()));
   }
 
-  /** Of each code that a member may have. Empty for a refusal. */
+  /**
+   * Returns the query's result under each version of the code that a member may run. An empty
+   * optional is a refusal.
+   */
   private List<Optional<Bytes>> answersAt(Bytes query, long revision) {
     return machine.watchdog.call(
         "query " + query,

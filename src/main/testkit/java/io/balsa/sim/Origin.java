@@ -14,15 +14,16 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * How a simulated cluster was set up.
+ * Describes how a simulated cluster starts: its ID, quota and version, and whether it is empty or
+ * restored from a backup.
  *
- * @param release the highest cluster version that its members know
- * @param backup from which it is restored; null for none
+ * @param release the highest cluster version that the members support
+ * @param backup the backup from which the cluster is restored, or null
  */
 record Origin(Timeline timeline, long clusterId, long quotaBytes, int release, Bytes backup) {
   static final long AMPLE_BYTES = 1 << 30;
 
-  /** A new cluster of this release. */
+  /** Describes a new, empty cluster of the current release. */
   static Origin fresh() {
     return fresh(AMPLE_BYTES, ClusterVersion.LATEST);
   }
@@ -31,19 +32,21 @@ record Origin(Timeline timeline, long clusterId, long quotaBytes, int release, B
     return new Origin(new Timeline(), Simulation.CLUSTER, quotaBytes, release, null);
   }
 
-  /** The cluster that succeeds this one. */
+  /** Describes the successor of this cluster that is restored from the given backup. */
   Origin restoredFrom(Bytes file) {
     return new Origin(timeline, clusterId + 1, quotaBytes, ClusterVersion.LATEST, file);
   }
 
-  /** The state before the first entry. */
+  /** Returns the state before the first log entry. */
   EngineInsight.State genesis(List<MemberInfo> founders) {
     return backup == null
         ? EngineInsight.genesis(founders)
         : EngineInsight.restored(CopyClient.read(backup), founders);
   }
 
-  /** Does to a founder's blank store what {@code balsa snapshot restore} does. */
+  /**
+   * Restores the backup into an initial member's empty store, like {@code balsa snapshot restore}.
+   */
   void restore(MemberStore store, List<MemberInfo> founders) throws StorageException {
     try {
       Restorer restorer = new Restorer(store);

@@ -2,7 +2,11 @@ package io.balsa.sim;
 
 import java.util.regex.Pattern;
 
-/** A violated property by which a {@link Flaw} shows, recognised by the start of its message. */
+/**
+ * Lists the violations by which the simulator is expected to detect a deliberately injected bug (a
+ * {@link Flaw}), such as two leaders in one term. Each symptom is recognised by the start of the
+ * violation's message.
+ */
 enum Symptom {
   // ---- Durability
 
@@ -30,13 +34,13 @@ enum Symptom {
 
   // ---- Consensus
 
-  /** Election safety (Raft paper figure 3). */
+  /** Two members lead in one term, which violates election safety (Raft paper figure 3). */
   TWO_LEADERS("two leaders in term "),
 
-  /** Leader completeness (Raft paper figure 3). */
+  /** A leader lacks a committed entry, which violates leader completeness (Raft paper figure 3). */
   INCOMPLETE_LEADER("leader \\w+ of term \\d+ lacks the committed entry "),
 
-  /** State machine safety (Raft paper figure 3). */
+  /** Committed entries differ, which violates state machine safety (Raft paper figure 3). */
   OTHER_ENTRY_COMMITTED("member \\w+ finds another entry committed "),
 
   /** A follower is told to commit an entry that it does not have. */

@@ -8,16 +8,18 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Counts the hashes of one check, among the present voters.
+ * Decides which state hash is correct, by counting the hashes that the current voters reported for
+ * the same log index. A hash wins with a majority of the voters.
  *
- * <p>A member that is known to have diverged does not vote, so it cannot outvote a sound one
- * together with another. If the sound voters are no majority, they must be unanimous. If there is
- * none, all vote: that is how a cluster recovers that was restarted with the wrong code.
+ * <p>Voters that are known to have diverged are excluded, so that they cannot help to outvote a
+ * healthy voter. If the remaining voters are fewer than a majority, they must be unanimous. If
+ * every voter has diverged, all are counted, which lets a cluster recover after it was restarted
+ * with the wrong code.
  */
 final class HashVote {
-  private final Map<Long, Integer> votes = new TreeMap<>(); // By hash.
+  private final Map<Long, Integer> votes = new TreeMap<>(); // The number of votes for each hash.
   private final int quorum;
-  private final int silent; // Voters without a report.
+  private final int silent; // The number of counted voters that have not reported.
 
   HashVote(ReplicaState state, Round round) {
     List<Long> voters = state.membership().confState().voters();
@@ -35,7 +37,7 @@ final class HashVote {
     silent = electorate.size() - votes.values().stream().mapToInt(Integer::intValue).sum();
   }
 
-  /** The hash that has won; empty if none has, or not yet. */
+  /** Returns the winning hash, or empty if no hash has won so far. */
   OptionalLong winner() {
     return votes.entrySet().stream()
         .filter(each -> each.getValue() >= quorum)
@@ -44,8 +46,8 @@ final class HashVote {
   }
 
   /**
-   * The hash that has more votes than any other, if no other could win even with all the missing
-   * votes. So no verdict can go against it.
+   * Returns the hash with the most votes, provided that no other hash could win even with all the
+   * missing votes.
    */
   OptionalLong unbeatable() {
     return votes.keySet().stream()

@@ -27,27 +27,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a member to the management of its cluster. It keeps the member's seat in the {@link
- * Roster} up to date, waits for its dismissal after it has announced its stop, and carries out the
- * moves of the {@link MembershipController} while it leads.
+ * Carries out this member's part in managed mode, where the cluster chooses its voters
+ * automatically.
+ *
+ * <p>On every member, it keeps the member's registration in the replicated {@link Roster} up to
+ * date. During a graceful stop, it announces the stop and decides when the member may exit. On the
+ * leader, it also executes the actions that the {@link MembershipController} chooses, such as
+ * replacing a failed voter.
  */
 public final class ManagedMembershipDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedMembershipDriver.class);
-  // A stop waits for these proposals, and repeating one is harmless.
+  // The interval is short because a graceful stop waits for these proposals, and repeating them is
+  // harmless.
   private static final long RESEND_NANOS = 500_000_000L;
   // Enough for an election with a split vote.
   private static final int LEADERLESS_ELECTION_TIMEOUTS = 3;
 
-  // A steady load then costs one small write in this time.
+  // The time of the last write is recorded this far ahead, so that a steady load costs only one
+  // small disk write per interval.
   private static final long SERVICE_RECORD_MILLIS = 1_000;
 
   private final ReplicaState state;
   private final BiConsumer<Envelope.Payload, ConfChange> proposals;
   private final Resend presence = new Resend(RESEND_NANOS);
   private final Resend actionResend = new Resend(RESEND_NANOS);
-  private final Optional<String> recovery; // As the service record stores it.
-  private long actionBasis; // The fingerprint at the last move.
-  private MembershipController controller; // Null unless this member leads.
+  private final Optional<String> recovery; // The setting "recover", as ServiceRecord stores it.
+  private long actionBasis; // The membership's fingerprint at the last action.
+  private MembershipController controller; // Null unless this member is the leader.
   private long controllerTerm;
   private PeerInput.Pulse pulse = PeerInput.Pulse.NONE;
   private Optional<ServiceRecord> service;
@@ -56,13 +62,13 @@ public final class ManagedMembershipDriver {
   private boolean hadLeader;
   private long leaderSeenNanos;
   private boolean isLeaving;
-  private boolean wasVoter; // At some time since it began to stop.
+  private boolean wasVoter; // Whether this member has been a voter since it began to stop.
   private boolean isDismissed;
 
   /**
-   * For a member in either mode.
+   * Creates the driver, which members in manual mode need too.
    *
-   * @param proposals takes a payload, and its configuration change or null
+   * @param proposals receives each payload to propose, with its configuration change or null
    */
   public ManagedMembershipDriver(
       ReplicaState state, BiConsumer<Envelope.Payload, ConfChange> proposals) {
@@ -74,7 +80,10 @@ public final class ManagedMembershipDriver {
         ServiceRecord.recoveryOf(state.options().managed.flatMap(ManagedSettings::recovery));
   }
 
-  /** Tells the transport how this member is doing. Call it before the first members are told. */
+  /**
+   * Sends this member's status to the peer transport if it has changed. Call it before the
+   * transport gets its first member list.
+   */
   public void publishPulse() {
     state
         .options()
@@ -105,7 +114,10 @@ public final class ManagedMembershipDriver {
         .summary(state.options().clusterId, last > state.applied().index() ? last : 0, service);
   }
 
-  /** Call it when entries were applied, before their clients are answered. */
+  /**
+   * Updates the stored {@link ServiceRecord} if necessary. Call it after applying entries, and
+   * before replying to their clients.
+   */
   public void recordService() {
     if (state.options().managed.isEmpty() || !state.knowsLeader()) {
       return;
@@ -129,9 +141,9 @@ public final class ManagedMembershipDriver {
     }
   }
 
-  /** The view of consensus has changed. */
+  /** Handles a change of the Raft state, such as a new leader. */
   public void viewChanged() {
-    if (!hasSeenRaft) { // Before its first view, the raft loop may not take inputs yet.
+    if (!hasSeenRaft) { // The Raft loop may not accept inputs before it has sent its first view.
       hasSeenRaft = true;
       state.options().managed.ifPresent(this::configureRaft);
     }
@@ -147,7 +159,7 @@ public final class ManagedMembershipDriver {
     state.out().toRaft(new RaftInput.Managed(settings.node(), elections));
   }
 
-  /** The member has begun to stop. */
+  /** Begins this member's graceful stop. */
   public void leave() {
     if (!isLeaving) {
       isLeaving = true;
@@ -158,7 +170,7 @@ public final class ManagedMembershipDriver {
     }
   }
 
-  /** Does what is due. */
+  /** Checks whether a stopping member may exit, and sends the proposals that are due. */
   public void tick() {
     publishPulse();
     if (state.knowsLeader()) {
@@ -190,7 +202,9 @@ public final class ManagedMembershipDriver {
     return state.membership().members().containsKey(state.self());
   }
 
-  /** What the roster lacks about this member. */
+  /**
+   * Returns the entry that updates this member's registration, or empty if the roster is current.
+   */
   private Optional<RosterEntry> registrationEntry() {
     Roster roster = state.membership().roster();
     Optional<Roster.MemberRegistration> registration = roster.registration(state.self());
@@ -221,7 +235,8 @@ public final class ManagedMembershipDriver {
     if (membership.presentCount() == 1 && membership.isVoter(state.self())) {
       return Optional.of("no other member runs");
     }
-    // The others may not know yet that its vote has moved, and need it to elect a leader.
+    // The other members may not know yet that this member was demoted, and may need its vote to
+    // elect a leader.
     boolean isOutgoing = wasVoter && !membership.confState().voters().contains(state.self());
     if (state.isStopped()
         || (!isOutgoing
@@ -235,7 +250,7 @@ public final class ManagedMembershipDriver {
   }
 
   /**
-   * Whether this member has a vote that a leader, if one is elected in time, could take from it.
+   * Returns whether this member is a voter that a leader could demote, if one is elected in time.
    */
   private boolean mayBeDemoted(ManagedSettings settings) {
     Membership membership = state.membership();
@@ -254,7 +269,10 @@ public final class ManagedMembershipDriver {
             .anyMatch(this::mayStay);
   }
 
-  /** Without a leader, the log lacks the latest stops. */
+  /**
+   * Returns whether another member is expected to keep running. The member's own report counts too,
+   * because the log lacks the latest stops while there is no leader.
+   */
   private boolean mayStay(long member) {
     return member != state.self()
         && state.membership().roster().isAt(Stage.STAYING, member)

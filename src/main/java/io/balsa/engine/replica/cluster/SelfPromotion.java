@@ -8,7 +8,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the proposals of {@link Promotion} until this member votes, and logs why it does not. */
+/**
+ * Lets a learner that has caught up propose its own promotion to voter. It repeats the proposal
+ * until it succeeds, and logs why the member is still a learner. {@link Promotion} decides when to
+ * propose.
+ */
 public final class SelfPromotion {
   private static final Logger LOG = LoggerFactory.getLogger(SelfPromotion.class);
 
@@ -55,11 +59,11 @@ public final class SelfPromotion {
     } else if (changeDecision instanceof ChangeDecision.Propose proposal && resend.isDue(state)) {
       proposals.accept(proposal);
     } else if (changeDecision == null) {
-      state.nextTick().soon(); // It lets other learners go first.
+      state.nextTick().soon(); // This member lets other learners go first.
     }
   }
 
-  /** Logs why this member is still a learner, unless that was the last reason too. */
+  /** Logs why this member is still a learner, unless the reason is unchanged. */
   public void notPromoted(String reason) {
     if (!reason.equals(logged)) {
       logged = reason;

@@ -1,8 +1,9 @@
 /**
- * Holds the requests that wait for a lock, each until its key is the oldest with its prefix.
+ * Queues the requests of clients that wait for a distributed lock. Each waiter has a key under the
+ * lock's prefix, and acquires the lock when that key is the oldest.
  *
- * <p>The caller checks a request's permission before it adds it, and calls {@code step} once in
- * each turn, after it has applied entries.
+ * <p>The caller must check a request's permissions before adding it. It calls {@code step} once in
+ * each turn of the replica, after applying entries.
  *
  * <p>Start with {@link io.balsa.engine.replica.lock.LockWaits}.
  */

@@ -13,14 +13,18 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The calls that wait for a machine's thread. Each caller has a line, and the lines take turns. The
- * {@link ServiceTime} decides whether a call may still be begun.
+ * Queues the commands or queries that wait to run on an application's state machine. Each caller
+ * has its own queue, and the queues are served round-robin, so that a busy caller cannot starve the
+ * others.
+ *
+ * <p>A {@link ServiceTime} decides from earlier run times whether a call can still be started in
+ * time.
  */
 final class Backlog<T> {
   private final Function<T, Object> caller;
   private final ToLongFunction<T> sinceNanos;
   private final ToLongFunction<T> deadlineNanos;
-  private final Map<Object, Deque<T>> queues = new LinkedHashMap<>(); // None is empty.
+  private final Map<Object, Deque<T>> queues = new LinkedHashMap<>(); // Empty queues are removed.
   private final ServiceTime runs = new ServiceTime();
   private int size;
 
@@ -39,7 +43,7 @@ final class Backlog<T> {
     queueOf(call).addLast(call);
   }
 
-  /** Puts back one that was taken, ahead of its caller's others. */
+  /** Puts a polled call back at the front of its caller's queue. */
   void putBack(T call) {
     queueOf(call).addFirst(call);
   }
@@ -49,7 +53,7 @@ final class Backlog<T> {
     return queues.computeIfAbsent(caller.apply(call), first -> new ArrayDeque<>());
   }
 
-  /** The next call; null for none. */
+  /** Removes and returns the next call, or returns null if no call is waiting. */
   T poll() {
     if (size == 0) {
       return null;
@@ -80,9 +84,10 @@ final class Backlog<T> {
   }
 
   /**
-   * A call has run.
+   * Records how long a call took.
    *
-   * @param elapsedNanos by the replica's clock, which does not move between the runs of one turn
+   * @param elapsedNanos the duration by the replica's clock, which stands still between the runs of
+   *     one turn
    */
   void ran(MachineRun run, long elapsedNanos) {
     runs.add(Math.max(run.nanos(), elapsedNanos));

@@ -10,17 +10,23 @@ import io.balsa.mvcc.command.KeyRange;
 import java.util.List;
 
 /**
- * The order in which a machine's code was deployed. A timer with an unknown component looks the
- * same whether later code has added that component or this code has removed it. Only this order
- * tells the two apart.
+ * Records the order in which the builds of an application's state machine were deployed, so that a
+ * leader can tell whether newer code may have set a timer.
  *
- * <p>Before it runs anything, a leader writes a key with the fingerprint of its code, unless that
- * key exists. The revisions of these keys are the order.
+ * <p>This matters when a timer's command has a record component that the running code does not
+ * know. Either newer code has added the component, or the running code has removed it. Only the
+ * deployment order tells the two cases apart.
+ *
+ * <p>Before a leader runs any command, it writes a key with its code's fingerprint, unless that key
+ * exists. The revisions of these keys give the order.
  */
 final class CodeHistory {
   private CodeHistory() {}
 
-  /** The writes that record this code; none if it is recorded, or has no fingerprint. */
+  /**
+   * Returns the writes that record the program. They are empty if the program is already recorded
+   * or has no fingerprint.
+   */
   static StagedWrites record(Program<?, ?> program, Store store, Overlay overlay) {
     StagedWrites writes = new StagedWrites();
     if (program.fingerprint() != null) {
@@ -32,7 +38,10 @@ final class CodeHistory {
     return writes;
   }
 
-  /** The revision at which newer code than this first led; {@link Long#MAX_VALUE} if none has. */
+  /**
+   * Returns the revision at which a leader first ran newer code than the given program, or {@link
+   * Long#MAX_VALUE} if no leader has.
+   */
   static long supersededAt(Program<?, ?> program, Store store) {
     List<PinnedReader.Found> own =
         program.fingerprint() == null

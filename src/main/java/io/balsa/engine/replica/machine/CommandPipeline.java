@@ -28,18 +28,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the commands and timers of one machine for the leader of one term, one after the other. Each
- * reads the writes of those that are still in flight, so none waits for a commit.
+ * Runs the commands and timers of one application state machine on the leader, one at a time, and
+ * proposes their outcomes. An outcome is the log entry with a command's result and writes. An
+ * instance lasts for one term.
  *
- * <p>Safety does not rest on this class: an outcome is void unless it was computed on the applied
- * state. After a void one, the pipeline waits for the fate of all that are in flight, and then runs
- * their commands again in the same order.
+ * <p>Each command sees the uncommitted writes of the commands before it, so no command waits for a
+ * commit.
+ *
+ * <p>Safety does not depend on this class. Every member ignores an outcome as void if it was
+ * computed on a state other than the applied state. The pipeline then waits until no outcome is in
+ * flight, and runs the affected commands again in the same order.
  */
 final class CommandPipeline {
   private static final Logger LOG = LoggerFactory.getLogger(CommandPipeline.class);
-  // Until a voter that can run the machine has taken over, which then gets the commands.
+  // How long commands wait if this leader cannot run the machine. Meanwhile a voter that can run it
+  // may take over, and then receives the commands.
   private static final long TAKEOVER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long TIMER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30); // For disk or memory.
+  // How long a timer may wait for the disk or for memory.
+  private static final long TIMER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long DISK_FULL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int SMALL_PUTS_BYTES = 4 << 10;
 
@@ -54,24 +60,26 @@ final class CommandPipeline {
   private final CommandQueue queue;
   private final InFlightOutcomes inFlightOutcomes;
   private final MachineTime time;
-  private final NavigableMap<Long, CommandQueue.Job> voided = new TreeMap<>(); // By sequence.
-  private DueTimers timers; // Null until it has begun.
-  private int recordedVersion; // Of the code whose record is applied or in flight; 0 for none.
-  private long supersededAt; // Of that code.
+  // The jobs to run again, keyed by the sequence number of their void outcome.
+  private final NavigableMap<Long, CommandQueue.Job> voided = new TreeMap<>();
+  private DueTimers timers; // Null until the pipeline is ready to run.
+  // The code version whose CodeHistory record is applied or in flight; 0 if there is none.
+  private int recordedVersion;
+  private long supersededAt; // CodeHistory.supersededAt of the recorded code.
   private boolean isBroken;
-  private boolean isPaused; // Until the next tick.
+  private boolean isPaused; // Delays the retry after a failed proposal until the next tick.
   private boolean isTimersTurn;
-  private MachineRun run; // Null for none.
-  private InFlightOutcomes.Origin origin; // Of that run.
-  private long runNanos; // When it began.
-  private Reply.Refused diskFull; // The last refusal of an outcome for that reason; null for none.
+  private MachineRun run; // The current run, or null.
+  private InFlightOutcomes.Origin origin; // The cause of the current run.
+  private long runNanos; // When the current run began.
+  private Reply.Refused diskFull; // The last refusal of an outcome due to a full disk, or null.
   private long diskFullNanos;
 
   /**
-   * Begins with an empty queue.
+   * Creates a pipeline with an empty queue.
    *
-   * @param proposals takes the outcomes
-   * @param mayRun false while this member's state may be wrong, and once it stops
+   * @param proposals receives the outcomes
+   * @param mayRun returns false while this member's state may be wrong, and once the member stops
    */
   CommandPipeline(
       ReplicaState state,
@@ -103,12 +111,15 @@ final class CommandPipeline {
     return queue;
   }
 
-  /** Null for none. */
+  /** Returns the current run, or null. */
   MachineRun run() {
     return run;
   }
 
-  /** Whether this leader has applied all that earlier ones have committed, and knows the time. */
+  /**
+   * Returns whether commands may run. In particular, this leader must have applied every entry of
+   * earlier terms, and must know the wall-clock time.
+   */
   private boolean isReady() {
     return state.applied().term() == state.view().term()
         && state.cluster().hasOutcomes()
@@ -117,7 +128,7 @@ final class CommandPipeline {
         && mayRun.getAsBoolean();
   }
 
-  /** The code to run; null if there is none that can. */
+  /** Returns the code to run, or null if this member cannot run the machine. */
   private Program<?, ?> program() {
     Integer version = state.machines().active().get(machine);
     return version == null || lane.isExhausted()
@@ -154,7 +165,10 @@ final class CommandPipeline {
     }
   }
 
-  /** The record takes a few bytes once, so no quota holds it up, or the commands behind it. */
+  /**
+   * Records the program in the {@link CodeHistory}. This takes a few bytes once, so it skips the
+   * quota check, which would also block the commands behind it.
+   */
   private void record(Program<?, ?> program) {
     recordedVersion = program.version();
     supersededAt = CodeHistory.supersededAt(program, state.store());
@@ -172,7 +186,7 @@ final class CommandPipeline {
 
   // ---- Beginning a run
 
-  /** Returns false if nothing waits. Commands and timers take turns. */
+  /** Begins a command or a timer, alternating between the two. Returns false if neither waits. */
   private boolean begin(Program<?, ?> program) {
     return isTimersTurn
         ? beginTimer(program) || beginJob(program)
@@ -199,7 +213,8 @@ final class CommandPipeline {
     if (inFlightOutcomes.has(submitted.once())
         || state.machines().known(machine, submitted.once(), submitted.by(), state.store())
             != null) {
-      inFlightOutcomes.propose(of, null, new StagedWrites(), 0, false); // Apply has the answer.
+      // The command must not run. Its reply is determined when this empty outcome is applied.
+      inFlightOutcomes.propose(of, null, new StagedWrites(), 0, false);
       return true;
     }
     long millis = state.clockMillis();
@@ -250,7 +265,8 @@ final class CommandPipeline {
 
   private void park(String reason) {
     MachineRun failed = run;
-    if (failed.task() instanceof Task.Park) { // For example, the heap was full.
+    if (failed.task() instanceof Task.Park) {
+      // Parking itself failed, for example because the heap was full.
       timers.block(origin.due());
       end();
       return;
@@ -264,22 +280,24 @@ final class CommandPipeline {
 
   /** Proposes the outcome, refuses it, or leaves it to wait for earlier writes or a compaction. */
   private void admit(MachineRun.Outcome outcome) {
-    run.close(); // It must not keep the history whose compaction it may wait for.
+    run.close(); // The outcome may wait for a compaction, so the run must not pin old revisions.
     Overlay overlay = inFlightOutcomes.overlay();
     StagedWrites writes = outcome.writes();
     Footprint growth = writes.growth(key -> overlay.valueLength(key, state.store()));
     Footprint puts = writes.puts();
     boolean isGrowing = isGrowing(puts, growth);
-    // A parked timer takes little more than it did, and must not stay due.
+    // Parking skips the quota check: it needs little extra space, and the timer must not stay due.
     Reply.Refused refused =
         run.task() instanceof Task.Park ? null : admission.checkRoom(growth, puts.indexBytes());
     if (isGrowing && diskFull != null && state.nowNanos() - diskFullNanos < DISK_FULL_NANOS) {
-      giveUp(diskFull); // In the chain it would void those behind it that free space.
+      // If this outcome were proposed and refused, it would void later outcomes that free space.
+      giveUp(diskFull);
     } else if (refused == null) {
       end();
       inFlightOutcomes.propose(origin, outcome.answer(), writes, puts.indexBytes(), isGrowing);
     } else if (refused.refusal() != Refusal.SPACE_EXCEEDED || !inFlightOutcomes.isEmpty()) {
-      if (isLate()) { // Else it waits: those in flight may take less than they are counted for.
+      // Wait until the deadline, because the outcomes in flight may need less space than estimated.
+      if (isLate()) {
         giveUp(refused);
       }
     } else if (origin.job() == null) {
@@ -291,14 +309,17 @@ final class CommandPipeline {
     }
   }
 
-  /** A full disk takes what shrinks the store and writes little, or much less than it deletes. */
+  /**
+   * Returns whether a full disk must refuse the writes. Puts are accepted only if the store shrinks
+   * overall, and they are either small or much smaller than the space that is freed.
+   */
   private static boolean isGrowing(Footprint puts, Footprint growth) {
     long freedBytes = puts.bytes() - growth.bytes();
     return puts.bytes() > 0
         && (growth.bytes() >= 0 || puts.bytes() > Math.max(SMALL_PUTS_BYTES, freedBytes / 2));
   }
 
-  /** Ends a run that keeps compacted history, unless it has its outcome. */
+  /** Aborts the current run if it is unfinished and keeps compacted history in memory. */
   void releaseHistory(Reply.Refused refused) {
     if (run != null && run.keepsCompactedHistory()) {
       giveUp(refused);
@@ -325,9 +346,9 @@ final class CommandPipeline {
     run = null;
   }
 
-  // ---- The fate of outcomes
+  // ---- Applied and failed outcomes
 
-  /** An outcome of this term is applied, or void. */
+  /** Handles an outcome of this term that has taken effect or turned out to be void. */
   void applied(long sequence, boolean isVoid) {
     InFlightOutcomes.Proposed proposed = inFlightOutcomes.remove(sequence);
     if (proposed != null && !isVoid) {
@@ -340,14 +361,14 @@ final class CommandPipeline {
     }
   }
 
-  /** The proposal of an outcome has failed. */
+  /** Handles the failed proposal of an outcome. */
   void failed(long sequence, Reply.Refused refused) {
     isPaused = true;
     if (refused.refusal() == Refusal.DISK_FULL) {
       diskFull = refused;
       diskFullNanos = state.nowNanos();
     }
-    if (refused.unknown()) { // It may still be applied, so its command must not run again.
+    if (refused.unknown()) { // The outcome may still be applied, so its command must not run again.
       inFlightOutcomes.remove(sequence);
       breakChain();
     } else {
@@ -355,7 +376,7 @@ final class CommandPipeline {
     }
   }
 
-  /** Ends the present run, whose outcome would be void. */
+  /** Ends the current run, whose outcome would be void, and puts its job back in the queue. */
   void breakChain() {
     isBroken = true;
     if (run != null) {
@@ -395,7 +416,10 @@ final class CommandPipeline {
         : state.options().machines.whyNotRunnable(machine, version, "the leader, " + leader);
   }
 
-  /** This member leads no more. The members send their commands to the next leader. */
+  /**
+   * Closes the pipeline when this member loses leadership. The members resend their commands to the
+   * next leader.
+   */
   void close() {
     breakChain();
     inFlightOutcomes.withdraw();

@@ -16,16 +16,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The requests for one machine that the leader of one term has taken and not run. Each sequence of
- * a member keeps its order. A request that cannot be run in time is refused before its member stops
- * waiting, which would leave its outcome unknown.
+ * Queues, on the leader, the commands that wait to run on one application state machine. An
+ * instance lasts for one term. Members send their commands in numbered sequences, and the queue
+ * preserves the order within each sequence.
+ *
+ * <p>A command that cannot run before its deadline is refused early. A timeout would instead leave
+ * the client unsure whether the command took effect.
  */
 final class CommandQueue {
-  private static final long JOB_BYTES = 200; // Beside its input.
+  private static final long JOB_BYTES = 200; // The memory of a job, excluding its input.
 
   /** A client's request. */
   record Job(MachineEntry.Ticket ticket, MachineEntry.Submission submission, long sinceNanos) {
-    /** Whether its member has stopped waiting for it. */
+    /** Returns whether the submitting member has stopped waiting for this job. */
     boolean isLate(long nowNanos) {
       return nowNanos - deadlineNanos() >= 0;
     }
@@ -43,7 +46,8 @@ final class CommandQueue {
   private final MachineUsage machineUsage;
   private final Backlog<Job> waiting =
       new Backlog<>(job -> job.ticket().run(), Job::sinceNanos, Job::deadlineNanos);
-  private final Map<Long, Long> lastNumbers = new HashMap<>(); // By the run of a member.
+  // The highest ticket number seen in each sequence, keyed by Ticket.run.
+  private final Map<Long, Long> lastNumbers = new HashMap<>();
   private long bytes;
 
   CommandQueue(ReplicaState state, MachineUsage machineUsage) {
@@ -52,8 +56,8 @@ final class CommandQueue {
   }
 
   /**
-   * Takes the new ones of these, as far as there is room. One that the network has repeated or
-   * delayed is dropped: its member may have sent it again already.
+   * Queues the new jobs, and refuses those for which there is no room. A job that the network has
+   * duplicated or reordered is dropped, because its member may already have sent it again.
    */
   void add(List<Job> jobs, long bytesMax) {
     List<Job> refused = new ArrayList<>();
@@ -81,7 +85,9 @@ final class CommandQueue {
     return bytes;
   }
 
-  /** The next that can be run in time; null for none. */
+  /**
+   * Removes and returns the next job that can run in time, or null. Refuses late jobs on the way.
+   */
   Job poll() {
     List<Job> late = new ArrayList<>();
     Job job = waiting.poll();
@@ -94,18 +100,18 @@ final class CommandQueue {
     return job;
   }
 
-  /** As {@link Backlog#ran}. */
+  /** Records how long a run took; see {@link Backlog#ran}. */
   void ran(MachineRun run, long elapsedNanos) {
     waiting.ran(run, elapsedNanos);
   }
 
-  /** Puts back the one that was taken last, which has had no effect. */
+  /** Puts a job that has had no effect back at the front of its sequence. */
   void putBack(Job job) {
     waiting.putBack(job);
     bytes += job.bytes();
   }
 
-  /** Refuses those that can no longer be run in time. */
+  /** Refuses the jobs that can no longer run in time. */
   void shed() {
     refuseAsLate(takeIf(job -> !waiting.hasTime(job, state.nowNanos())));
   }
@@ -121,7 +127,7 @@ final class CommandQueue {
     }
   }
 
-  /** Refuses those that came before this time, or whose time is nearly over. */
+  /** Refuses the jobs that arrived before the given time, or whose deadline is too close. */
   void refuseBefore(long nanos, Reply.Refused refused) {
     refuse(
         takeIf(job -> job.sinceNanos() - nanos < 0 || !waiting.hasTime(job, state.nowNanos())),
@@ -134,7 +140,10 @@ final class CommandQueue {
     return taken;
   }
 
-  /** Refuses jobs without an entry. They must have no outcome that may still be applied. */
+  /**
+   * Refuses jobs without writing a log entry. None of them may have an outcome that could still be
+   * applied.
+   */
   void refuse(List<Job> jobs, Reply.Refused refused) {
     Map<Long, List<Long>> numbers = new TreeMap<>();
     for (Job job : jobs) {

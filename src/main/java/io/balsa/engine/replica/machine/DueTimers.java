@@ -14,9 +14,12 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses the next timer of one machine for the leader of one term. It walks the due timers in
- * order, and passes over those that find no room, so that a later one can free it. {@link
- * TimerCrashDetector} guard against a timer that ends leaders.
+ * Chooses which due timer of an application's state machine the leader runs next. An instance lasts
+ * for one term.
+ *
+ * <p>It scans the due timers in order. It skips a timer whose writes do not fit in the store,
+ * because a later timer may free space. A timer that {@link TimerCrashDetector} suspects of
+ * crashing the previous leader, called the suspect, runs first and alone.
  */
 final class DueTimers {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -27,11 +30,12 @@ final class DueTimers {
   private final MachineKeys keys;
   private final RandomGenerator random;
   private final TimerCrashDetector crashDetector;
-  private Bytes
-      suspectInFlight; // The suspect, from its run until its outcome's fate is known; else null.
-  private Bytes walked = Bytes.EMPTY; // The last one of this walk.
-  private Bytes readAhead = Bytes.EMPTY; // The last one of this walk whose value was asked for.
-  private Bytes blocked = Bytes.EMPTY; // The last one without room. Walks begin behind it.
+  // The suspect's key, from the start of its run until its outcome is applied or has failed;
+  // otherwise null.
+  private Bytes suspectInFlight;
+  private Bytes walked = Bytes.EMPTY; // The key of the last timer visited in this scan.
+  private Bytes readAhead = Bytes.EMPTY; // The key of the last timer prefetched in this scan.
+  private Bytes blocked = Bytes.EMPTY; // The key of the last blocked timer. Scans begin after it.
   private long blockedNanos;
   private boolean isAtEnd;
 
@@ -48,8 +52,8 @@ final class DueTimers {
   }
 
   /**
-   * Whether commands must wait for the suspect. If one of them ended this leader, the suspect's
-   * trial would count that against it.
+   * Returns whether commands must wait for the suspect. If a command crashed this leader now, the
+   * crash would be blamed on the suspect.
    */
   boolean holdsBackCommands(Overlay overlay) {
     return awaitsSuspect(overlay)
@@ -63,9 +67,10 @@ final class DueTimers {
   }
 
   /**
-   * Null if none can run now.
+   * Returns the task for the next timer, or null if no timer can run now.
    *
-   * @param supersededAt as {@link CodeHistory#supersededAt}, of the code that will run it
+   * @param supersededAt the result of {@link CodeHistory#supersededAt} for the code that will run
+   *     the timer
    */
   Task next(Overlay overlay, long supersededAt) {
     if (awaitsSuspect(overlay)) {
@@ -92,7 +97,9 @@ final class DueTimers {
             due, state.clockMillis(), random.nextLong(), isSetAfter(supersededAt, due));
   }
 
-  /** Has the next timers' commands fetched into the cache, so that not each waits for the disk. */
+  /**
+   * Prefetches the next timers' commands into the cache, to avoid one wait for the disk per timer.
+   */
   private void readAheadFrom(Bytes due) {
     KeyRange rest = new KeyRange(due, keys.dueBy(state.clockMillis()).end());
     long bytes = 0;
@@ -114,7 +121,8 @@ final class DueTimers {
   }
 
   /**
-   * Null unless the suspect is still there, and due: the last leader's clock may have been ahead.
+   * Returns the suspect's key if that timer still exists and is due, and otherwise null. It may not
+   * be due yet if the previous leader's clock was ahead.
    */
   private Bytes dueSuspect(Overlay overlay) {
     Bytes suspect = crashDetector.suspect();
@@ -146,14 +154,17 @@ final class DueTimers {
     return null;
   }
 
-  /** A timer has run, but stays due: it finds no room, or its value cannot be read. */
+  /**
+   * Skips, for a while, a timer that has run but stays due because its writes do not fit or its
+   * value cannot be read.
+   */
   void block(Bytes due) {
     blockedNanos = blocked.isEmpty() ? state.nowNanos() : blockedNanos;
     blocked = blocked.compareTo(due) > 0 ? blocked : due;
     crashDetector.resetAttempts(due);
   }
 
-  /** Begins the next walk if the last has ended. */
+  /** Begins the next scan if the previous scan has ended. */
   void tick() {
     crashDetector.tick();
     if (isAtEnd) {
@@ -162,7 +173,7 @@ final class DueTimers {
     }
   }
 
-  /** Begins the walk anew. */
+  /** Restarts the scan after the last blocked timer. */
   void rewind() {
     walked = blocked;
     readAhead = blocked;

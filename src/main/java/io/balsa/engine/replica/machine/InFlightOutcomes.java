@@ -20,28 +20,33 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The outcomes of one machine that the leader has proposed, until it knows their fate. Each was
- * computed on the writes of those before it, so one that fails breaks the chain: all later ones
- * will be void.
+ * Tracks the outcomes that the leader has proposed for one application state machine, until each is
+ * applied or has failed. An outcome is the log entry with a command's result and writes.
+ *
+ * <p>Each command sees the writes of the outcomes before it, so the outcomes form a chain. If one
+ * outcome fails, all later outcomes are void: applying them has no effect.
  */
 final class InFlightOutcomes {
-  /** The caller of an outcome's proposal has this address, followed by the machine's name. */
+  /**
+   * The prefix of the caller address under which outcomes are proposed. The machine's name follows.
+   */
   static final String ADDRESS = "outcomes of ";
 
   private static final int OUTCOMES_MAX = 512;
-  private static final long BYTES_MAX = 2 << 20; // One more is taken while they hold less.
-  private static final long FOR_EVER_NANOS = Long.MAX_VALUE / 2; // They end with the term.
+  private static final long BYTES_MAX = 2 << 20; // The last outcome may exceed this limit.
+  // These proposals never time out. They are withdrawn when the term ends.
+  private static final long FOR_EVER_NANOS = Long.MAX_VALUE / 2;
 
   /**
-   * What a run is for, and what it has read.
+   * Identifies the request or timer that caused a run, and the state that the run has read.
    *
-   * @param job null for a timer, and for a record of the {@link CodeHistory}
-   * @param due the key of a timer; else null
-   * @param previous {@link #last} when the run began
+   * @param job the client's request; null for a timer, and for a record of the {@link CodeHistory}
+   * @param due the timer's key, or null if the run is not for a timer
+   * @param previous the result of {@link #last} when the run began
    */
   record Origin(CommandQueue.Job job, Bytes due, MachineEntry.Link previous) {}
 
-  /** An outcome and its job, which is null unless it is a client's. */
+  /** A proposed outcome and its job. The job is null unless a client requested the run. */
   record Proposed(MachineEntry.Outcome outcome, CommandQueue.Job job, int bytes) {}
 
   private final ReplicaState state;
@@ -49,11 +54,12 @@ final class InFlightOutcomes {
   private final Proposals proposals;
   private final Client client;
   private final long term;
-  private final Map<Long, Proposed> open = new HashMap<>(); // By sequence.
+  private final Map<Long, Proposed> open = new HashMap<>(); // Keyed by sequence number.
   private final Set<Once> sessions = new HashSet<>();
-  private final List<StagedWrites> applied = new ArrayList<>(); // Still in the overlay.
+  // The writes of finished outcomes that have yet to be removed from the overlay.
+  private final List<StagedWrites> applied = new ArrayList<>();
   private Overlay overlay = new Overlay();
-  private MachineEntry.Link last; // Of the newest that is open.
+  private MachineEntry.Link last; // The id of the most recently proposed outcome.
   private long sequence;
   private long bytes;
 
@@ -73,13 +79,14 @@ final class InFlightOutcomes {
     return open.size() < OUTCOMES_MAX && bytes < BYTES_MAX;
   }
 
-  /** Whether one of them has this name. */
+  /** Returns whether an outcome with this idempotency key is in flight. */
   boolean has(Once once) {
     return sessions.contains(once);
   }
 
   /**
-   * Only between runs: a run reads the store as it was at its start, so it needs all of that time.
+   * Removes finished outcomes from the overlay, and returns it. Call it only between runs. A run
+   * reads the store as it was at the run's start, so it needs all writes that were in flight then.
    */
   Overlay overlay() {
     applied.forEach(overlay::remove);
@@ -87,12 +94,14 @@ final class InFlightOutcomes {
     return overlay;
   }
 
-  /** A run that was given up may go on reading the overlay. */
+  /**
+   * Switches to a copy of the overlay, because an abandoned run may still be reading the original.
+   */
   void detachOverlay() {
     overlay = overlay.copy();
   }
 
-  /** The last outcome whose writes the store and the overlay have now. */
+  /** Returns the id of the last outcome whose writes are in the store or the overlay. */
   MachineEntry.Link last() {
     return open.isEmpty() ? state.cluster().lastOutcome(machine) : last;
   }
@@ -100,9 +109,9 @@ final class InFlightOutcomes {
   /**
    * Proposes the next outcome.
    *
-   * @param origin what it is the outcome of
-   * @param answer null if the job was not run
-   * @param indexBytes by which the writes can enlarge the index
+   * @param origin the cause of the run
+   * @param answer the command's result; null if the job was not run
+   * @param indexBytes how much the writes can enlarge the key index
    */
   void propose(
       Origin origin,
@@ -145,7 +154,10 @@ final class InFlightOutcomes {
             now + FOR_EVER_NANOS));
   }
 
-  /** Takes out one whose fate is known; null if it is not among them. */
+  /**
+   * Removes and returns an outcome that was applied or has failed. Returns null if the sequence
+   * number is not in flight.
+   */
   Proposed remove(long of) {
     Proposed proposed = open.remove(of);
     if (proposed != null) {
@@ -156,7 +168,10 @@ final class InFlightOutcomes {
     return proposed;
   }
 
-  /** The term is over, and a later leader would append them in vain. */
+  /**
+   * Withdraws the proposals at the end of the term, because they would be void if a later leader
+   * appended them.
+   */
   void withdraw() {
     proposals.takeIf(pending -> pending.caller().client().equals(client));
   }

@@ -51,8 +51,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Serves the requests about machines, and hands out the runs of their code. A request for a machine
- * that is installed but not active waits, as just after the first start of a cluster.
+ * Handles clients' commands, queries and administrative requests for the application's state
+ * machines. It does not run application code itself, but hands each pending run to the threads that
+ * do.
+ *
+ * <p>A machine becomes active once every member has installed it. Requests wait until then, for
+ * example just after a cluster's first start.
  */
 public final class MachineHandler implements ReplicaPart {
   private static final WriteKind REMOVAL = new WriteKind(WriteKind.Type.DELETE, false, null, null);
@@ -73,10 +77,10 @@ public final class MachineHandler implements ReplicaPart {
   private final List<ClientRequest> awaitingActivation = new ArrayList<>();
 
   /**
-   * Begins without requests.
+   * Creates a handler without pending requests.
    *
-   * @param proposals this member's
-   * @param mayRun false while this member's state may be wrong, and once it stops
+   * @param proposals this member's queue of proposals
+   * @param mayRun returns false while this member's state may be wrong, and once the member stops
    */
   public MachineHandler(
       ReplicaState state,
@@ -128,14 +132,20 @@ public final class MachineHandler implements ReplicaPart {
     return state.machines().active().keySet();
   }
 
-  /** Of the requests that wait for one machine, at a client's member and at the leader. */
+  /**
+   * Returns the memory limit for the requests that wait for one machine. It applies both on a
+   * client's member and on the leader.
+   */
   private long waitingBytesMax() {
     return state.options().pendingBytesMax / Math.max(1, active().size());
   }
 
   // ---- Requests
 
-  /** Whether this write is for a machine that the applied state lacks. Takes any write. */
+  /**
+   * Returns whether a write targets a machine that the applied state lacks. Writes that do not
+   * concern machines return false.
+   */
   public boolean targetsUnknownMachine(ClientRequest clientRequest) {
     if (clientRequest.request() instanceof Request.MachineRemove) {
       return !state.cluster().isVersioned();
@@ -149,8 +159,8 @@ public final class MachineHandler implements ReplicaPart {
   }
 
   /**
-   * Takes a {@link Request.OfMachines}. The read index must be applied for a query, for a list, and
-   * if {@link #targetsUnknownMachine}.
+   * Handles a {@link Request.OfMachines}. The caller must first wait for the read index if the
+   * request is a query or a list, or if {@link #targetsUnknownMachine} is true.
    */
   public void take(ClientRequest clientRequest) {
     Request request = clientRequest.request();
@@ -263,19 +273,22 @@ public final class MachineHandler implements ReplicaPart {
 
   // ---- Submissions and outcomes
 
-  /** Sends the leader the requests that wait for it. */
+  /** Sends the queued commands to the leader. */
   public void send() {
     for (ServedMachine machine : served.values()) {
       machine.submissions().send();
     }
   }
 
-  /** As {@link Proposer#refused}. */
+  /** Handles the leader's refusal of commands; see {@link Proposer#refused}. */
   public void refused(ReplicaInput.Refused refused) {
     served.values().forEach(machine -> machine.submissions().refused(refused));
   }
 
-  /** Drops requests for an earlier term: their member learns from the log that they are lost. */
+  /**
+   * Queues commands that a member has sent to this leader. Commands for an earlier term are
+   * dropped, and their member learns from the log that they are lost.
+   */
   public void submitted(ReplicaInput.Submitted submitted) {
     List<CommandQueue.Job> jobs = submitted.entries().stream().map(this::job).toList();
     CommandPipeline commandPipeline = served(jobs.get(0).submission().machine()).commandPipeline();
@@ -298,13 +311,13 @@ public final class MachineHandler implements ReplicaPart {
   }
 
   /**
-   * A proposal of this member has failed.
+   * Handles a failed proposal of this member, if it proposed an outcome.
    *
-   * @return false unless it was an outcome
+   * @return whether the proposal was an outcome
    */
   public boolean outcomeFailed(Caller caller, Reply.Refused refused) {
     boolean isOutcome = caller.address().startsWith(InFlightOutcomes.ADDRESS);
-    if (isOutcome) { // Its pipeline would have withdrawn it with its end.
+    if (isOutcome) { // The pipeline still exists, because closing it withdraws its proposals.
       String machine = caller.address().substring(InFlightOutcomes.ADDRESS.length());
       served(machine).commandPipeline().failed(caller.number(), refused);
     }
@@ -312,10 +325,10 @@ public final class MachineHandler implements ReplicaPart {
   }
 
   /**
-   * An outcome was applied just now.
+   * Handles an outcome that has just been applied.
    *
-   * @param result null if it is void
-   * @return the request that it answers, if a client of this member waits for it; else null
+   * @param result null if the outcome is void
+   * @return the outcome's request if a client of this member waits for it, and otherwise null
    */
   public Proposals.Pending applied(MachineEntry.Outcome outcome, Result result) {
     ServedMachine machine = served(outcome.machine());
@@ -329,7 +342,7 @@ public final class MachineHandler implements ReplicaPart {
     return outcome.ticket() == null ? null : machine.submissions().applied(outcome.ticket());
   }
 
-  /** Another entry was applied just now, which {@code origin} proposed. */
+  /** Handles an applied entry other than an outcome, which the member {@code origin} proposed. */
   public void applied(long origin, MachineEntry entry, Result result) {
     versions.applied(origin, entry, result);
     if (entry instanceof MachineEntry.Abdication && canTakeOverFrom(origin)) {
@@ -354,7 +367,7 @@ public final class MachineHandler implements ReplicaPart {
     served.values().forEach(ServedMachine::step);
   }
 
-  /** A run for a thread; null for none. */
+  /** Returns a run that a thread should execute, or null. */
   public MachineRun takeRun() {
     for (ServedMachine machine : served.values()) {
       MachineRun taken = machine.takeRun();
@@ -365,14 +378,14 @@ public final class MachineHandler implements ReplicaPart {
     return state.machines().legacy().take(state.nowNanos());
   }
 
-  /** The next run for the thread that has executed this one; null for none. */
+  /** Returns the next run for the thread that has just executed {@code done}, or null. */
   public MachineRun nextRun(MachineRun done) {
     return served(done.program().type().name()).nextRun(done);
   }
 
   // ---- Status
 
-  /** All machines that are installed or active. */
+  /** Lists all machines that are installed or active. */
   public Reply.Machines list() {
     SortedSet<String> names = new TreeSet<>(state.options().machines.names());
     names.addAll(active());
@@ -390,12 +403,15 @@ public final class MachineHandler implements ReplicaPart {
             : Reply.MachineUse.NONE);
   }
 
-  /** How many requests of this member's clients wait for an outcome. */
+  /** Returns how many requests of this member's clients wait for an outcome. */
   public int pending() {
     return served.values().stream().mapToInt(each -> each.submissions().size()).sum();
   }
 
-  /** The memory of those requests, and at the leader of all members' that wait for their run. */
+  /**
+   * Returns the memory of this member's pending requests. On the leader, it includes the queued
+   * commands of all members.
+   */
   public long pendingBytes() {
     return served.values().stream().mapToLong(ServedMachine::pendingBytes).sum();
   }
@@ -445,7 +461,7 @@ public final class MachineHandler implements ReplicaPart {
         : Optional.of(new Reply.Warning(name, Text.format(detail, machines)));
   }
 
-  /** One warning for conditions whose text differs between machines. */
+  /** Joins the machines' individual descriptions of a condition into one warning. */
   private Optional<Reply.Warning> warningOfEach(
       String name, Function<ServedMachine, Optional<String>> condition, String advice) {
     String conditions =
@@ -482,7 +498,7 @@ public final class MachineHandler implements ReplicaPart {
     if (active().isEmpty() && served.isEmpty() && awaitingActivation.isEmpty()) {
       return;
     }
-    state.nextTick().soon(); // Timers, and the time limits of the application's code.
+    state.nextTick().soon(); // Timers and the time limits of application code need ticks.
     active().forEach(this::served); // A leader fires timers without any request.
     served.values().forEach(ServedMachine::tick);
     if (index.isHistoryFull()) {

@@ -16,8 +16,10 @@ import io.balsa.mvcc.CorruptValueException;
 import java.util.function.Predicate;
 
 /**
- * Runs one machine's queries whose read index is applied, one at a time. Each reads the store as it
- * is when its turn comes, while entries go on being applied.
+ * Runs the read-only queries of one application state machine on this member, one at a time.
+ *
+ * <p>A query arrives here after its read index is applied. It sees the store as it was when the
+ * query began to run, so log entries can be applied meanwhile.
  */
 final class MachineQueries {
   private final ReplicaState state;
@@ -29,9 +31,9 @@ final class MachineQueries {
           query -> query.caller().client(),
           ClientRequest::sinceNanos,
           ClientRequest::deadlineNanos);
-  private ClientRequest current; // Null while none has its turn.
-  private MachineRun run; // Of that one.
-  private long runNanos; // When it began.
+  private ClientRequest current; // The query that is running, or null.
+  private MachineRun run; // The run of the current query.
+  private long runNanos; // When that run began.
 
   MachineQueries(ReplicaState state, AnswerBatches answers, Lane lane, MachineUsage machineUsage) {
     this.state = state;
@@ -50,7 +52,7 @@ final class MachineQueries {
     }
   }
 
-  /** Null for none. */
+  /** Returns the run of the current query, or null. */
   MachineRun run() {
     return run;
   }
@@ -99,7 +101,7 @@ final class MachineQueries {
     answers.answer(query.caller(), new Reply.Refused(Refusal.MACHINE_INACTIVE, detail));
   }
 
-  /** Refuses those that can no longer be run in time. */
+  /** Refuses the queries that can no longer run in time. */
   void shed() {
     waiting.takeIf(query -> !waiting.hasTime(query, state.nowNanos())).forEach(this::refuseAsLate);
   }
@@ -122,14 +124,14 @@ final class MachineQueries {
     run = null;
   }
 
-  /** Ends a query that keeps compacted history, unless it has its answer. */
+  /** Aborts the current query if it is unfinished and keeps compacted history in memory. */
   void releaseHistory(Reply.Refused refused) {
     if (run != null && run.keepsCompactedHistory()) {
       finish(refused);
     }
   }
 
-  /** The store was replaced: the query under way begins again. */
+  /** Restarts the current query after the store was replaced. */
   void restart() {
     if (current != null) {
       waiting.putBack(current);

@@ -8,7 +8,11 @@ import io.balsa.mvcc.PinnedReader;
 import io.balsa.mvcc.command.MachineKeys;
 import java.util.Optional;
 
-/** Follows one machine's time for the leader of one term, to warn if it is ahead of the clock. */
+/**
+ * Warns when the time stored for an application's state machine is far ahead of the leader's clock.
+ * That means that this leader's clock is behind, or that an earlier leader's clock was ahead. An
+ * instance lasts for one term.
+ */
 final class MachineTime {
   private static final long AHEAD_MILLIS_MAX = 5_000;
   private static final Bytes NEVER_SET = Bytes.utf8("0");
@@ -16,7 +20,7 @@ final class MachineTime {
   private final ReplicaState state;
   private final String machine;
   private final Bytes key;
-  private Bytes value; // Null until it is read.
+  private Bytes value; // The machine's stored time; null until it has been read.
 
   MachineTime(ReplicaState state, String machine) {
     this.state = state;
@@ -24,7 +28,7 @@ final class MachineTime {
     this.key = new MachineKeys(machine).clock();
   }
 
-  /** Reads the stored time once, which may take a turn of the disk. */
+  /** Reads the stored time once. After a cache miss, a later call tries again. */
   void step() {
     if (value == null) {
       try (PinnedReader reader = new PinnedReader(state.store())) {
@@ -33,14 +37,14 @@ final class MachineTime {
     }
   }
 
-  /** An outcome has taken effect. */
+  /** Updates the time from an outcome that has taken effect. */
   void applied(MachineEntry.Outcome outcome) {
     if (outcome.writes().touches(key)) {
       value = outcome.writes().value(key);
     }
   }
 
-  /** For a warning, if the time is far ahead. */
+  /** Returns the text of a warning if the machine's time is far ahead of the clock. */
   Optional<String> aheadWarning() {
     long aheadMillis = value == null ? 0 : Long.parseLong(value.toString()) - state.clockMillis();
     return aheadMillis > AHEAD_MILLIS_MAX

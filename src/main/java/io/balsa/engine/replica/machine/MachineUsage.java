@@ -13,11 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what one machine does, and logs its bugs. */
+/**
+ * Collects the statistics of one application state machine, such as its commands, refusals and run
+ * time. It also logs unexpected exceptions from the machine's code, at most once a second.
+ */
 final class MachineUsage {
   private static final Logger LOG = LoggerFactory.getLogger(MachineUsage.class);
   private static final long LOG_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(1); // Outlasts a scrape.
+  // The overload warning lasts long enough for a metrics scrape to see it.
+  private static final long OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ReplicaState state;
   private final MachineKeys keys;
@@ -38,7 +42,7 @@ final class MachineUsage {
     this.overloadedNanos = state.nowNanos() - OVERLOAD_NANOS;
   }
 
-  /** A call was refused because too many were waiting. */
+  /** Records that a call was refused because too many calls were waiting. */
   void overloaded() {
     overloadedNanos = state.nowNanos();
   }
@@ -47,7 +51,7 @@ final class MachineUsage {
     return state.nowNanos() - overloadedNanos < OVERLOAD_NANOS;
   }
 
-  /** A run on this member has ended. */
+  /** Records a run that has ended on this member. */
   void ran(MachineRun run) {
     runNanos += run.nanos();
     if (run.outcome() != null && run.outcome().bug() != null && mayLog()) {
@@ -55,14 +59,14 @@ final class MachineUsage {
     }
   }
 
-  /** At most one line a second. */
+  /** Returns true at most once a second, to limit the rate of log lines. */
   boolean mayLog() {
     boolean isDue = state.nowNanos() - loggedNanos >= LOG_PERIOD_NANOS;
     loggedNanos = isDue ? state.nowNanos() : loggedNanos;
     return isDue;
   }
 
-  /** An outcome has taken effect. */
+  /** Counts an outcome that has taken effect. */
   void applied(MachineEntry.Outcome outcome) {
     if (outcome.answer() != null && outcome.writes().within(codes).isEmpty()) {
       boolean isParking =

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /**
- * All that a member does for one machine: its clients' requests and, as the leader, its commands.
+ * Groups the components with which a member serves one application state machine. Every member runs
+ * its own clients' queries, and forwards their commands to the leader. The leader also has a {@link
+ * CommandPipeline}, which runs the commands and timers.
  */
 final class ServedMachine implements ReplicaPart {
   private final ReplicaState state;
@@ -26,13 +28,13 @@ final class ServedMachine implements ReplicaPart {
   private final Lane queryLane;
   private final MachineQueries queries;
   private final BiFunction<Lane, MachineUsage, CommandPipeline> pipelines;
-  private CommandPipeline commandPipeline; // Null unless this member leads.
+  private CommandPipeline commandPipeline; // Null unless this member is the leader.
 
   /**
-   * Begins without requests.
+   * Creates the components for one machine.
    *
    * @param submissions sends the commands of this member's clients to the leader
-   * @param pipelines creates one for each term in which this member leads
+   * @param pipelines creates a pipeline for each term in which this member is the leader
    */
   ServedMachine(
       ReplicaState state,
@@ -64,7 +66,7 @@ final class ServedMachine implements ReplicaPart {
     return queries;
   }
 
-  /** Null unless this member leads. */
+  /** Returns the pipeline, or null unless this member is the leader. */
   CommandPipeline commandPipeline() {
     return commandPipeline;
   }
@@ -73,7 +75,7 @@ final class ServedMachine implements ReplicaPart {
     return machineUsage;
   }
 
-  /** Whether this member could run its commands. The machine must be active. */
+  /** Returns whether this member could run the machine's commands. The machine must be active. */
   boolean canLead() {
     return program() != null && !commandLane.isExhausted();
   }
@@ -86,14 +88,20 @@ final class ServedMachine implements ReplicaPart {
     return state.options().machines.runnable(name, activeVersion());
   }
 
-  /** For a warning, if this member has no code that may run. The machine must be active. */
+  /**
+   * Returns the text of a warning if this member has no runnable version of the machine. The
+   * machine must be active.
+   */
   Optional<String> missingCode() {
     return program() == null
         ? Optional.of(state.options().machines.whyNotRunnable(name, activeVersion(), "this member"))
         : Optional.empty();
   }
 
-  /** The same if its code is above the active version. */
+  /**
+   * Returns the text of a warning if this member runs a newer version than the active version. The
+   * machine must be active.
+   */
   Optional<String> newerCode() {
     return Optional.ofNullable(program())
         .filter(program -> program.version() > activeVersion())
@@ -105,12 +113,17 @@ final class ServedMachine implements ReplicaPart {
                     name, activeVersion(), program.version()));
   }
 
-  /** The same if this member leads, and the machine's time is far ahead of its clock. */
+  /**
+   * Returns the text of a warning if this member is the leader and the machine's time is far ahead
+   * of its clock.
+   */
   Optional<String> timeAhead() {
     return commandPipeline == null ? Optional.empty() : commandPipeline.time().aheadWarning();
   }
 
-  /** Of the requests of this member's clients, and of those in the leader's queue. */
+  /**
+   * Returns the memory of this member's pending commands and, on the leader, of its command queue.
+   */
   long pendingBytes() {
     return submissions.bytes() + (commandPipeline == null ? 0 : commandPipeline.queue().bytes());
   }
@@ -128,13 +141,13 @@ final class ServedMachine implements ReplicaPart {
     }
   }
 
-  /** A run for a thread; null for none. */
+  /** Returns a run that a thread should execute, or null. */
   MachineRun takeRun() {
     MachineRun command = takeCommand();
     return command != null ? command : queryLane.take(queries.run(), state.nowNanos());
   }
 
-  /** The next run for the thread that has executed this one; null for none. */
+  /** Returns the next run for the thread that has just executed {@code done}, or null. */
   MachineRun nextRun(MachineRun done) {
     step();
     if (commandLane.has(done)) {
@@ -151,7 +164,10 @@ final class ServedMachine implements ReplicaPart {
     return commandPipeline == null ? null : commandPipeline.run();
   }
 
-  /** The index is full, and slow code must not keep it from shrinking while others write. */
+  /**
+   * Aborts runs that still read compacted history. It is called when the key index is full, because
+   * slow application code must not keep the index from shrinking while other clients write.
+   */
   void releaseHistory() {
     Reply.Refused refused =
         new Reply.Refused(

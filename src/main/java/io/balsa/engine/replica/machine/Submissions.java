@@ -23,14 +23,16 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * The requests of this member's clients for one machine, from their admission to their outcomes.
+ * Forwards the commands of this member's clients for one application state machine to the leader,
+ * and tracks each command until its result is applied.
  *
- * <p>The leader keeps the order of a sequence, so a client would wait for the whole backlog of the
- * others. While there is such a backlog, each may have a few requests in a second sequence, and the
- * leader lets the sequences take turns.
+ * <p>Commands are sent in a numbered sequence, which the leader runs in order. With only one
+ * sequence, a client would wait behind the whole backlog of busier clients. So during a backlog,
+ * each client may put a few commands in a second, express sequence. The leader alternates between
+ * the sequences.
  */
 final class Submissions implements ReplicaPart {
-  // Each machine has numbers of its own, far below those of the member's proposals.
+  // Each machine has its own range of command numbers, far below the member's proposal numbers.
   private static final int MACHINE_BITS = 48;
   private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int EXPRESS_REQUESTS_MAX = 4;
@@ -39,9 +41,10 @@ final class Submissions implements ReplicaPart {
           Refusal.TOO_MANY_REQUESTS, "the command has waited too long behind others to be sent");
 
   /**
-   * One sequence.
+   * An ordered stream of commands to the leader.
    *
-   * @param run tells its tickets from those of other sequences and of earlier processes
+   * @param run a random id that distinguishes this sequence's tickets from those of other sequences
+   *     and of earlier processes
    */
   record Sequence(long run, Proposer proposer) {
     Proposals proposals() {
@@ -55,9 +58,9 @@ final class Submissions implements ReplicaPart {
   private final List<Sequence> both;
 
   /**
-   * Without requests.
+   * Creates both sequences, without pending commands.
    *
-   * @param machine counts this process's machines, from 1
+   * @param machine the machine's number within this process, starting at 1
    */
   Submissions(
       ReplicaState state,
@@ -78,7 +81,7 @@ final class Submissions implements ReplicaPart {
     both = List.of(usual, express);
   }
 
-  /** The leader must know how long the member still waits. */
+  /** Updates a submission's timeout, because the leader must know how long the member will wait. */
   private static Bytes retimed(Bytes payload, long leftMillis) {
     MachineEntry.Submission old;
     try {
@@ -92,9 +95,10 @@ final class Submissions implements ReplicaPart {
   }
 
   /**
-   * The sequence for a client's next request. A repetition whose answer is known runs no code.
+   * Chooses the sequence for a client's next request. A retry whose result is already stored runs
+   * no code, so it may bypass a backlog.
    *
-   * @param once null for none
+   * @param once the request's idempotency key, or null
    */
   Sequence sequenceFor(Client client, Once once) {
     Proposals backlog = usual.proposals();
@@ -118,7 +122,7 @@ final class Submissions implements ReplicaPart {
     return usual.proposals().bytes() + express.proposals().bytes();
   }
 
-  /** Sends the leader the requests that wait for it. */
+  /** Sends the queued commands to the leader. */
   void send() {
     for (Sequence sequence : both) {
       sequence.proposals().termApplied(state.applied().term());
@@ -126,12 +130,15 @@ final class Submissions implements ReplicaPart {
     }
   }
 
-  /** As {@link Proposer#refused}. */
+  /** Handles the leader's refusal of commands; see {@link Proposer#refused}. */
   void refused(ReplicaInput.Refused refused) {
     both.forEach(sequence -> sequence.proposer().refused(refused));
   }
 
-  /** An outcome has taken effect. Returns its request if that waits here, and else null. */
+  /**
+   * Handles an outcome that has taken effect. Returns its request if that is pending on this
+   * member, and otherwise null.
+   */
   Proposals.Pending applied(MachineEntry.Ticket ticket) {
     for (Sequence sequence : both) {
       if (ticket.member() == state.self() && ticket.run() == sequence.run()) {
@@ -152,7 +159,7 @@ final class Submissions implements ReplicaPart {
     }
   }
 
-  /** One that waits here behind others must reach the leader in time to be run or refused. */
+  /** Returns whether an unsent command can still reach the leader in time to be run or refused. */
   private static boolean hasTime(Proposals.Pending pending, long nowNanos) {
     long leftNanos = pending.deadlineNanos() - nowNanos;
     return leftNanos > BACKLOG_NANOS || nowNanos - pending.sinceNanos() <= leftNanos;

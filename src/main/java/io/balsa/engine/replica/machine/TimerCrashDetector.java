@@ -10,19 +10,26 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Finds a timer that ends the process that runs it, for example by exhausting the heap, and would
- * end every next leader too. A timer that was due before this term runs only after the log has a
- * {@link MachineEntry.Trial} that covers it.
+ * Detects a state machine timer that crashes the leader, for example by exhausting the heap. Such a
+ * timer stays due, so it would crash every later leader too.
  *
- * <p>One trial covers a batch of timers, and counts against none of them. If the last trial of an
- * earlier leader was a batch, each timer that is left of it gets a trial of its own. If it was one
- * timer's, that timer is the suspect: it runs first and alone, or is parked after too many trials.
+ * <p>Before a leader runs timers that were already due when its term began, it commits a {@link
+ * MachineEntry.Trial} entry that names them. The next leader reads the last trial to narrow down
+ * the cause of a crash:
+ *
+ * <ul>
+ *   <li>If the trial named a batch of timers, none of them is blamed. Each remaining timer of the
+ *       batch gets its own trial.
+ *   <li>If the trial named one timer, that timer is the suspect, and runs first and alone. After
+ *       three failed attempts it is parked, which means that it is set aside and no longer fires.
+ * </ul>
  */
 final class TimerCrashDetector {
   private static final int ATTEMPTS_MAX = 3;
-  // A batch waits for one commit. After an election, each timer that is left of one batch does.
+  // Each batch waits for one commit, which favours large batches. But after an election, each
+  // remaining timer of the last batch waits for its own commit.
   private static final int BATCH_TIMERS_MAX = 128;
-  // Between the first and last key of a batch. Keys are UTF-8, which never has this byte.
+  // Separates the first and last key of a batch. Keys are UTF-8, which never contains this byte.
   private static final int SEPARATOR = 0xff;
 
   /** The keys of the first and the last timer that a trial covers. */
@@ -54,11 +61,11 @@ final class TimerCrashDetector {
   private final String machine;
   private final Consumer<Envelope.Payload> proposals;
   private final KeyRange inherited; // The keys of timers that an earlier leader may have begun.
-  private final Span failed; // Of the last trial before this term; null for none.
+  private final Span failed; // The timers of the last trial before this term, or null.
   private final long failedAttempts;
-  private MachineEntry.Trial trial; // The last one of this term; null for none.
-  private Span covered; // By that one; null for nothing.
-  private Bytes tried = Bytes.EMPTY; // The inherited timers up to this one have begun.
+  private MachineEntry.Trial trial; // The last trial proposed in this term, or null.
+  private Span covered; // The timers that this trial covers, or null.
+  private Bytes tried = Bytes.EMPTY; // The inherited timers up to this key have begun.
   private boolean hasSuspectBegun;
 
   TimerCrashDetector(
@@ -75,7 +82,10 @@ final class TimerCrashDetector {
     this.failed = failedAttempts == 0 ? null : Span.of(last);
   }
 
-  /** The key of the suspect until it has begun; else null. The timer may be gone. */
+  /**
+   * Returns the suspect's key, or null if there is no suspect or it has begun. The timer may no
+   * longer exist.
+   */
   Bytes suspect() {
     return failed != null && failed.isSingle() && !hasSuspectBegun ? failed.first() : null;
   }
@@ -85,14 +95,14 @@ final class TimerCrashDetector {
     return suspect() != null && failed.equals(covered);
   }
 
-  /** Why a timer must be parked without running; null if it may run. */
+  /** Returns why a timer must be parked without running, or null if it may run. */
   String parkReason(Bytes due) {
     return failedAttempts >= ATTEMPTS_MAX && failed.contains(due)
         ? failedAttempts + " leaders have failed or resigned while they ran it"
         : null;
   }
 
-  /** Whether a timer may run now. If it needs a trial first, proposes one. */
+  /** Returns whether a timer may run now. Proposes a trial if the timer needs one first. */
   boolean admits(Bytes due) {
     boolean isSuspect = due.equals(suspect());
     if (!isSuspect && (!inherited.contains(due) || due.compareTo(tried) <= 0)) {
@@ -105,7 +115,10 @@ final class TimerCrashDetector {
     return isApplied();
   }
 
-  /** The first trial of a term is for one timer, which is the likeliest to have ended a leader. */
+  /**
+   * Chooses the timers of the next trial. A term's first trial covers only one timer, because the
+   * first timer is the most likely to have crashed a leader.
+   */
   private Span spanFrom(Bytes due) {
     if (trial == null || (failed != null && failed.contains(due))) {
       return new Span(due, due);
@@ -126,7 +139,7 @@ final class TimerCrashDetector {
     return trial.equals(state.cluster().trial(machine));
   }
 
-  /** A timer begins to run, or to be parked. */
+  /** Records that a timer has begun to run or to be parked. */
   void begun(Bytes due) {
     if (due.equals(suspect())) {
       hasSuspectBegun = true;
@@ -135,7 +148,10 @@ final class TimerCrashDetector {
     }
   }
 
-  /** A timer has done no harm but stays due, so a trial of its own must not count against it. */
+  /**
+   * Clears the attempts of a timer that ran without a crash but stays due, so that the next leader
+   * does not suspect it.
+   */
   void resetAttempts(Bytes due) {
     if (new Span(due, due).equals(covered)) {
       covered = null;
@@ -145,7 +161,7 @@ final class TimerCrashDetector {
 
   void tick() {
     if (trial != null && !isApplied()) {
-      proposals.accept(trial); // It may be lost, and a second one changes nothing.
+      proposals.accept(trial); // The proposal may have been lost, and a duplicate is harmless.
     }
   }
 }

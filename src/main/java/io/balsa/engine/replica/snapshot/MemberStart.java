@@ -30,11 +30,13 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * What a member has when its data directory is read.
+ * Loads and holds the state that a member reads from its data directory at startup: the recovered
+ * snapshot and log, its identity, and what it remembers about its peers. For an initial member with
+ * an empty store, it bootstraps the cluster first.
  *
- * @param knownDirectories with this start counted
- * @param service empty if no earlier run has kept one
- * @param conflict as in {@link StartupLogState}
+ * @param knownDirectories the known data directories, with this start already recorded
+ * @param service empty if no record was stored before this start
+ * @param conflict why an earlier start decided to wait for an operator; empty if none did
  */
 public record MemberStart(
     Recovery recovery,
@@ -45,7 +47,8 @@ public record MemberStart(
   private static final long GENESIS_INDEX = 1;
 
   /**
-   * Founds the cluster in a founder's blank store, or recovers any other. Waits for the disk.
+   * Bootstraps the cluster if the store is empty and belongs to an initial member, and otherwise
+   * recovers the store. This method blocks on disk I/O.
    *
    * @throws io.balsa.storage.file.DamagedException if the member must not take part with this data
    */
@@ -59,7 +62,7 @@ public record MemberStart(
         settings.bootstraps(identity.memberId()) && Recovery.isBlank(store)
             ? Recovery.found(store, settings.founders(), values)
             : Recovery.of(store, values);
-    // The founders of a restored cluster have other ids than the settings give them.
+    // The initial members of a restored cluster have different ids than the settings imply.
     boolean isFounder =
         settings.founderIds().contains(identity.memberId())
             || recovery.recovered().snapshot().last().index() == GENESIS_INDEX;
@@ -73,9 +76,9 @@ public record MemberStart(
   }
 
   /**
-   * The same with {@code membership=managed}: a blank store founds the cluster that its directory
-   * has agreed to as a candidate. {@link Joining#ofReturning} must follow, unless the member was
-   * admitted just now.
+   * Loads the state with {@code membership=managed}. An empty store bootstraps the cluster that its
+   * directory agreed to as a candidate. The caller must then run {@link Joining#ofReturning},
+   * unless the member has just been admitted.
    */
   public static MemberStart ofManaged(
       MemberStore store, JoinSettings settings, ValueOptions values, RandomGenerator random)
@@ -94,8 +97,8 @@ public record MemberStart(
             ? Recovery.found(store, bootstrapPlan.get(), values)
             : Recovery.of(store, values);
     notes.dropCandidate();
-    return of(
-        store, settings, recovery, false, Set.of(), random); // No second founding repeats its id.
+    // In managed mode, a second bootstrap never reuses an id.
+    return of(store, settings, recovery, false, Set.of(), random);
   }
 
   private static MemberStart of(
@@ -141,7 +144,7 @@ public record MemberStart(
     return entries.isEmpty() ? recovery.state().applied() : entries.get(entries.size() - 1).id();
   }
 
-  /** For {@link Joining#ofReturning}. */
+  /** Returns the facts about the log that {@link Joining#ofReturning} needs. */
   public StartupLogState logState() {
     long self = startupIdentity.memberId();
     Membership last = recovery.state().membershipAfter(recovery.recovered().entries());
@@ -182,7 +185,7 @@ public record MemberStart(
     }
   }
 
-  /** As {@link Recovery#withLeaseTimes}. */
+  /** Returns a copy with the stored lease times; see {@link Recovery#withLeaseTimes}. */
   public MemberStart withLeaseTimes(MemberStore store, String clock, long nowNanos) {
     return new MemberStart(
         recovery.withLeaseTimes(store, clock, nowNanos),
@@ -192,7 +195,7 @@ public record MemberStart(
         conflict);
   }
 
-  /** The gate for this run. */
+  /** Creates the gate that checks the peers' identities until this member stops. */
   public PeerGate gate(Consumer<DiskInput> disk) {
     return new PeerGate(startupIdentity, knownDirectories, disk);
   }

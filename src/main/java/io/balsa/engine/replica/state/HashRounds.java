@@ -7,17 +7,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The newest hash checks of the log, with what the members have reported. No part of the replicated
- * state: they are kept beside it so that a start can judge the log that it has replayed.
+ * Remembers the most recent hash checks, in which the members compare their state hashes at one log
+ * index to detect divergence.
+ *
+ * <p>The checks are not part of the replicated state. They are kept beside it, so that a restarting
+ * member can verify the state that it rebuilt from its log.
  */
 public final class HashRounds {
   private static final int ROUNDS_MAX = 16;
 
   /**
-   * One check.
+   * One hash check.
    *
-   * @param hash of the state at that entry, as this process has computed it
-   * @param reports by member; this member's may be of an earlier process
+   * @param hash the state hash at the check's index, as this process computed it
+   * @param reports the reported hashes by member id. This member's report may predate its restart
    */
   public record Round(long index, long hash, Map<Long, Long> reports) {}
 
@@ -37,17 +40,17 @@ public final class HashRounds {
     }
   }
 
-  /** The check in this entry; null if it is not kept. */
+  /** Returns the check at the given log index, or null if it is not retained. */
   public Round at(long index) {
     return rounds.stream().filter(round -> round.index() == index).findFirst().orElse(null);
   }
 
-  /** Null for none. */
+  /** Returns the most recent check, or null if there is none. */
   public Round newest() {
     return rounds.peekLast();
   }
 
-  /** The oldest first. */
+  /** Returns the retained checks, oldest first. */
   public List<Round> all() {
     return List.copyOf(rounds);
   }

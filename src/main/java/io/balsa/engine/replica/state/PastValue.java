@@ -3,7 +3,10 @@ package io.balsa.engine.replica.state;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What a revision or an index was a fixed time ago, to a tenth of that time. */
+/**
+ * Remembers the value that a revision or log index had a fixed time ago. It samples the value ten
+ * times per period: with a period of ten minutes, the result is accurate to one minute.
+ */
 public final class PastValue {
   private static final int SAMPLES = 10;
 
@@ -17,7 +20,7 @@ public final class PastValue {
     this.ageNanos = ageNanos;
   }
 
-  /** Notes the present value; call it at each tick. */
+  /** Records the current value. Call it at each tick. */
   public void sample(long value, long nowNanos) {
     if (younger.isEmpty() || nowNanos - younger.getLast().nanos() >= ageNanos / SAMPLES) {
       younger.add(new Sample(nowNanos, value));
@@ -27,7 +30,7 @@ public final class PastValue {
     }
   }
 
-  /** The newest value that is old enough; 0 for none. */
+  /** Returns the newest sample that is old enough, or 0 if there is none. */
   public long get() {
     return past;
   }

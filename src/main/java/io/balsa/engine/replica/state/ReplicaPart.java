@@ -5,48 +5,54 @@ import io.balsa.engine.RaftView;
 import io.balsa.engine.request.Reply;
 
 /**
- * A part of the replica that keeps requests or readers from one turn to the next. The replica tells
- * each of its parts of these events, in the order of the list in {@code ReplicaParts}. It orders
- * their steps within a turn itself.
+ * Receives a replica's events, such as ticks, leader changes and shutdown. Every replica component
+ * that holds pending requests or open readers implements this interface.
+ *
+ * <p>The components are notified in the order in which {@code ReplicaParts} lists them. Their other
+ * work is not driven through this interface: the replica calls those steps directly, in its own
+ * order.
  */
 public interface ReplicaPart {
-  /** For the readers of a store that {@link Replacement#NEW_HISTORY} ends. */
+  /** The refusal for reads that were using a store replaced by {@link Replacement#NEW_HISTORY}. */
   Reply.Refused HISTORY_REPLACED =
       new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again");
 
-  /** Time has passed. A part that waits for a time must ask for the {@link NextTick}. */
+  /**
+   * Called when time has passed. A part that waits for a deadline must request the {@link
+   * NextTick}.
+   */
   default void tick() {}
 
   /**
-   * Whether it can go on without a new input.
+   * Returns whether this part can make progress without a new input.
    *
-   * @param hasValues false while the values that were missing are being fetched
+   * @param hasValues false while values are being fetched after a cache miss
    */
   default boolean hasWork(boolean hasValues) {
     return false;
   }
 
-  /** The oldest revision whose values it may still read. */
+  /** Returns the oldest revision whose values this part may still read. */
   default long oldestRevision() {
     return Long.MAX_VALUE;
   }
 
-  /** Nobody listens at this address any more. */
+  /** Called when no client listens at the given address any more. */
   default void clientGone(String address) {}
 
-  /** Users or roles have changed. */
+  /** Called when users or roles have changed. */
   default void authChanged() {}
 
-  /** The view of consensus has changed from this one. */
+  /** Called with the previous view when the Raft state, such as the term or leader, has changed. */
   default void viewChanged(RaftView older) {}
 
-  /** Another store has replaced this member's. */
+  /** Called when this member's store has been replaced. */
   default void storeReplaced(Replacement why) {}
 
-  /** The member stops; {@link #endAll} follows. */
+  /** Called when the member stops, before {@link #endAll}. */
   default void stop() {}
 
-  /** Ends all that waits or is open, because the member serves no more. */
+  /** Ends all pending requests and open readers, because the member no longer serves clients. */
   default void endAll(Reply.Refused refused) {}
 
   /** Why a store is replaced. */

@@ -9,15 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of a leader whose process keeps pausing. Pauses below the election timeout cause no
- * election, but delay every write of the cluster.
+ * Warns when the leader's process pauses repeatedly, for example because of garbage collection or a
+ * CPU limit. Pauses shorter than the election timeout cause no election, but delay every write in
+ * the cluster.
  */
 final class LeaderPauses {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderPauses.class);
   private static final long WINDOW_NANOS = 60_000_000_000L;
   private static final long WARN_NANOS = 5_000_000_000L;
-  private static final long CLEAR_NANOS = WARN_NANOS / 2; // So that the warning does not flap.
-  // The most that one pause counts, so that a few long ones are not enough.
+  // The threshold for clearing is lower, so that the warning does not flap.
+  private static final long CLEAR_NANOS = WARN_NANOS / 2;
+  // Caps how much one pause counts, so that a few long pauses do not trigger the warning.
   private static final long COUNTED_NANOS_MAX = 1_000_000_000L;
 
   private record Pause(long endNanos, long nanos) {}
@@ -30,7 +32,7 @@ final class LeaderPauses {
     this.name = name;
   }
 
-  /** The process has just run again after a pause as the leader. */
+  /** Records a pause of the leader's process that has just ended. */
   void add(long nanos, long nowNanos) {
     forgetOld(nowNanos);
     pauses.add(new Pause(nowNanos, nanos));
@@ -40,7 +42,7 @@ final class LeaderPauses {
     }
   }
 
-  /** For the status of a leader. */
+  /** Returns the warning for the leader's status, if it applies. */
   Optional<Warning> warning(long nowNanos) {
     forgetOld(nowNanos);
     return isWarning

@@ -11,22 +11,25 @@ import io.balsa.engine.request.Reply;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What the readiness of a managed member depends on, beside that of any member. */
+/**
+ * Adds the readiness conditions of managed mode, where the cluster chooses its voters
+ * automatically.
+ *
+ * <p>A rolling update stops the next instance as soon as this member is ready. So the member
+ * becomes ready only when the leader is able to promote it. If a voter is lost, impaired or
+ * missing, the member also waits a limited time for that promotion.
+ */
 final class ManagedReadiness {
   private final ReplicaState state;
   private boolean wasReady;
-  private long catchingUpNanos; // When it last had another reason not to be ready.
+  private long catchingUpNanos; // When the member was last unready for another reason.
 
   ManagedReadiness(ReplicaState state) {
     this.state = state;
     this.catchingUpNanos = state.nowNanos();
   }
 
-  /**
-   * Adds this member's reasons not to be ready. A rollout stops the next instance once this one is
-   * ready, so until then the leader must be able to give it a vote, and must have done so if one is
-   * lost, impaired or vacant.
-   */
+  /** Adds this member's reasons not to be ready. Adds none once the member has been ready. */
   void addTo(List<String> reasons, ManagedSettings settings, Reply.Tolerance tolerance) {
     if (wasReady) {
       return;
@@ -45,7 +48,7 @@ final class ManagedReadiness {
     if (membership.confState().isJoint()) {
       reasons.add("the voters are being changed");
     }
-    // Not for ever: the leader may reach a voter that this member does not.
+    // Limit the wait, because the leader may reach a voter that this member cannot reach.
     boolean isDue =
         TimeUnit.NANOSECONDS.toMillis(state.nowNanos() - catchingUpNanos)
             < 3 * settings.voterTimeoutMillis();
@@ -70,7 +73,7 @@ final class ManagedReadiness {
     wasReady = reasons.isEmpty();
   }
 
-  /** Whether it has been ready, after which it adds no more reasons. */
+  /** Returns whether the member has been ready, after which this class adds no more reasons. */
   boolean wasReady() {
     return wasReady;
   }

@@ -16,15 +16,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What a member reports about the management of its cluster. */
+/**
+ * Builds the part of a member's status that describes automatic membership management: the members'
+ * states, recent membership changes, and warnings such as a lost quorum.
+ */
 final class ManagedStatus {
-  // More than an election with two split votes takes.
+  // This is longer than an election with two split votes takes.
   private static final int LEADERLESS_ELECTION_TIMEOUTS = 6;
   private static final long COPY_WARNING_MILLIS = 24 * 60 * 60 * 1_000L;
 
   private ManagedStatus() {}
 
-  /** The facts, which a member in manual mode knows too. */
+  /** Returns the management status, which members in manual mode report too. */
   static Reply.Management of(ReplicaState state) {
     Membership membership = state.membership();
     Optional<ManagedSettings> settings = state.options().managed;
@@ -49,8 +52,9 @@ final class ManagedStatus {
   }
 
   /**
-   * A member that has never caught up in this run has acknowledged no write. It may even belong to
-   * a cluster that was replaced, whose backups must end where the successor began.
+   * Returns whether this member must take a shutdown backup. A member that has not caught up since
+   * its start takes none, because it has acknowledged no write. It may even belong to a replaced
+   * cluster, whose backups must end where the successor began.
    */
   private static boolean needsShutdownBackup(ReplicaState state) {
     return state.isLeaving()
@@ -67,7 +71,7 @@ final class ManagedStatus {
             >= LEADERLESS_ELECTION_TIMEOUTS * state.options().electionMillis;
   }
 
-  /** Why the cluster of a managed member cannot look after itself; empty in manual mode. */
+  /** Returns a warning if the cluster cannot manage its members. It is empty in manual mode. */
   static Optional<Warning> warning(ReplicaState state) {
     if (state.options().managed.isEmpty()) {
       return Optional.empty();
@@ -80,7 +84,7 @@ final class ManagedStatus {
                   + neededMajorities(state.membership())
                   + (state.wayOut().isEmpty() ? "" : ": " + state.wayOut())));
     }
-    // The log of a member that catches up may end before the conversion.
+    // The log of a member that is catching up may end before the conversion to managed mode.
     return state.membership().isManaged() || !state.isCaughtUp()
         ? Optional.empty()
         : Optional.of(
@@ -89,7 +93,7 @@ final class ManagedStatus {
                 "the cluster does not manage its members yet: " + obstacle(state)));
   }
 
-  /** Says for a day that a copy of a data directory has voted. */
+  /** Returns a warning for one day after a copied data directory was found to have voted. */
   static Optional<Warning> copyWarning(ReplicaState state) {
     return state.membership().roster().steps().stream()
         .filter(step -> step.kind() == RosterEntry.Kind.COPY_VOTED)

@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A reply that is made in one piece and grows with the state, such as the list of leases. A long
- * one is made only when it has its memory, and keeps that until its client has taken it.
+ * Builds a reply that is sent in one piece and can be large, such as the list of all leases. A
+ * reply above 4 KiB is built only after memory has been reserved for it. The reservation lasts
+ * until the client has received the reply.
  */
 final class ListAnswer implements AnswerWork {
   private static final long SHORT_BYTES_MAX = 4 << 10;
@@ -15,14 +16,14 @@ final class ListAnswer implements AnswerWork {
   private final LongSupplier estimate;
   private final Supplier<Reply> list;
   private final long number;
-  private long heapBytes; // 0 before the first step of a long one.
+  private long heapBytes; // 0 until a step finds that the reply is large.
 
   /**
-   * Makes nothing yet.
+   * Prepares the work without building the reply.
    *
-   * @param estimate of the heap that the reply would take now
-   * @param list makes the reply; null if that cannot be done now
-   * @param number names it if it is long
+   * @param estimate estimates the heap that the reply would need now
+   * @param list builds the reply, or returns null if that is not possible yet
+   * @param number the id of the reply, if it is large
    */
   ListAnswer(LongSupplier estimate, Supplier<Reply> list, long number) {
     this.estimate = estimate;
@@ -36,7 +37,7 @@ final class ListAnswer implements AnswerWork {
     if (bytes <= SHORT_BYTES_MAX) {
       return list.get();
     }
-    boolean hasMemory = heapBytes > 0; // The queue has found it before this step.
+    boolean hasMemory = heapBytes > 0; // The queue has reserved heapBytes before this step.
     heapBytes = bytes;
     Reply reply = hasMemory ? list.get() : null;
     return reply == null || reply instanceof Reply.Refused ? reply : new Reply.Held(number, reply);

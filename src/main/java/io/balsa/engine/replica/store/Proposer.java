@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/** Sends one sequence of {@link Proposals} to the leader, and refuses those that fail. */
+/**
+ * Sends a member's queued {@link Proposals} to the Raft leader. It reports a failure to the caller
+ * when a proposal is refused or times out.
+ */
 public final class Proposer implements ReplicaPart {
   private final ReplicaState state;
   private final Proposals proposals;
@@ -32,7 +35,7 @@ public final class Proposer implements ReplicaPart {
     this.failed = failed;
   }
 
-  /** Why a request has waited in vain for the leader. */
+  /** Returns the error text for a request that timed out while waiting for the leader. */
   public static String noLeader(ReplicaState state) {
     return state.knowsLeader()
         ? "the leader did not respond in time: is it connected to a majority of the voters?"
@@ -43,7 +46,7 @@ public final class Proposer implements ReplicaPart {
     return proposals;
   }
 
-  /** Sends the leader what waits for it. */
+  /** Sends the queued proposals to the leader. */
   public void send() {
     RaftView view = state.view();
     // A new member's first snapshot would leave the outcome of its proposals unknown.
@@ -57,7 +60,7 @@ public final class Proposer implements ReplicaPart {
     }
   }
 
-  /** Ignores numbers that are not of this sequence. */
+  /** Handles refused proposals. Numbers that belong to another proposer are ignored. */
   public void refused(ReplicaInput.Refused refused) {
     Refusal refusal = refusal(refused.code());
     if (refusal == Refusal.NO_LEADER) {
@@ -69,7 +72,9 @@ public final class Proposer implements ReplicaPart {
     }
   }
 
-  /** The refusal of this name; a leader of a later version may have others. */
+  /**
+   * Returns the refusal with the given name. A leader on a later release may send an unknown name.
+   */
   private static Refusal refusal(String code) {
     for (Refusal refusal : Refusal.values()) {
       if (refusal.name().equals(code)) {
@@ -79,7 +84,9 @@ public final class Proposer implements ReplicaPart {
     return Refusal.CONFLICT;
   }
 
-  /** A snapshot was installed, which may hold these proposals. */
+  /**
+   * Fails proposals with an unknown outcome, because a newly installed snapshot may include them.
+   */
   public void overtaken(List<Proposals.Pending> overtaken) {
     String detail = "a snapshot was installed meanwhile, and it may already contain the write";
     overtaken.forEach(pending -> fail(pending, new Reply.Refused(Refusal.TIMEOUT, true, detail)));
@@ -115,7 +122,7 @@ public final class Proposer implements ReplicaPart {
     }
   }
 
-  /** Refuses those that wait here and meet the condition. */
+  /** Refuses the unsent proposals that match the condition. */
   public void refuseUnsent(Predicate<Proposals.Pending> condition, Reply.Refused refused) {
     proposals
         .takeIf(pending -> !pending.isSent() && condition.test(pending))

@@ -1,5 +1,6 @@
 // This source root is the content of the testkit jars: this API, and the simulator behind it.
-// Balsa's tests are compiled together with it. It must not use them, JUnit or AssertJ.
+// Although it is compiled together with Balsa's tests, it must not use those tests, JUnit or
+// AssertJ.
 
 /**
  * Tests an application's machine in Balsa's deterministic simulator. Start with {@link
