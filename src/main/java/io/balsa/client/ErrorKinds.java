@@ -1,8 +1,9 @@
 package io.balsa.client;
 
 /**
- * The values of {@link BalsaException#kind()}. The exception's class, not its kind, indicates
- * whether the call may have had an effect. Later releases may add kinds.
+ * Lists the error codes that {@link BalsaException#kind()} returns, so that programs can react to
+ * specific failures. To learn whether a failed call may have had an effect, check the exception's
+ * class rather than its kind. Later releases may add kinds.
  */
 public final class ErrorKinds {
   // ---- Refusals by a member
@@ -133,7 +134,7 @@ public final class ErrorKinds {
   /** The disk is full. */
   public static final String DISK_FULL = "disk-full";
 
-  // ---- Made by the client
+  // ---- Errors raised by the client
 
   /** No connection to a member could be opened. */
   public static final String UNREACHABLE = "unreachable";

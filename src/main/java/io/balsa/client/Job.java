@@ -6,42 +6,48 @@ import io.vertx.core.Future;
 import java.util.function.Function;
 
 /**
- * A job that succeeds at most once per period in the whole cluster, and runs on one client at a
- * time. A period is done once a run has succeeded while it held the job's lock. A run that fails,
- * crashes or loses the lock leaves its period open, so the work must be safe to repeat. So does one
- * that succeeds after its {@link JobRun} has told it of a cancellation. A period that ends without
- * a success is missed: it is logged and counted, and the next run can catch up from {@link
- * JobRun#lastDoneMillis}.
+ * Runs work periodically on one client at a time, with at most one successful run per period in the
+ * whole cluster.
  *
- * <p>Each client finds the period by its own clock; see {@link JobOptions}. A clock that is ahead
- * starts a period early. The start of the last period that is done is in the key {@code
- * balsa/job/NAME/done}: if a wrong clock has put it into the future, the job waits until then and
- * logs a warning. Correct the key to go on; routines notice that within a minute.
+ * <p>A period is <em>done</em> once a run has succeeded while holding the job's lock. If a run
+ * fails, crashes or loses the lock, the period stays open, so the work must be safe to repeat. The
+ * period also stays open if the work notices a cancellation through its {@link JobRun} and then
+ * succeeds, because it may have stopped early.
+ *
+ * <p>A period that ends without a success is <em>missed</em>. It is logged and counted, and the
+ * next run can catch up from {@link JobRun#lastDoneMillis}.
+ *
+ * <p>Each client computes the current period from its own clock; see {@link JobOptions}. A client
+ * whose clock is ahead starts a period early. The key {@code balsa/job/NAME/done} stores the start
+ * of the last done period. If a wrong clock has written a future time there, the job logs a warning
+ * and waits until that time. Correct the key to unblock the job; scheduled jobs notice the change
+ * within a minute.
  *
  * <p>The work is called on the caller's context. If it throws, that counts as a failed future.
  */
 @VertxGen
 public interface Job {
   /**
-   * Runs the work now, unless the current period is done or another client is running the job. This
-   * suits a scheduler of your own.
+   * Runs the work now, unless the current period is done or another client is running the job. Use
+   * this method with a scheduler of your own.
    *
-   * <p>The result is whether the work ran. The future fails as the work did; with a {@link
-   * RefusedException} if the cluster was unavailable before it; and with an {@link
-   * OutcomeUnknownException} if it succeeded but may run again, because the lock was lost or the
-   * work knew that it was cancelled.
+   * <p>The result is whether the work ran. If the work fails, the future fails with the same cause.
+   * It fails with a {@link RefusedException} if the cluster was unavailable before the work began.
+   * It fails with an {@link OutcomeUnknownException} if the work succeeded but may run again,
+   * because the lock was lost or the work noticed a cancellation.
    */
   <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work);
 
   /**
-   * Runs the work at the start of each period, and at once if the current one is open, unless
-   * another client does. A client takes over from one whose run ends without success. Failures are
-   * logged, and repeated after a delay that grows from 1 to 32 s, or ends with the period.
+   * Runs the work at the start of each period, unless another client runs it. If the current period
+   * is not done, the first run starts at once. When a run ends without success, another client can
+   * take over. A failed run is logged and retried. The delay grows from 1 to 32 s, but ends when
+   * the period ends.
    */
   <T> Routine schedule(Function<JobRun, Future<T>> work);
 
   /**
-   * Reads what the store knows of the job, whichever clients have run it.
+   * Reads the job's status from the store, which covers the runs of all clients.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
@@ -51,9 +57,9 @@ public interface Job {
   }
 
   /**
-   * Makes the current period due with fresh attempts, or starts the first period of a new job. An
-   * instance that schedules the job then runs it; this method does not wait for that. Only the
-   * job's name matters here, not its schedule.
+   * Makes the current period due and resets its attempt count, or starts the first period of a new
+   * job. An instance that schedules the job then runs it; this method does not wait for that. Only
+   * the job's name matters here, not its schedule.
    *
    * <p>The request is refused as {@code conflict} if the job is paused, or if its current period is
    * done.
@@ -65,9 +71,9 @@ public interface Job {
   }
 
   /**
-   * Like {@link #runNow}, but also repeats a period that is done. The run gets the same period and
-   * the same last done period as the first time. The request is refused as {@code conflict} if the
-   * record lacks that last done period.
+   * Works like {@link #runNow}, but also repeats a period that is done. The repeated run sees the
+   * same period and the same last done period as the original run. The request is refused as {@code
+   * conflict} if the store has not recorded that last done period.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
@@ -77,7 +83,8 @@ public interface Job {
   }
 
   /**
-   * Like {@link #runAgain()}, and supplies the last done period that the run gets.
+   * Works like {@link #runAgain()}, but sets the run's {@link JobRun#lastDoneMillis} to the given
+   * time.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */

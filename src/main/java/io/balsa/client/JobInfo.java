@@ -7,17 +7,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the store knows of a {@link Job}. Times are milliseconds since the epoch, and what is
- * unknown is null. Runs by clients of 0.5.0 show only in {@code lastDoneMillis} and {@code holder}.
+ * Reports the status of a {@link Job} across all clients: the current run, the last success and
+ * failure, missed periods and warnings.
+ *
+ * <p>Times are milliseconds since the epoch, and unknown values are null. Runs by clients of
+ * release 0.5.0 appear only in {@code lastDoneMillis} and {@code holder}.
  *
  * @param lastDoneMillis the start of the last period that is done
  * @param nextMillis the start of the next period, as the last run expected it
- * @param holder who holds the job's lock now
- * @param running the attempt under way
+ * @param holder the name of the process that currently holds the job's lock
+ * @param running the attempt that is in progress
  * @param failures the number of failed attempts since the last success
  * @param missed the number of periods that have ended without a success
- * @param lastMissedMillis the start of the last of them
- * @param warnings texts for people, by their names: {@link #FAILING}, {@link #MISSED}, {@link
+ * @param lastMissedMillis the start of the last missed period
+ * @param warnings human-readable texts by warning name: {@link #FAILING}, {@link #MISSED}, {@link
  *     #OVERDUE} and {@link #BLOCKED}. Later releases may add names
  */
 public record JobInfo(
@@ -38,7 +41,10 @@ public record JobInfo(
   /** A missed period was found within the last 24 hours, or no run has succeeded since. */
   public static final String MISSED = "missed";
 
-  /** A run has outlasted its timeout or period, or nobody has begun one, for over a minute. */
+  /**
+   * A run is more than a minute past its timeout or period, or a due run is more than a minute
+   * late.
+   */
   public static final String OVERDUE = "overdue";
 
   /**

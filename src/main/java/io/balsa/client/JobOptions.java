@@ -7,12 +7,13 @@ import java.time.LocalDateTime;
 import java.util.function.UnaryOperator;
 
 /**
- * The periods and limits of a {@link Job}. Set one of a period's length, a time of day and a
- * calendar. All clients of a job should use the same options.
+ * Configures when a {@link Job} runs, and limits its attempts and their duration. Choose exactly
+ * one kind of schedule: a fixed period length, a time of day, or a calendar function. All clients
+ * of a job should use the same options.
  *
- * <p>Periods of one length are counted in the local time of a zone, from midnight on Monday, 5
- * January 1970. So a period of one hour starts on the hour, one of a day at midnight, and one of
- * seven days on Monday.
+ * <p>Fixed-length periods are counted in the local time of the configured zone, from midnight on
+ * Monday, 5 January 1970. Hourly periods therefore start on the hour, daily periods at midnight,
+ * and weekly periods on Monday.
  */
 @DataObject
 public class JobOptions {
@@ -79,13 +80,16 @@ public class JobOptions {
   }
 
   /**
-   * Sets a function from a local time to the first scheduled time after it, or to null if there is
-   * none. It runs on the client's event loop, must depend on its argument alone, and is not part of
-   * the JSON form.
+   * Sets a function that maps a local time to the next scheduled time, or to null if there is none.
+   * The function runs on the client's event loop, must depend on its argument alone, and is not
+   * part of the JSON form.
    *
-   * <p>Each scheduled time starts a period. A new job waits for its first time, and after an outage
-   * only the latest time runs. A time that daylight saving skips comes when the clocks change. One
-   * that it repeats comes once, unless the calendar has a time in every hour of that day.
+   * <p>Each scheduled time starts a period. A new job waits for its first scheduled time. After an
+   * outage, the job runs only for the latest time that has passed.
+   *
+   * <p>If daylight saving skips a scheduled time, the job runs when the clocks change. If daylight
+   * saving repeats a time, the job runs only once, unless the calendar has a time in every hour of
+   * that day.
    */
   @GenIgnore
   public JobOptions setCalendar(UnaryOperator<LocalDateTime> calendar) {
@@ -99,9 +103,9 @@ public class JobOptions {
   }
 
   /**
-   * Limits the attempts of all clients in one period. A run that fails, crashes, loses its lock or
-   * times out counts; one that a shutdown cancels does not. All routines then wait after a failure,
-   * for a time that doubles from 1 to 32 s.
+   * Limits the attempts per period, counted across all clients. A run counts if it fails, crashes,
+   * loses its lock or times out, but not if a shutdown cancels it. With a limit, all clients that
+   * schedule the job wait after a failure, for a time that doubles from 1 to 32 s.
    */
   public JobOptions setMaxAttempts(int maxAttempts) {
     this.maxAttempts = maxAttempts;
@@ -114,8 +118,8 @@ public class JobOptions {
   }
 
   /**
-   * Limits the length of a run, which is then {@linkplain Scope#cancelled cancelled}. It keeps the
-   * lock until it has ended.
+   * Limits the duration of a run. A run that exceeds the limit is {@linkplain Scope#cancelled
+   * cancelled}, but keeps the lock until it has ended.
    */
   public JobOptions setTimeoutMillis(long timeoutMillis) {
     this.timeoutMillis = timeoutMillis;
@@ -139,7 +143,8 @@ public class JobOptions {
   }
 
   /**
-   * Sets the TTL of the job's lock, as {@link LockOptions#setTtlSeconds}. A run may take longer.
+   * Sets the TTL of the job's lock; see {@link LockOptions#setTtlSeconds}. A run may take longer
+   * than the TTL.
    */
   public JobOptions setTtlSeconds(long ttlSeconds) {
     this.ttlSeconds = ttlSeconds;

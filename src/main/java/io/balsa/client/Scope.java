@@ -5,10 +5,12 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
- * The leadership or lock under which work runs. The client releases it when the work has ended.
+ * Gives running work access to the lock or leadership that protects it, and signals when the work
+ * should stop. The client releases the lock or leadership when the work has ended.
  *
- * <p>A paused process learns of a loss too late, so guard what the work changes with {@link #held}
- * or the {@link #fencingToken}; see {@link BalsaLock}.
+ * <p>A process that pauses, for example for garbage collection, may learn too late that it has lost
+ * the lock. Guard the work's writes with {@link #held} or the {@link #fencingToken}; see {@link
+ * BalsaLock}.
  */
 @VertxGen
 public interface Scope {
@@ -20,9 +22,10 @@ public interface Scope {
   Condition held();
 
   /**
-   * Returns a future that succeeds when the work should stop: the hold is lost or may be, or its
-   * {@link Routine} or client is being closed, or its verticle undeployed. It also succeeds once
-   * the work has ended, and never fails.
+   * Returns a future that succeeds when the work should stop. That is the case if the lock or
+   * leadership may have been lost, if the {@link Routine} or client is being closed, or if the
+   * verticle is being undeployed. The future also succeeds once the work has ended, and never
+   * fails.
    */
   Future<Void> cancelled();
 

@@ -14,20 +14,24 @@ import java.io.InterruptedIOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** A backup for a thread that blocks. It asks for a part when the previous one has been read. */
+/**
+ * Adapts the asynchronous download of a backup to a blocking {@link InputStream}. It fetches the
+ * next chunk only when the previous chunk has been read, so the backup need not fit in memory.
+ */
 final class BackupInput extends InputStream {
-  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30); // Of the member.
+  // How long to wait for the member to send the next chunk.
+  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final Loop loop;
   private final ReadStream<Buffer> parts;
   private volatile boolean isClosed;
 
-  // Used on the context only.
+  // These fields are used only on the event loop.
   private Promise<Buffer> awaited = Promise.promise();
-  private Future<Buffer> end; // Null while more can come.
+  private Future<Buffer> end; // Null while more chunks can arrive.
 
-  // Used by the reader only.
-  private Buffer part; // Null after the last.
+  // These fields are used only by the reading thread.
+  private Buffer part; // Null after the last chunk.
   private int position;
   private BalsaException failure;
 
@@ -36,7 +40,10 @@ final class BackupInput extends InputStream {
     this.parts = parts;
   }
 
-  /** Waits for the first part, so that a refusal comes before the caller opens its destination. */
+  /**
+   * Starts the download and waits for the first chunk, so that a refusal is thrown before the
+   * caller opens its destination.
+   */
   static InputStream open(Loop loop, Admin admin) {
     return loop.<BackupInput>open(
             abandoned -> new BackupInput(loop, admin.backup()).start(), input -> input::close)
@@ -91,7 +98,10 @@ final class BackupInput extends InputStream {
     return count;
   }
 
-  /** A failure is final, even an interrupt: its part is lost, and the rest would have a gap. */
+  /**
+   * Blocks until bytes are available, and returns false at the end. Any failure is permanent, even
+   * an interrupt: the requested chunk is lost, so reading on would leave a gap.
+   */
   private boolean hasBytes() throws IOException {
     if (isClosed && failure == null) {
       failure = ClientErrors.streamClosed();
@@ -117,7 +127,7 @@ final class BackupInput extends InputStream {
     return part != null;
   }
 
-  /** Does not block. Any thread. */
+  /** Stops the download without blocking. May be called from any thread. */
   @Override
   public void close() {
     isClosed = true;

@@ -5,8 +5,11 @@ import io.balsa.client.Membership;
 import java.util.List;
 
 /**
- * A snapshot of one cluster member, from {@link Members}. In a managed cluster names may repeat,
- * and {@link Status#roster} tells which members have stopped. Immutable.
+ * Describes one member of the cluster, as returned by {@link Members}: its ID, name, URLs and Raft
+ * role. Instances are immutable snapshots.
+ *
+ * <p>With {@code membership=managed}, several members may have the same name, and {@link
+ * Status#roster} tells which members have stopped.
  */
 public final class ClusterMember {
   private final MemberInfo info;
@@ -29,25 +32,25 @@ public final class ClusterMember {
     return info.name();
   }
 
-  /** Returns the URLs at which the other members reach it. */
+  /** Returns the URLs at which the other members reach this member. */
   public List<String> peerUrls() {
     return info.peerUrls();
   }
 
   /**
-   * Returns the URLs at which clients reach it; empty until it has started, and if it has no client
-   * port.
+   * Returns the URLs at which clients reach this member. The list is empty if the member has not
+   * started yet, or has no client port.
    */
   public List<String> clientUrls() {
     return info.clientUrls();
   }
 
-  /** Returns whether it is a learner, which replicates the log but does not vote. */
+  /** Returns whether this member is a learner, which replicates the log but does not vote. */
   public boolean isLearner() {
     return info.learner();
   }
 
-  /** Returns whether it is the Raft leader. */
+  /** Returns whether this member is the Raft leader. */
   public boolean isLeader() {
     return isLeader;
   }

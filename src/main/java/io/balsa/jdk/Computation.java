@@ -1,11 +1,12 @@
 package io.balsa.jdk;
 
 /**
- * {@link Work} with a result.
+ * Application code that runs while a lock is held, and returns a result. Use {@link Work} for code
+ * without a result.
  *
- * @param <S> what it runs under, which has the fencing token
- * @param <T> its result
- * @param <E> the checked exception that it may throw
+ * @param <S> the handle of the held lock, which provides the fencing token
+ * @param <T> the type of the result
+ * @param <E> the checked exception that the code may throw
  */
 @FunctionalInterface
 public interface Computation<S, T, E extends Exception> {

@@ -10,10 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A fair semaphore across processes. Each permit is a {@link Hold} of its own: it is returned by
- * closing it, or after the TTL if its holder crashes. It belongs to no thread, and can be lost like
- * a lock. Concurrent holders have different fencing tokens, so fence a permit with {@link
- * Hold#held()}.
+ * A fair semaphore that limits how many holders, across all processes, can use a resource at once.
+ * Acquiring a permit returns a {@link Hold}; close it to release the permit. If the holder crashes,
+ * the permit is released after its TTL.
+ *
+ * <p>A permit belongs to no thread, and can be lost like a lock. Concurrent holders have different
+ * fencing tokens, so guard writes with {@link Hold#held()} rather than by comparing tokens.
  *
  * <pre>{@code
  * try (Hold permit = balsa.semaphore("exports", 3).acquire()) {
@@ -22,8 +24,8 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <p>If clients disagree on the number of permits, as during a rolling deployment, the lowest
- * number of a holder or an earlier waiter applies. If the cluster is unavailable, acquiring throws
- * a {@link BalsaException}.
+ * number among the holders and earlier waiters applies. If the cluster is unavailable, acquiring
+ * throws a {@link BalsaException}.
  */
 public class FencedSemaphore {
   private final String name;

@@ -8,24 +8,25 @@ import io.balsa.doctor.JavaCalls;
 import java.util.List;
 
 /**
- * A problem of a cluster, and what to do about it; see {@link BalsaStore#diagnose}. The texts are
- * for people, and their wording may change.
+ * Describes a problem that {@link BalsaStore#diagnose} has found in a cluster, and how to fix it.
+ * The texts are meant for operators, and their wording may change.
  *
- * @param severity how bad it is
- * @param name the kind of problem, for programs, such as {@code majority-lost}. Where a member
- *     warns of it, this is the name of that warning. Later releases may add names
+ * @param severity how serious the problem is
+ * @param name a machine-readable name for the kind of problem, such as {@code majority-lost}. If
+ *     members raise a warning for the problem, this is the warning's name. Later releases may add
+ *     names
  * @param summary what is wrong, and with which member
  * @param isCertain false if the evidence allows other causes too
- * @param advice the steps to take, in their order
+ * @param advice the steps to take, in order
  */
 public record Finding(
     Severity severity, String name, String summary, boolean isCertain, List<String> advice) {
-  /** Copies the list. */
+  /** Creates a finding with an immutable copy of the advice. */
   public Finding {
     advice = List.copyOf(advice);
   }
 
-  /** How bad a problem is; the worst first. */
+  /** Says how serious a problem is. The constants are ordered from most to least serious. */
   public enum Severity {
     /** The cluster is unavailable, or may lose data. */
     CRITICAL,
@@ -37,7 +38,8 @@ public record Finding(
     INFO
   }
 
-  // It takes several rounds of requests, each of which may wait for a silent member.
+  // A diagnosis takes several rounds of requests, each of which may wait for an unresponsive
+  // member.
   private static final long DIAGNOSIS_MILLIS_MAX = 60_000;
 
   static Call<List<Finding>> all(Loop loop, InternalClient client) {

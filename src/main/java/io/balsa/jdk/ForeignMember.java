@@ -1,11 +1,13 @@
 package io.balsa.jdk;
 
 /**
- * A member of another cluster that has called the reporting member, or has answered at the address
- * of one of its peers. The two clusters share neither data nor locks.
+ * Identifies a member of a different cluster that has come into contact with this cluster. It
+ * either connected to the member whose status you read, or responded at the address of one of that
+ * member's peers. The two clusters share neither data nor locks.
  *
- * @param peerClusterId the ID by which its cluster's members know each other, in lower-case
- *     hexadecimal. It equals the reporting member's if the same founders have founded twice
- * @param name the name that it claims; may be empty
+ * @param peerClusterId the cluster ID that the foreign member uses with its peers, in lower-case
+ *     hexadecimal. It equals this cluster's ID if the same initial members have bootstrapped a
+ *     cluster twice
+ * @param name the name that the foreign member claims; may be empty
  */
 public record ForeignMember(String peerClusterId, String name) {}

@@ -8,12 +8,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Runs the work of a lock's scoped call, which a close of the store cancels and waits for. */
-@SuppressWarnings("FutureReturnValueIgnored") // All outcomes end in the result.
+/**
+ * Runs the application's blocking or asynchronous work while a {@link FencedLock} is held. The work
+ * is tied to a {@link ScopedCall}, so that closing the store cancels the work and waits for it to
+ * end.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Every outcome reaches the returned stage.
 final class HeldWork {
   private HeldWork() {}
 
-  /** Runs it on this thread, unless the call is cancelled. The caller releases the hold. */
+  /** Runs the work on this thread, unless the call is cancelled. The caller releases the lock. */
   static <T, E extends Exception> T run(ScopedCall call, Hold hold, Computation<Hold, T, E> work)
       throws E {
     if (!call.beginWork()) {
@@ -28,7 +32,10 @@ final class HeldWork {
     }
   }
 
-  /** Work that knew of its cancellation may have stopped early, so its result does not count. */
+  /**
+   * Throws if the work noticed its cancellation. Such work may have stopped early, so its result
+   * does not count.
+   */
   static void checkNotCancelled(String name, Hold hold) {
     throwIfPresent(name, hold, hold.tenure().knownCancellation());
   }
@@ -40,9 +47,9 @@ final class HeldWork {
   }
 
   /**
-   * Runs asynchronous work, releases the hold, and ends the call. The application gets none of the
-   * stages in between: the JDK skips the function of a stage that has timed out, which would leak
-   * the hold.
+   * Runs asynchronous work, releases the lock, and ends the call. The intermediate stages are
+   * hidden from the application. If it set a timeout on such a stage, the JDK could skip the
+   * stage's function, and the lock would never be released.
    */
   static <T> CompletionStage<T> runAsync(
       String name,
@@ -55,7 +62,8 @@ final class HeldWork {
         .thenCompose(hold -> runAndRelease(name, call, hold, work))
         .whenComplete(
             (value, failure) -> {
-              call.end(); // First, because a callback of the result may close the store.
+              // End the call first, because a callback of the result may close the store.
+              call.end();
               if (failure == null) {
                 result.complete(value);
               } else {
@@ -78,7 +86,7 @@ final class HeldWork {
                 });
     return done.handle((value, failure) -> hold)
         .thenCompose(Hold::closeAsync)
-        .handle((none, notReleasedYet) -> done) // The client keeps trying.
+        .handle((none, notReleasedYet) -> done) // The client retries a failed release.
         .thenCompose(Function.identity())
         .thenApply(
             value -> {

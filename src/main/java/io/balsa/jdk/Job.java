@@ -15,24 +15,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A job that succeeds at most once per period in the whole cluster, and runs on one instance at a
- * time. A period is done once a run has returned while it held the job's lock. A run that throws,
- * crashes or loses the lock leaves its period open, so the work must be safe to repeat. A period
- * that ends without a success is missed: it is logged and counted, and the next run can catch up
- * from {@link JobRun#lastDone}.
+ * Runs work periodically on one application instance at a time, with at most one successful run per
+ * period in the whole cluster.
+ *
+ * <p>A period is <em>done</em> once a run has returned while holding the job's lock. If a run
+ * throws, crashes or loses the lock, the period stays open, so the work must be safe to repeat. A
+ * period that ends without a success is <em>missed</em>. It is logged and counted, and the next run
+ * can catch up from {@link JobRun#lastDone}.
  *
  * <pre>{@code
  * balsa.job("billing", Duration.ofDays(1)).schedule(run -> bill(run.periodStart(), run.fencingToken()));
  * }</pre>
  *
- * <p>Periods of one length are counted from midnight on Monday, 5 January 1970, in UTC unless you
- * set a {@link #zone}. So a period of one hour starts on the hour, one of a day at midnight, and
- * one of seven days on Monday. All instances should use the same period and zone.
+ * <p>Fixed-length periods are counted from midnight on Monday, 5 January 1970, in UTC unless you
+ * set a {@link #zone}. Hourly periods therefore start on the hour, daily periods at midnight, and
+ * weekly periods on Monday. All instances should use the same period and zone.
  *
- * <p>Each instance finds the period by its own clock, and one that is ahead starts a period early.
- * The start of the last period that is done is in the key {@code balsa/job/NAME/done}: if a wrong
- * clock has put it into the future, the job waits until then and logs a warning. Correct the key to
- * go on; routines notice that within a minute.
+ * <p>Each instance computes the current period from its own clock. An instance whose clock is ahead
+ * starts a period early. The key {@code balsa/job/NAME/done} stores the start of the last done
+ * period. If a wrong clock has written a future time there, the job logs a warning and waits until
+ * that time. Correct the key to unblock the job; scheduled jobs notice the change within a minute.
  */
 public class Job {
   private final Loop loop;
@@ -55,7 +57,7 @@ public class Job {
   }
 
   /**
-   * Returns the same job with another TTL than 10 s.
+   * Returns the same job with a different TTL for its lock. The default is 10 s.
    *
    * @param ttl how long the job's lock outlives an instance that crashes or pauses; a run may take
    *     longer
@@ -65,9 +67,10 @@ public class Job {
   }
 
   /**
-   * Returns the same job with a limit on the attempts of all instances in one period. A run that
-   * throws, crashes, loses its lock or times out counts; one that a shutdown cancels does not. All
-   * routines then wait after a failure, for a time that doubles from 1 to 32 s.
+   * Returns the same job with a limit on the attempts per period, counted across all instances. A
+   * run counts if it throws, crashes, loses its lock or times out, but not if a shutdown cancels
+   * it. With a limit, all instances that schedule the job wait after a failure, for a time that
+   * doubles from 1 to 32 s.
    *
    * @throws IllegalArgumentException if the limit is less than 1
    */
@@ -79,8 +82,8 @@ public class Job {
   }
 
   /**
-   * Returns the same job with a limit on the length of a run, which is then {@linkplain
-   * Scope#isCancelled cancelled}. It keeps the lock until it has ended.
+   * Returns the same job with a limit on the duration of a run. A run that exceeds the limit is
+   * {@linkplain Scope#isCancelled cancelled}, but keeps the lock until it has ended.
    *
    * @throws IllegalArgumentException if the limit is less than 1 ms
    */
@@ -92,7 +95,7 @@ public class Job {
     return new Job(loop, client, name, new JobOptions(options).setTimeoutMillis(millis));
   }
 
-  /** Reads what the store knows of the job, whichever instances have run it. */
+  /** Reads the job's status from the store, which covers the runs of all instances. */
   public JobInfo info() {
     return infoCall().get();
   }
@@ -107,14 +110,15 @@ public class Job {
   }
 
   /**
-   * Runs the work at the start of each period, and at once if the current one is open, unless
-   * another instance does. An instance takes over from one whose run ends without success. What the
-   * work throws is logged, and it runs again after a delay that grows from 1 to 32 s, or ends with
-   * the period.
+   * Runs the work at the start of each period, unless another instance runs it. If the current
+   * period is not done, the first run starts at once. When a run ends without success, another
+   * instance can take over. If the work throws, the exception is logged and the work is retried.
+   * The delay grows from 1 to 32 s, but ends when the period ends.
    *
-   * <p>A run that returns after it has learnt of its cancellation leaves its period open. It learns
-   * from its {@link JobRun}, or from an interrupt that it consumes. Work that restores the
-   * interrupt status when it stops early must throw.
+   * <p>If the work notices a cancellation and then returns normally, the period is not done,
+   * because the work may have stopped early. The work notices a cancellation through its {@link
+   * JobRun}, or by consuming an interrupt. Work that restores the interrupt status when it stops
+   * early must throw.
    */
   public Routine schedule(Work<JobRun, ?> work) {
     Objects.requireNonNull(work, "work");
@@ -126,22 +130,24 @@ public class Job {
 
   /**
    * Runs the work on this thread, unless the current period is done or another instance is running
-   * the job. This suits a scheduler of your own, such as Spring's. Call it more often than once per
-   * period, and a run that has failed is repeated. The thread is not interrupted by a loss or a
-   * timeout. The calendar of a new job starts when this object was created, so create it at
-   * start-up.
+   * the job. Use this method with a scheduler of your own, such as Spring's. To have failed runs
+   * retried, call it more than once per period.
+   *
+   * <p>The thread is not interrupted if the lock is lost or the run times out. The calendar of a
+   * new job counts from the creation of this object, so create it at start-up.
    *
    * @return whether the work ran
-   * @throws E what the work throws
+   * @throws E if the work throws it
    * @throws io.balsa.client.RefusedException if the cluster is unavailable; the work has not run
    * @throws io.balsa.client.OutcomeUnknownException if the work has returned but may run again,
-   *     because the lock was lost or the work knew that it was cancelled
+   *     because the lock was lost or the work noticed a cancellation
    */
   @SuppressWarnings("FutureReturnValueIgnored") // The outcome is joined.
   public <E extends Exception> boolean runIfDue(Work<JobRun, E> work) throws E {
     Objects.requireNonNull(work, "work");
     EventLoops.refuseToBlock();
-    CompletableFuture<JobRun> begun = new CompletableFuture<>(); // Null if it does not.
+    // Completes with null if no run begins.
+    CompletableFuture<JobRun> begun = new CompletableFuture<>();
     Promise<Void> done = Promise.promise();
     CompletableFuture<Boolean> outcome =
         loop.write(
@@ -160,10 +166,11 @@ public class Job {
       try {
         Scope.run(run, work);
       } catch (Throwable failure) {
-        // Not what it threw: an error that comes out of the loop counts as the client's own.
+        // Pass only a message, because an Error that comes out of the loop is treated as a failure
+        // of the client itself.
         String message = JobRecord.describe(failure);
         loop.run(() -> done.fail(message));
-        Call.join(outcome.exceptionally(same -> false)); // Until the lock is released.
+        Call.join(outcome.exceptionally(same -> false)); // Wait until the lock is released.
         throw failure;
       }
       loop.run(done::complete);
@@ -172,9 +179,9 @@ public class Job {
   }
 
   /**
-   * Makes the current period due with fresh attempts, or starts the first period of a new job. An
-   * instance that schedules the job then runs it; this method does not wait for that. Only the
-   * job's name matters here, not its schedule.
+   * Makes the current period due and resets its attempt count, or starts the first period of a new
+   * job. An instance that schedules the job then runs it; this method does not wait for that. Only
+   * the job's name matters here, not its schedule.
    *
    * <p>The request is refused as {@code conflict} if the job is paused, or if its current period is
    * done.
@@ -189,9 +196,9 @@ public class Job {
   }
 
   /**
-   * Like {@link #runNow}, but also repeats a period that is done. The run gets the same period and
-   * the same last done period as the first time. The request is refused as {@code conflict} if the
-   * record lacks that last done period.
+   * Works like {@link #runNow}, but also repeats a period that is done. The repeated run sees the
+   * same period and the same last done period as the original run. The request is refused as {@code
+   * conflict} if the store has not recorded that last done period.
    */
   public void runAgain() {
     command(job::runAgain).get();
@@ -202,7 +209,9 @@ public class Job {
     return command(job::runAgain).stage();
   }
 
-  /** Like {@link #runAgain()}, and supplies the last done period that the run gets. */
+  /**
+   * Works like {@link #runAgain()}, but sets the run's {@link JobRun#lastDone} to the given time.
+   */
   public void runAgain(Instant lastDone) {
     againCall(lastDone).get();
   }

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * One run of a {@link Job}, as the store remembers it. Times are by the clock of its instance.
+ * Describes one running or finished attempt of a {@link Job}, as recorded in the store. Times come
+ * from the clock of the instance that made the attempt.
  *
- * @param number its place among the attempts in its period, from 1
- * @param instance the host and the process ID
- * @param duration how long it took, or has taken so far; zero if it never reported its end
- * @param message why it failed, cut to 500 characters; otherwise empty
+ * @param number the number of the attempt within its period, starting at 1
+ * @param instance the host and the ID of the process that made the attempt
+ * @param duration how long the attempt took, or has taken so far; zero if it never reported its end
+ * @param message why the attempt failed, cut to 500 characters; empty if it has not failed
  */
 public record JobAttempt(
     Instant periodStart,

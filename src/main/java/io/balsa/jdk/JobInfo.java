@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the store knows of a {@link Job}. Runs by instances of 0.5.0 show only in {@link #lastDone}
- * and {@link #holder}.
+ * Reports the status of a {@link Job} across all instances: the current run, the last success and
+ * failure, missed periods and warnings. Runs by instances of release 0.5.0 appear only in {@link
+ * #lastDone} and {@link #holder}.
  */
 public class JobInfo {
   private final io.balsa.client.JobInfo info;
@@ -38,12 +39,12 @@ public class JobInfo {
     return time(info.nextMillis());
   }
 
-  /** Returns who holds the job's lock now. */
+  /** Returns the name of the process that currently holds the job's lock. */
   public Optional<String> holder() {
     return Optional.ofNullable(info.holder());
   }
 
-  /** Returns the attempt under way. */
+  /** Returns the attempt that is in progress. */
   public Optional<JobAttempt> running() {
     return Optional.ofNullable(info.running()).map(JobAttempt::of);
   }
@@ -53,7 +54,7 @@ public class JobInfo {
     return Optional.ofNullable(info.lastSuccess()).map(JobAttempt::of);
   }
 
-  /** Returns the last attempt that has failed. One that a shutdown has cancelled is no failure. */
+  /** Returns the last failed attempt. An attempt that a shutdown cancelled is not a failure. */
   public Optional<JobAttempt> lastFailure() {
     return Optional.ofNullable(info.lastFailure()).map(JobAttempt::of);
   }
@@ -74,15 +75,16 @@ public class JobInfo {
   }
 
   /**
-   * Returns texts for people, by these names. Later releases may add names.
+   * Returns the job's warnings, as a map from name to human-readable text. Later releases may add
+   * names.
    *
    * <ul>
    *   <li>{@code failing}: three attempts in a row have failed, or the period has no attempt left.
    *   <li>{@code missed}: a missed period was found within the last 24 hours, or no run has
    *       succeeded since.
-   *   <li>{@code overdue}: a run has outlasted its timeout or period, or nobody has begun one, for
-   *       over a minute.
-   *   <li>{@code blocked}: the calendar fails, or the key {@code done} is invalid, or more than a
+   *   <li>{@code overdue}: a run is more than a minute past its timeout or period, or a due run is
+   *       more than a minute late.
+   *   <li>{@code blocked}: the calendar fails, or the key {@code done} is invalid or more than a
    *       minute in the future.
    * </ul>
    */

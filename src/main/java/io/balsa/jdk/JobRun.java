@@ -3,7 +3,11 @@ package io.balsa.jdk;
 import java.time.Instant;
 import java.util.Optional;
 
-/** One run of a {@link Job}. */
+/**
+ * Tells the work of a {@link Job} which period it is running for, and which attempt this is. As a
+ * {@link Scope}, it also provides the fencing token of the job's lock and signals when the work
+ * should stop.
+ */
 public class JobRun extends Scope {
   private final Instant periodStart;
   private final Long lastDoneMillis;
@@ -18,16 +22,16 @@ public class JobRun extends Scope {
   }
 
   /**
-   * Returns the start of the run's period. It is the same if the run is repeated, so it suits as an
-   * idempotency key.
+   * Returns the start of the run's period. The value stays the same when the run is repeated, so it
+   * can serve as an idempotency key.
    */
   public Instant periodStart() {
     return periodStart;
   }
 
   /**
-   * Returns the start of the last period that was done before this run. The periods between the two
-   * were missed, and the work may catch up on them.
+   * Returns the start of the last period that was done before this run. Any periods between that
+   * period and the current period were missed, and the work may catch up on them.
    */
   public Optional<Instant> lastDone() {
     return Optional.ofNullable(lastDoneMillis).map(Instant::ofEpochMilli);

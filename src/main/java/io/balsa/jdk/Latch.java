@@ -6,9 +6,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A countdown latch across processes. It is open until it is {@linkplain #trySet set}, and can be
- * set again once it has opened. To count down exactly once across a failover, get the latch from
- * {@link BalsaStore#exactlyOnce}.
+ * A countdown latch that lets threads in any process wait until a shared count reaches zero. A new
+ * latch is open, with a count of zero, until {@link #trySet} gives it a count. It can be set again
+ * once it has opened.
+ *
+ * <p>To count down exactly once across a failover, get the latch from {@link
+ * BalsaStore#exactlyOnce}.
  */
 public class Latch {
   private final Loop loop;

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Lists and changes the members of a cluster. With authentication, changes need the role root.
+ * Lists and changes the members of a cluster. If authentication is enabled, changes need the role
+ * {@code root}. Each change returns the resulting member list.
  *
- * <p>A member is given by its name or ID; an unknown one is refused as {@code member-not-found}. A
- * change that is not safe now, such as one that would lose the quorum, is refused as {@code
- * conflict}. A change whose outcome is unknown is not retried. Each change returns the members
- * after it.
+ * <p>Identify a member by its name or ID. An unknown member is refused as {@code member-not-found}.
+ * A change that is currently unsafe, for example because the cluster would lose its quorum, is
+ * refused as {@code conflict}. A change whose outcome is unknown is not retried.
  */
 public class Members {
   private final Loop loop;
@@ -72,7 +72,8 @@ public class Members {
 
   /**
    * Demotes a voter and promotes a learner in one change, so the number of voters stays the same.
-   * Refused as {@code conflict} until the learner has caught up, and as {@link #demote} is.
+   * The change is refused as {@code conflict} until the learner has caught up, and for the same
+   * reasons as {@link #demote}.
    */
   public List<ClusterMember> swap(String voter, String learner) {
     return change(() -> admin.swapMembers(voter, learner)).get();

@@ -4,8 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the members and clients of this class loader. Their threads end a moment after their
- * close, and a servlet container looks for leftover threads at once. Any thread.
+ * Counts the open members and clients in this class loader, so that closing the last of them can
+ * wait for Balsa's threads to exit. The threads end a moment after the close, and a servlet
+ * container that checks at once would report them as leaked. This class is thread-safe.
  */
 final class OpenLoops {
   private static final long END_MILLIS_MAX = 250;
@@ -21,7 +22,10 @@ final class OpenLoops {
     COUNT.decrementAndGet();
   }
 
-  /** If none is open, waits briefly for Balsa's threads, in {@code balsa-shaded} also Vert.x's. */
+  /**
+   * Waits briefly for Balsa's threads to exit, if no member or client is open. In {@code
+   * balsa-shaded}, this includes the Vert.x threads.
+   */
   static void awaitThreads() {
     if (COUNT.get() > 0) {
       return;

@@ -8,8 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks the open routines of a store and its sessions, and assigns new routines to groups.
- * Thread-safe.
+ * Tracks the open routines (scheduled jobs and leader tasks) of a store and its sessions. It adds
+ * them to each {@link RoutineGroup} that has subscribed to the store, so that a group can also
+ * suspend routines that are created later. This class is thread-safe.
  */
 final class OpenRoutines {
   private record Rule(ScopedCalls store, RoutineGroup group, BooleanSupplier condition) {}

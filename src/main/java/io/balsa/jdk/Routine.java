@@ -14,15 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work that the client starts again and again, through any outage: that of {@link
- * Election#whileLeading} or {@link Job#schedule}. It is closed with its client, which waits for a
+ * A handle for stopping the background work that {@link Election#whileLeading} or {@link
+ * Job#schedule} has started. The client runs that work repeatedly, and keeps trying through
+ * outages, until the routine is closed. Closing the client also closes the routine, and waits for a
  * run in progress.
  *
- * <p>Each run has a daemon thread, which is interrupted when its scope is {@linkplain
+ * <p>Each run has its own daemon thread, which is interrupted when the run is {@linkplain
  * Scope#isCancelled cancelled}. The runs of a routine never overlap.
  *
- * <p>A routine starts at once, unless a {@link RoutineGroup} holds it back. In Spring Boot, a
- * routine that a {@code @Bean} method returns starts when the application context has started.
+ * <p>A routine starts at once, unless it belongs to a suspended {@link RoutineGroup}. In Spring
+ * Boot, a routine that a {@code @Bean} method returns starts when the application context has
+ * started.
  */
 public class Routine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Routine.class);
@@ -33,11 +35,12 @@ public class Routine implements AutoCloseable {
   private final Set<RoutineGroup> groups = new CopyOnWriteArraySet<>();
   private volatile boolean isClosed;
 
-  // These two are confined to the loop. A suspension ends the rounds, and resuming starts new ones.
+  // These two fields are confined to the event loop. Suspending ends the RoutineLoop, and resuming
+  // starts a new RoutineLoop.
   private RoutineLoop routineLoop;
   private boolean isSuspending;
 
-  /** The function is called on the loop, each time that the routine starts or resumes. */
+  /** Creates a routine. {@code start} is called on the event loop at each start or resumption. */
   Routine(Loop loop, ScopedCalls store, Function<WorkThread, io.balsa.client.Routine> start) {
     MachineThreads.refuseCall();
     if (loop.isClosed() && !loop.isIdle()) {
@@ -115,11 +118,13 @@ public class Routine implements AutoCloseable {
   }
 
   /**
-   * Stops the routine, cancels a run in progress, and waits until that has ended and its hold is
-   * released. Called by the work itself, it does not wait. Idempotent.
+   * Stops the routine, cancels a run in progress, and waits until the run has ended and its lock or
+   * leadership is released. If the work itself calls this method, it does not wait. This method is
+   * idempotent.
    *
    * @throws io.balsa.client.BalsaException of the kind {@code timeout} if the run has not ended
-   *     after 30 s, which all closes of one shutdown share; its hold is kept until it does
+   *     after 30 s. All closes during one shutdown share those 30 s. The run keeps its lock or
+   *     leadership until it ends
    */
   @Override
   public void close() {

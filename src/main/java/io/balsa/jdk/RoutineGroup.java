@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Suspends and resumes {@linkplain Routine routines} together, so that they follow an application's
- * life cycle. Balsa's auto-configuration does that for Spring Boot. With another framework, suspend
- * the routines before you close the resources that they use:
+ * Suspends and resumes {@linkplain Routine routines} (scheduled jobs and leader tasks) together, so
+ * that they follow an application's life cycle. Balsa's auto-configuration does that for Spring
+ * Boot. With another framework, suspend the routines before you close the resources that they use:
  *
  * <pre>{@code
  * RoutineGroup routines = new RoutineGroup();
@@ -25,7 +25,8 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>A suspension affects only this process: other instances take over its jobs and leaderships. A
- * routine can be in several groups, and runs while none of them is suspended. Thread-safe.
+ * routine can be in several groups, and runs while none of them is suspended. This class is
+ * thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A routine logs work that does not stop.
 public final class RoutineGroup {

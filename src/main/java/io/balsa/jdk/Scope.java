@@ -8,17 +8,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The leadership or lock under which work runs. The client releases it when the work has ended.
+ * Gives running work access to the lock or leadership that protects it, and signals when the work
+ * should stop. The client releases the lock or leadership when the work has ended.
  *
- * <p>A paused process learns of a loss too late, so guard what the work changes with {@link #held}
- * or the {@link #fencingToken}; see {@link Hold}.
+ * <p>A process that pauses, for example for garbage collection, may learn too late that it has lost
+ * the lock. Guard the work's writes with {@link #held} or the {@link #fencingToken}; see {@link
+ * Hold}.
  */
 public class Scope {
   private final Loop loop;
   private final HeldScope scope;
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   private final CountDownLatch latch = new CountDownLatch(1);
-  private volatile boolean isListening; // The work waits for its cancellation.
+  private volatile boolean isListening; // Whether the work listens for its cancellation.
 
   /** Must be called on the loop. */
   Scope(Loop loop, io.balsa.client.Scope scope) {
@@ -33,7 +35,10 @@ public class Scope {
         });
   }
 
-  /** Follows the close of the client, and an expiry that the event loop has not reported. */
+  /**
+   * Cancels the scope when the client closes, or when the lease has expired and the event loop has
+   * not reported it.
+   */
   private final class Cancellation implements Loop.Timed {
     @Override
     public void run() {
@@ -61,14 +66,14 @@ public class Scope {
     return scope.fencingToken();
   }
 
-  /** Returns a condition that lets a transaction succeed only while the hold lasts. */
+  /** Returns a transaction condition that is true as long as the lock or leadership is held. */
   public Condition held() {
     return new Condition(scope.held());
   }
 
   /**
-   * Returns whether the work should stop: the hold is lost or may be, or its {@link Routine} or
-   * client is being closed. Sends no request.
+   * Returns whether the work should stop. That is the case if the lock or leadership may have been
+   * lost, or if the {@link Routine} or client is being closed. This method sends no request.
    */
   public boolean isCancelled() {
     if (loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0) {
@@ -87,7 +92,8 @@ public class Scope {
    * Waits until the work should stop. This suits work that starts something, and stops it in a
    * {@code finally} block.
    *
-   * @throws InterruptedException if interrupted, as the thread of a {@link Routine} is at that time
+   * @throws InterruptedException if the thread is interrupted. A {@link Routine} interrupts its
+   *     thread on cancellation
    */
   public void awaitCancellation() throws InterruptedException {
     EventLoops.refuseToBlock();
@@ -111,12 +117,12 @@ public class Scope {
     }
   }
 
-  /** The work has consumed the interrupt that cancelled it. */
+  /** Records that the work has noticed its cancellation by consuming the interrupt. */
   void noteInterrupt() {
     scope.markCancellationObserved();
   }
 
-  /** Runs a quick action on the loop when it is cancelled; at once if it is. */
+  /** Runs a quick action on the loop when this scope is cancelled, or at once if it already is. */
   @SuppressWarnings("FutureReturnValueIgnored") // The action does not fail.
   void onCancellation(Runnable action) {
     cancelled.thenRun(action);

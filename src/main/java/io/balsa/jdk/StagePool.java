@@ -9,8 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Completes stages on a few threads, and adds threads while the application's callbacks block them.
- * Each task belongs to a call that the client has admitted, which bounds the queue.
+ * A thread pool that completes the {@code CompletionStage}s returned to the application, so that
+ * their callbacks do not run on the event loop. It normally has few threads, and adds more while
+ * callbacks block them.
+ *
+ * <p>The task queue needs no limit of its own, because each task belongs to a call and the client
+ * limits the calls that it admits.
  */
 final class StagePool implements Executor {
   private static final int THREADS_MIN = 8;
@@ -25,9 +29,9 @@ final class StagePool implements Executor {
   private final AtomicBoolean isMonitored = new AtomicBoolean();
 
   /**
-   * Starts no thread yet.
+   * Creates the pool without starting a thread.
    *
-   * @param monitors lends a thread while tasks are queued
+   * @param monitors provides the thread that checks for stalls while tasks are queued
    */
   StagePool(ThreadFactory threads, Executor monitors) {
     this.monitors = monitors;

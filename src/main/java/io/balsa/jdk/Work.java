@@ -1,10 +1,11 @@
 package io.balsa.jdk;
 
 /**
- * Work that runs under a lock or a leadership.
+ * Application code that Balsa runs while a lock or leadership is held, such as the body of a job.
+ * Use {@link Computation} for code that returns a result.
  *
- * @param <S> what it runs under, which has the fencing token
- * @param <E> the checked exception that it may throw
+ * @param <S> the handle of the lock or leadership, which provides the fencing token
+ * @param <E> the checked exception that the code may throw
  */
 @FunctionalInterface
 public interface Work<S, E extends Exception> {

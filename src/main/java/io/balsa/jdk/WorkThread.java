@@ -4,19 +4,20 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /**
- * Gives a new thread to each run of a routine's work, and interrupts it when the run is cancelled.
+ * Runs the blocking work of a {@link Routine}, such as a scheduled job, on a new thread for each
+ * run. It interrupts that thread when the run is cancelled.
  */
 final class WorkThread {
   private final Loop loop;
-  private Thread thread; // Guarded by this. Null outside of the work.
-  private Scope running; // Likewise.
+  private Thread thread; // Guarded by this. Null between runs.
+  private Scope running; // Guarded by this. Null between runs.
   private boolean isInterrupted; // Guarded by this.
 
   WorkThread(Loop loop) {
     this.loop = loop;
   }
 
-  /** Must be called on the loop. Runs do not overlap. */
+  /** Starts one run. Must be called on the event loop, and runs must not overlap. */
   <S extends Scope> Future<Void> run(S scope, Work<S, ?> work) {
     Promise<Void> done = Promise.promise();
     loop.threads()
@@ -28,7 +29,7 @@ final class WorkThread {
     return done.future();
   }
 
-  /** Returns what the work has thrown; null for nothing. */
+  /** Runs the work, and returns its exception, or null if it returned normally. */
   private <S extends Scope> Throwable execute(S scope, Work<S, ?> work) {
     enter(Thread.currentThread(), scope);
     scope.onCancellation(() -> interrupt(scope));

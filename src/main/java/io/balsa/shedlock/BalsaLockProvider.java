@@ -28,23 +28,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A ShedLock {@code LockProvider} that keeps its locks in Balsa. Spring Boot auto-configures it if
- * {@code shedlock-core} is on the class path. Thread-safe.
+ * {@code shedlock-core} is on the class path. This class is thread-safe.
  *
- * <p>A lock is the key {@code balsa/shedlock/NAME}, attached to a lease that is not renewed. So it
- * stays until {@code lockAtMostFor}, or after an unlock until {@code lockAtLeastFor}, even if its
- * holder pauses, crashes or closes its client. Both durations count from the call that acquires or
- * extends the lock, and are limited to 100 years. No wall clock is used.
+ * <p>A lock is the key {@code balsa/shedlock/NAME}, attached to a lease that is not renewed. The
+ * lock lasts until {@code lockAtMostFor}, or after an unlock until {@code lockAtLeastFor}, even if
+ * its holder pauses, crashes or closes its client. Both durations count from the call that acquires
+ * or extends the lock, and are limited to 100 years. No wall clock is used.
  *
- * <p>A holder that is still running frees the lock on time. Otherwise the lease expires, whose TTL
- * is rounded up to whole seconds and is at least one and a half election timeouts.
+ * <p>If the holder's process is still running, it frees the lock on time. Otherwise the lock is
+ * freed when the lease expires. That can be later, because the TTL is rounded up to whole seconds
+ * and is at least one and a half election timeouts.
  *
- * <p>These locks have no fencing token, and are independent of those of {@link
+ * <p>These locks have no fencing token, and are independent of the locks of {@link
  * BalsaStore#lock(String)}. Failures are thrown as {@code LockException}, whose cause is a {@link
  * BalsaException}.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
   private static final Logger LOG = LoggerFactory.getLogger(BalsaLockProvider.class);
-  // Must never change: during a rolling upgrade, two instances would hold one lock.
+  // This prefix must never change, or two instances could hold the same lock in a rolling upgrade.
   private static final String PREFIX = "balsa/shedlock/";
   private static final Duration DURATION_MIN = Duration.ofNanos(1);
   private static final Duration DURATION_MAX = Duration.ofDays(36_525);
@@ -113,7 +114,10 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     return Optional.of(hold);
   }
 
-  /** This provider need not wait until its own expired lock has been deleted. */
+  /**
+   * Returns whether the key is missing, or holds an expired lock of this provider. The provider
+   * knows its own deadlines, so it need not wait for the deletion.
+   */
   private boolean isFree(Optional<Item> found) {
     return found
         .map(Item::text)
@@ -124,7 +128,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
         .orElse(true);
   }
 
-  /** The time on this provider's monotonic clock. */
+  /** Returns the time on this provider's monotonic clock. */
   private Duration now() {
     return Duration.ofNanos(System.nanoTime() - originNanos);
   }
@@ -146,19 +150,23 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     try {
       results = balsa.txn(txn).results();
     } catch (OutcomeUnknownException e) {
-      // If the write was applied, all other instances skip the task, so this one has to find out.
+      // If the write was applied, all other instances skip the task, so this instance must learn
+      // the outcome.
       results = balsa.txn(txn).results();
     }
     return results.get(results.size() - 1).items().stream().findFirst();
   }
 
-  /** Releases only by revoking its own leases, so it cannot delete a successor's key. */
+  /**
+   * An acquired lock. It unlocks only by revoking its own leases, so it can never delete a later
+   * holder's key.
+   */
   private final class Hold extends AbstractSimpleLock {
     private final String key;
     private final Duration atMostUntil;
     private final Duration atLeastUntil;
     private final OpenLocks.OpenLock openLock;
-    // The key is attached to one of these. There are several after a write that has failed.
+    // The key is attached to one of these leases. There are several after a failed write.
     private final List<Lease> leases;
 
     Hold(LockConfiguration configuration, List<Lease> leases) {
@@ -171,7 +179,10 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
       this.leases = leases;
     }
 
-    /** Attaches the key to a new lease that ends at the deadline, if its state passes the test. */
+    /**
+     * Attaches the key to a new lease that ends at the deadline, if {@code mayReplace} accepts the
+     * key's current state. Returns whether the key was attached.
+     */
     boolean write(Duration deadline, Predicate<Optional<Item>> mayReplace) {
       Optional<Item> found = balsa.get(key);
       if (!mayReplace.test(found)) {
@@ -225,7 +236,8 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
     @Override
     protected void doUnlock() {
-      boolean isInterrupted = Thread.interrupted(); // As at a shutdown, which must unlock too.
+      // Clear the interrupt status, because a task that a shutdown interrupts must unlock too.
+      boolean isInterrupted = Thread.interrupted();
       try {
         if (hasPassed(atLeastUntil)) {
           leases.forEach(Lease::close);
@@ -242,7 +254,10 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
       }
     }
 
-    /** A shorter lease frees the lock after {@code lockAtLeastFor} even if this process ends. */
+    /**
+     * Moves the key to a shorter lease, which frees the lock after {@code lockAtLeastFor} even if
+     * this process ends.
+     */
     private void shorten() {
       try {
         write(atLeastUntil, this::isOwn);

@@ -11,9 +11,11 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the locks whose tasks are still running, for all providers of one store. A shutdown finds
- * them by the store, because the application may have hidden its provider in a wrapper.
- * Thread-safe.
+ * Tracks the ShedLock locks whose tasks are still running, so that a shutdown can wait for them to
+ * unlock before it closes the store.
+ *
+ * <p>All providers of one store share an instance. It is looked up by the store, because the
+ * application may have hidden its provider in a wrapper. This class is thread-safe.
  */
 final class OpenLocks {
   private static final Map<BalsaStore, OpenLocks> BY_STORE =
@@ -45,7 +47,8 @@ final class OpenLocks {
   }
 
   /**
-   * Waits until no lock is open, and returns the locks that remain at the limit or at an interrupt.
+   * Waits until no lock is open, the time limit passes or the thread is interrupted. Returns the
+   * locks that are still open.
    */
   synchronized List<OpenLock> awaitNone(Duration limit) {
     long start = System.nanoTime();

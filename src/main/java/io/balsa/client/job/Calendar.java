@@ -12,9 +12,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * An application's function from one local time to the next, in a zone. The function never sees an
- * offset, so daylight saving is handled here: a skipped time comes when the clocks change, and a
- * repeated one comes once, unless the calendar has a time in every hour of that day.
+ * Computes a job's start times from a calendar schedule, such as "daily at 03:00", in a time zone.
+ * The application supplies the schedule as a function from a local time to the next scheduled local
+ * time.
+ *
+ * <p>The function never sees a UTC offset, so this class handles daylight saving. If the clocks
+ * jump from 02:00 to 03:00, a daily 02:30 job runs at 03:00. When they go back, it runs only at the
+ * first 02:30. A calendar that has a time in every hour of that day runs in both passes of the
+ * repeated hour.
  */
 record Calendar(UnaryOperator<LocalDateTime> function, ZoneId zone) implements Timetable {
   private static final LocalDateTime LAST = LocalDateTime.of(9999, 1, 1, 0, 0);
@@ -76,13 +81,13 @@ record Calendar(UnaryOperator<LocalDateTime> function, ZoneId zone) implements T
     LocalDateTime next;
     try {
       next = function.apply(local);
-    } catch (Throwable thrown) { // Not even an error of the application may end the client.
+    } catch (Throwable thrown) { // Even an Error from the application must not stop the client.
       throw ClientErrors.invalid("calendar: it has thrown " + thrown + " for " + local);
     }
     if (next == null || !next.isBefore(LAST)) {
       return LAST;
     }
-    // Rounded up, so that the function never gets a time before the one that it has returned.
+    // Round up, so that the function is not later called with a time just before its own result.
     next = next.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
     if (!next.isAfter(local)) {
       throw ClientErrors.invalid(

@@ -8,16 +8,21 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 
 /**
- * An operator's command to a job. It needs only the job's keys, so every API can apply it without
- * knowing the schedule.
+ * An operator's command to pause a periodic job, resume it, or run it now.
+ *
+ * <p>A command computes a new {@link JobControl} from the job's stored keys alone. Every API can
+ * therefore apply it without knowing the job's schedule.
  */
 public sealed interface JobAction {
   /**
-   * How often an API tries again if another operator has changed the key {@code control} meanwhile.
+   * The number of times that an API retries a command when another operator changes the key {@code
+   * control} concurrently.
    */
   int RETRIES_MAX = 5;
 
-  /** A time needs an offset, because the job's zone is not known here. */
+  /**
+   * Describes the format of times. The offset is required because the job's zone is unknown here.
+   */
   String TIME_RULE = "a time with an offset, such as 2030-01-31T02:00:00Z";
 
   /**
@@ -28,8 +33,8 @@ public sealed interface JobAction {
   JobControl applyTo(JobState state, long now);
 
   /**
-   * Reads an operator's time, in epoch milliseconds. The result is empty unless the text follows
-   * {@link #TIME_RULE}.
+   * Parses a time that an operator has entered into epoch milliseconds. Returns empty if the text
+   * does not follow {@link #TIME_RULE}.
    */
   static Optional<Long> parseTime(String text) {
     try {
@@ -40,12 +45,12 @@ public sealed interface JobAction {
     }
   }
 
-  /** The refusal after the last retry. */
+  /** Returns the error for a command that has used up its retries. */
   static RefusedException contended() {
     return ClientErrors.conflict("other commands keep changing the job: try again");
   }
 
-  /** Lets no further run begin. */
+  /** Pauses the job, so that no further run begins. */
   record Pause() implements JobAction {
     @Override
     public JobControl applyTo(JobState state, long now) {
@@ -64,11 +69,11 @@ public sealed interface JobAction {
   }
 
   /**
-   * Makes the current period due, with fresh attempts.
+   * Makes the current period due, and resets its attempt count.
    *
-   * @param mayRepeat whether the operator has confirmed that a period which is done should run
-   *     again
-   * @param lastDone replaces what the run gets as its last done period, unless it is null
+   * @param mayRepeat whether the operator has confirmed that a done period should run again
+   * @param lastDone overrides the start of the last done period that is passed to the run; null for
+   *     no override
    */
   record RunNow(boolean mayRepeat, Long lastDone) implements JobAction {
     @Override

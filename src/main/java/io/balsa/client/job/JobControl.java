@@ -4,8 +4,12 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
 /**
- * The value of a job's key {@code control}, which holds an operator's commands. Instances only read
- * it. It is separate from the record, because instances of 0.6.0 drop the record's unknown fields.
+ * Holds an operator's commands for a periodic job: whether the job is paused, and the last request
+ * to run it now. It is stored as JSON in the job's key {@code control}, which the instances that
+ * run the job only read.
+ *
+ * <p>The commands are not part of the {@link JobRecord}, because instances of release 0.6.0 drop
+ * unknown fields when they rewrite the record.
  *
  * @param resumedAt when the last pause ended, or 0
  * @param request the last request to run now, or null
@@ -14,12 +18,13 @@ public record JobControl(boolean isPaused, long resumedAt, RunRequest request) {
   static final JobControl NONE = new JobControl(false, 0, null);
 
   /**
-   * A request to run the current period. It notes the state that the operator saw, and so lapses
-   * with the next success without a further write.
+   * A request to run the current period. It stores the job's state at the time of the request, and
+   * is pending only while that state lasts. The next success therefore ends the request without
+   * another write.
    *
    * @param isRepeat whether the period was done already
-   * @param lastDone what the run gets as its last done period, or null
-   * @param seenDone the key {@code done}, or null
+   * @param lastDone the start of the last done period to pass to the run, or null
+   * @param seenDone the value of the key {@code done}, or null
    * @param seenSuccess when the last successful attempt began, or 0
    * @param seenAttempt when the last unsuccessful attempt since then began, or 0
    */
@@ -51,7 +56,7 @@ public record JobControl(boolean isPaused, long resumedAt, RunRequest request) {
                 .put("seenAttempt", request.seenAttempt()));
   }
 
-  /** Throws a runtime exception if the JSON has another form. */
+  /** Parses the stored form, and throws a runtime exception if it is malformed. */
   static JobControl of(JsonObject json) {
     JsonObject run = json.getJsonObject("run");
     return new JobControl(

@@ -19,35 +19,39 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads and writes the keys of one job. Every write of a run is safe to repeat. */
+/**
+ * Reads and writes the keys below {@code balsa/job/NAME/}, in which the cluster stores the state of
+ * one periodic job. Every write that a run makes is idempotent, so it can be retried when its
+ * outcome is unknown.
+ */
 public final class JobKeys {
   static final String LOCK = "lock/";
   public static final String DONE = "done";
   public static final String RECORD = "record";
   public static final String CONTROL = "control";
 
-  /** How long a client waits before it tries again what its user was denied. */
+  /** How long a client waits before it retries a request for which its user lacked permission. */
   public static final long DENIAL_MILLIS = 600_000;
 
   private final Channel channel;
   private final String name;
   private final String prefix;
-  private Deadline controlDenial; // Null while the user may read the key control.
+  private Deadline controlDenial; // Null while the user may read the key "control".
 
-  /** Refuses an invalid name. */
+  /** Creates the accessor, or throws a {@code RefusedException} if the job's name is invalid. */
   public JobKeys(Channel channel, String name) {
     this.channel = channel;
     this.name = name;
     this.prefix = RecipeKeys.job(name);
   }
 
-  /** As {@link io.balsa.client.BalsaClient#jobs}. */
+  /** Reads a report for every job; see {@link io.balsa.client.BalsaClient#jobs}. */
   public static Future<List<JobReport>> list(Channel channel) {
     return readAll(channel, RecipeKeys.JOBS)
         .map(keys -> JobReport.of(keys, channel.scheduler().wallMillis()));
   }
 
-  /** As {@link io.balsa.client.Job#info}. */
+  /** Reads the report for this job; see {@link io.balsa.client.Job#info}. */
   public Future<JobReport> report() {
     return readAll(channel, prefix)
         .map(keys -> JobReport.of(name, keys, channel.scheduler().wallMillis()))
@@ -100,8 +104,8 @@ public final class JobKeys {
   }
 
   /**
-   * Reads the keys. A control that the user may not read counts as none, and so does a record that
-   * is not needed.
+   * Reads the job's keys at one revision. If the user may not read the key {@code control}, that
+   * key is treated as missing. The same applies to the record, unless the job needs it.
    */
   public Future<JobState> read(boolean needsRecord) {
     if (controlDenial != null && !controlDenial.hasPassed()) {
@@ -169,7 +173,9 @@ public final class JobKeys {
             });
   }
 
-  /** Adds the prefix that the user needs to a denial. */
+  /**
+   * Returns a failed future. A permission error is extended with the prefix that the user needs.
+   */
   public <T> Future<T> explainDenial(Throwable failure) {
     return Future.failedFuture(
         ClientErrors.isDenied(failure) ? ClientErrors.deniedOn(failure, prefix) : failure);
@@ -200,12 +206,12 @@ public final class JobKeys {
   }
 
   /**
-   * Records the start of a run, and gives whether the store has it. A delayed copy of this write
-   * cannot undo the record of the end.
+   * Records the start of a run, and returns whether the start is stored. The write is conditional,
+   * so a delayed duplicate cannot overwrite the record of the run's end.
    */
   public Future<Boolean> begin(Condition held, JobState read, JobRecord begun) {
     Txn txn = new Txn().when(held).when(unchanged(read));
-    if (readsControl()) { // So that no run begins after a pause.
+    if (readsControl()) { // No run may begin after an operator has paused the job.
       txn.when(unchanged(controlKey(), read.controlKey()));
     }
     return write(txn, null, begun)
@@ -225,10 +231,10 @@ public final class JobKeys {
   }
 
   /**
-   * Gives whether the condition held.
+   * Writes the given keys if the condition holds, and returns whether it held.
    *
-   * @param done null to leave that key as it is
-   * @param record likewise
+   * @param done the start of the done period, or null to leave that key unchanged
+   * @param record the new record, or null to leave the record unchanged
    */
   public Future<Boolean> write(Condition condition, Long done, JobRecord record) {
     return write(new Txn().when(condition), done, record);

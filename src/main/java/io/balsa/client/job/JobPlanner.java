@@ -9,16 +9,25 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 
-/** Decides what a client of a job does next, and what it records. */
+/**
+ * Decides whether a periodic job should run now or wait, given its schedule, its stored state and
+ * the current time. It also computes the {@link JobRecord} to store when a run starts or succeeds.
+ *
+ * <p>A schedule divides time into periods, either of a fixed length or by a calendar such as "daily
+ * at 03:00". A period is done once a run has succeeded for it, and missed if it ends without a
+ * success.
+ *
+ * <p>This class does no I/O and reads no clock. The caller carries out the returned {@link Step}.
+ */
 public final class JobPlanner {
-  /** A stored time that is further ahead comes from a wrong clock. */
+  /** The tolerated clock skew. A stored time further in the future is blamed on a wrong clock. */
   public static final long SKEW_MILLIS_MAX = 60_000;
 
   private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
   private static final long RETRY_MILLIS = 1_000;
   private static final int RETRY_DOUBLINGS_MAX = 5;
 
-  /** What to do. */
+  /** The next action that the client should take for the job. */
   public sealed interface Step {}
 
   /** Nothing is due before this time, unless an operator steps in. */
@@ -27,7 +36,10 @@ public final class JobPlanner {
   /** A run is due, and another client has the lock. */
   public record Busy() implements Step {}
 
-  /** The job is new to a calendar: write its {@link #registered} record. */
+  /**
+   * The job has not been scheduled by a calendar before, so the client must first write its {@link
+   * #registered} record.
+   */
   public record Register() implements Step {}
 
   /**
@@ -36,24 +48,25 @@ public final class JobPlanner {
    * @param end the end that the period had when it began
    * @param next the start of the next period, which differs from the end if the schedule has
    *     changed
-   * @param lastDone the last done period that the work gets; null for none
+   * @param lastDone the start of the last done period, as passed to the work; null if there is none
    * @param missed the earlier periods that are neither done nor counted as missed yet
-   * @param retryAt when a routine may begin it, so that limited attempts are not used up at once
+   * @param retryAt the earliest time at which a routine may begin the run. The delay keeps a
+   *     limited number of attempts from being used up at once
    */
   public record Run(
       long start, long end, long next, Long lastDone, int attempt, PeriodRange missed, long retryAt)
       implements Step {}
 
   /**
-   * A record whose forecast agrees with this client's schedule.
+   * A replacement for the stored record, with a forecast that matches this client's schedule.
    *
-   * @param recordedNext the next start that the stored record has; equal to {@code next} unless the
-   *     schedule differs
+   * @param recordedNext the start of the next period according to the stored record; equal to
+   *     {@code next} unless the schedule differs
    * @param clearsError whether the stored record reports a broken calendar
    */
   public record Correction(JobRecord record, long recordedNext, long next, boolean clearsError) {}
 
-  /** The period that needs a run, or null, and the start of the following period. */
+  /** The period that needs a run (null if none does), and the start of the following period. */
   private record Due(Period period, long next) {}
 
   private final Timetable timetable;
@@ -63,7 +76,7 @@ public final class JobPlanner {
   private final long timeoutMillis;
 
   /**
-   * Refuses invalid options.
+   * Creates a planner, or throws a {@code RefusedException} if the options are invalid.
    *
    * @param isScheduled true for {@code schedule}, and false for {@code runIfDue}
    */
@@ -105,17 +118,20 @@ public final class JobPlanner {
     }
   }
 
-  /** Whether the job cannot work without its record. Those of 0.5.0 can. */
+  /**
+   * Returns whether the job needs its stored record to work. A job that uses only the options of
+   * release 0.5.0 does not.
+   */
   public boolean needsRecord() {
     return timetable instanceof Calendar || maxAttempts > 0;
   }
 
-  /** The limit on the length of a run; 0 for none. */
+  /** Returns the maximum duration of a run, or 0 if there is no limit. */
   public long timeoutMillis() {
     return Math.min(timeoutMillis, Timetable.NEVER);
   }
 
-  /** Whether no attempt may follow this one in its period. */
+  /** Returns whether the attempt with this number is the last allowed in its period. */
   public boolean isLast(int attempt) {
     return maxAttempts > 0 && attempt >= maxAttempts;
   }
@@ -124,14 +140,20 @@ public final class JobPlanner {
     return isScheduled;
   }
 
-  /** The first start of a period after this time. Only {@link #step} reports a broken calendar. */
+  /**
+   * Returns the start of the first period after the given time. This method does not throw for a
+   * broken calendar; {@link #step} reports that.
+   */
   public long next(long millis) {
     return lenient.next(millis);
   }
 
   // ---- Deciding
 
-  /** Throws a refusal if the key {@code done} or the calendar is invalid. */
+  /**
+   * Decides what the client should do now. Throws a {@code RefusedException} if the key {@code
+   * done} or the calendar is invalid.
+   */
   public Step step(JobState state, long now) {
     Long done = state.done();
     JobRecord record = state.settledRecord();
@@ -143,7 +165,8 @@ public final class JobPlanner {
     }
     JobAttempt open = unfinishedAttempt(record, done, now);
     if (open != null && open.periodStartMillis() > now) {
-      // A client whose clock is ahead has counted this period as missed.
+      // A client whose clock is ahead has begun a later period, and has already counted the current
+      // period as missed.
       return new Wait(open.periodStartMillis());
     }
     Due due =
@@ -173,7 +196,10 @@ public final class JobPlanner {
         && firstOfCalendar(record, done) != Timetable.NEVER;
   }
 
-  /** Returns the last attempt at a period that is not done, unless a wrong clock has begun it. */
+  /**
+   * Returns the last attempt if its period is not done, and otherwise null. An attempt whose period
+   * lies too far in the future comes from a wrong clock, and is ignored.
+   */
   private static JobAttempt unfinishedAttempt(JobRecord record, Long done, long now) {
     JobAttempt open = record.settled(done).open();
     return open != null && open.periodStartMillis() <= now + SKEW_MILLIS_MAX ? open : null;
@@ -218,7 +244,7 @@ public final class JobPlanner {
     long start = due.period().start();
     JobControl.RunRequest request = state.pendingRequest();
     JobAttempt open = record.open();
-    // An operator grants new attempts by a request, or by a change of the key done.
+    // An operator resets the attempt count by requesting a run or by changing the key "done".
     boolean hasNewAttempts =
         !record.matchesDoneKey(state.done())
             || (request != null && request.awaitsFirstAttempt(record));
@@ -248,17 +274,17 @@ public final class JobPlanner {
         : endedAt + (RETRY_MILLIS << Math.min(attemptsMade - 1, RETRY_DOUBLINGS_MAX));
   }
 
-  /** Returns the calendar's first time that has not begun. */
+  /** Returns the first calendar time for which no run has begun. */
   private long nextOfCalendar(JobRecord record, Long done, JobAttempt open) {
     if (open == null) {
       return firstOfCalendar(record, done);
     }
-    // The last time before a calendar fails gets all its attempts.
+    // If the calendar fails after this period, the period must still get all its attempts.
     return Period.of(open)
         .successor(open.periodEndMillis() == Timetable.NEVER ? lenient : timetable);
   }
 
-  /** The first time of the calendar that is not done. */
+  /** Returns the first calendar time whose period is not done. */
   private long firstOfCalendar(JobRecord record, Long done) {
     if (done == null) {
       return timetable.next(record.since());
@@ -269,7 +295,8 @@ public final class JobPlanner {
 
   private Period donePeriod(JobRecord record, long done) {
     if (record.success() == null) {
-      // 0.5.0 has not stored the length. Most jobs keep their rhythm.
+      // Release 0.5.0 did not store the period's length. Estimate it from the current schedule,
+      // because most jobs keep their frequency.
       long next = timetable.next(done - 1);
       long after = lenient.next(next);
       return new Period(
@@ -318,7 +345,7 @@ public final class JobPlanner {
         first < resumedAt ? lenient.periodsBetween(first, resumedAt).last() : first, start - 1);
   }
 
-  /** The start of the first period that is neither done nor counted as missed. */
+  /** Returns the start of the first period that is neither done nor counted as missed. */
   private long firstUnsettled(JobRecord record, Long done) {
     JobAttempt last = record.success() == null ? null : record.success().attempt();
     if (last != null && (done == null || done <= last.periodStartMillis())) {
@@ -333,14 +360,14 @@ public final class JobPlanner {
 
   // ---- Recording
 
-  /** The record of a calendar that starts at this time. */
+  /** Returns the record for a job whose calendar takes effect at the given time. */
   public JobRecord registered(JobState state, long since) {
     Long done = state.done();
     long first = firstOfCalendar(state.record().registered(since, null), done);
     return state.record().registered(since, forecast(done, first, lenient.next(first)));
   }
 
-  /** Returns the correction of a waiting job's record, or null if it needs none. */
+  /** Returns a correction if the record of a waiting job is out of date, and otherwise null. */
   public Correction correction(JobState state, long now) {
     Long done = state.done();
     JobRecord record = state.record();
@@ -373,8 +400,8 @@ public final class JobPlanner {
   }
 
   /**
-   * Returns the record that reports a broken calendar, or null if it does so already or a run is
-   * under way.
+   * Returns a record that reports a broken calendar. Returns null if the stored record already
+   * reports an error, or if a run is in progress.
    */
   public JobRecord withCalendarError(JobState state, String error) {
     JobRecord record = state.record();
@@ -387,7 +414,7 @@ public final class JobPlanner {
         : record.withForecast(stored.withError(error));
   }
 
-  /** The record while this run is under way. */
+  /** Returns the record to store when the run begins. */
   public JobRecord begun(JobState state, Run run, long token, String instance, long now) {
     JobAttempt attempt =
         new JobAttempt(run.start(), run.end(), run.attempt(), instance, now, 0, "");
@@ -396,7 +423,7 @@ public final class JobPlanner {
         .begun(attempt, token, run.missed(), forecast(state.done(), run.next(), run.next()));
   }
 
-  /** The record after the run has succeeded. */
+  /** Returns the record to store after the run has succeeded. */
   public JobRecord succeeded(JobRecord begun, Run run, long durationMillis) {
     Forecast forecast = forecast(run.start(), run.next(), lenient.next(run.next()));
     return begun.succeeded(durationMillis, timetable instanceof Calendar, run.lastDone(), forecast);

@@ -6,14 +6,19 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
 /**
- * The value of a job's key {@code record}. Its size is bounded. Fields without a value are null.
+ * Summarizes the run history of a periodic job: the current attempt, the last success, the last
+ * failure and the missed periods. Clients use it to count attempts across instances and to report
+ * the job's status.
+ *
+ * <p>It is stored as JSON of bounded size in the job's key {@code record}. Fields without a value
+ * are null.
  *
  * @param since when a client first scheduled the job by a calendar
- * @param forecast what its writer expected
- * @param open the latest attempt, unless it has succeeded; its number is that of the attempts that
- *     count. All earlier periods are done or missed
- * @param token the fencing token of that attempt until it reports its end, and then 0
- * @param failures the failed attempts since the last success
+ * @param forecast the upcoming times and the limits, according to the client that wrote the record
+ * @param open the latest attempt, or null if it has succeeded. Its number says how many attempts
+ *     count towards the limit. All earlier periods are done or missed
+ * @param token the fencing token of the open attempt, or 0 once that attempt has reported its end
+ * @param failures the number of failed attempts since the last success
  */
 public record JobRecord(
     Long since,
@@ -31,9 +36,10 @@ public record JobRecord(
   private static final int MESSAGE_MAX = 500;
 
   /**
-   * For readers, which know neither the timetable nor the limits.
+   * The job's upcoming times and limits, stored for readers that do not know the job's options.
    *
-   * @param done the key {@code done} at the time; if that has changed, the times are outdated
+   * @param done the value of the key {@code done} when this forecast was made. If the key has
+   *     changed since, the times are outdated
    * @param next the start of the next period
    * @param dueBy the end of the first period that is not done
    * @param isScheduled whether a routine runs the job, so that a run should begin at {@code next}
@@ -53,24 +59,30 @@ public record JobRecord(
     }
   }
 
-  /** The earlier done period is null if an instance of 0.6.0 has written the record. */
+  /**
+   * The last successful attempt. {@code earlierDone} is null if an instance of release 0.6.0 wrote
+   * the record.
+   */
   record Success(JobAttempt attempt, boolean byCalendar, EarlierDone earlierDone) {}
 
-  /** What a run got as its last done period. The start is null for a job's first run. */
+  /** The last done period that was passed to a run. The start is null for a job's first run. */
   record EarlierDone(Long start) {}
 
-  /** All missed periods, the start of the last one, and when that was found. */
+  /** The total number of missed periods, the start of the latest, and when it was detected. */
   record Missed(long count, long last, long foundAt) {}
 
-  /** Whether the key {@code done} is as the record's last writer left it. */
+  /** Returns whether the key {@code done} is unchanged since this record was written. */
   boolean matchesDoneKey(Long done) {
     return forecast != null && Objects.equals(forecast.done(), done);
   }
 
-  /** What the record means once the lock of its last writer is gone. */
+  /**
+   * Returns this record as it stands once its writer no longer holds the lock. The open attempt is
+   * dropped if its period is done. Otherwise it counts as failed if it has not reported its end.
+   */
   JobRecord settled(Long done) {
     if (open != null && done != null && done >= open.periodStartMillis()) {
-      // By a client of 0.5.0, or by an operator.
+      // A 0.5.0 client or an operator has marked the period done without updating the record.
       return new JobRecord(since, forecast, null, 0, success, failure, 0, missed);
     }
     return token == 0 ? this : failed(0, UNREPORTED);
@@ -112,14 +124,14 @@ public record JobRecord(
     return new JobRecord(since, expected, null, 0, last, failure, 0, missed);
   }
 
-  /** Ends the open attempt. */
+  /** Returns a copy in which the open attempt has failed. */
   public JobRecord failed(long durationMillis, String message) {
     JobAttempt last = openAttemptWith(open.number(), durationMillis, shortened(message));
     int count = failures == Integer.MAX_VALUE ? failures : failures + 1;
     return new JobRecord(since, forecast, open, 0, success, last, count, missed);
   }
 
-  /** Ends the open attempt as if it had not been made. */
+  /** Returns a copy in which the open attempt has ended, but does not count as an attempt. */
   public JobRecord withdrawn(long durationMillis) {
     JobAttempt before = openAttemptWith(open.number() - 1, durationMillis, "");
     return new JobRecord(since, forecast, before, 0, success, failure, failures, missed);
@@ -145,10 +157,10 @@ public record JobRecord(
     return kept.length() < text.length() ? kept + "..." : kept.toString();
   }
 
-  /** The message for what a run has thrown, with its root cause. */
+  /** Returns the message to store for a run's exception, including its root cause. */
   public static String describe(Throwable thrown) {
     try {
-      // A future that is failed with a text gets an exception without a stack trace.
+      // Failing a Vert.x future with a string creates an exception without a stack trace.
       boolean isText = thrown.getStackTrace().length == 0 && thrown.getMessage() != null;
       String text = isText ? thrown.getMessage() : thrown.toString();
       Throwable root = Causes.root(thrown);
@@ -195,7 +207,7 @@ public record JobRecord(
     return json;
   }
 
-  /** Throws a runtime exception if it is not of this form. */
+  /** Parses the stored form, and throws a runtime exception if it is malformed. */
   static JobRecord of(JsonObject json) {
     JobAttempt open = attempt(json, "open");
     JobAttempt success = attempt(json, "success");

@@ -18,7 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tells people what the keys of jobs mean. */
+/**
+ * Builds a status report for operators from the stored keys of a periodic job. The report shows the
+ * current and latest runs, and warns if the job is failing, overdue or blocked, or has missed a
+ * period.
+ */
 public final class JobReport {
   private static final int FAILURES_MIN = 3;
   private static final long MISSED_MILLIS = Duration.ofDays(1).toMillis();
@@ -35,7 +39,7 @@ public final class JobReport {
     this.name = name;
     this.now = now;
     this.done = readDone(state);
-    // Without an invalid key done, which would make each question throw.
+    // Drop the key "done" if it is invalid, because queries of the state would otherwise throw.
     this.state =
         new JobState(
             0,
@@ -49,7 +53,7 @@ public final class JobReport {
     this.record = isRunning ? stored : this.state.settledRecord();
   }
 
-  /** The jobs that have any of these keys, by name. Other keys are ignored. */
+  /** Returns a report for each job among the keys, sorted by name. Unrelated keys are ignored. */
   public static List<JobReport> of(List<KeyValue> keys, long now) {
     Map<String, List<KeyValue>> byJob = new TreeMap<>();
     for (KeyValue key : keys) {
@@ -63,7 +67,7 @@ public final class JobReport {
     return byJob.entrySet().stream().map(job -> of(job.getKey(), job.getValue(), now)).toList();
   }
 
-  /** From all keys of one job. */
+  /** Builds the report for one job from all its keys. */
   static JobReport of(String name, List<KeyValue> keys, long now) {
     String prefix = RecipeKeys.JOBS + name + "/";
     KeyValue holder =
@@ -184,7 +188,8 @@ public final class JobReport {
   }
 
   /**
-   * The run that finds a missed period often succeeds at once, and nobody would see the warning.
+   * Warns for at least a day after a missed period was detected. The run that detects it often
+   * succeeds at once, so nobody would see a warning that ended with the next success.
    */
   private void warnIfMissed() {
     Missed missed = record.missed();
@@ -198,7 +203,10 @@ public final class JobReport {
     }
   }
 
-  /** A hung run, or a job without clients, leaves nobody to find a missed period. */
+  /**
+   * Warns if a run takes too long or has not begun. Only a new run detects missed periods, so a
+   * hung run or a job without clients would otherwise go unnoticed.
+   */
   private void warnIfOverdue() {
     Forecast forecast = record.forecast();
     JobAttempt running = running();
@@ -250,8 +258,8 @@ public final class JobReport {
   }
 
   /**
-   * Returns the end of the first period that is not done. After a pause, the job gets the length of
-   * one period.
+   * Returns the end of the first period that is not done. If that period ended before the job was
+   * resumed, the job gets one period's length from the time of resuming.
    */
   private long dueBy() {
     long end = record.forecast().dueBy();

@@ -8,16 +8,18 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * The keys of a job at one revision. Those that do not exist are null.
+ * A snapshot of the stored keys of a periodic job, all read at one revision. Its methods parse the
+ * keys to tell, for example, whether the job is paused or has already run in the current period. A
+ * key that does not exist is null.
  *
- * @param lockKey one of the lock's keys
+ * @param lockKey any one key of the job's lock; null if the lock is free
  */
 public record JobState(
     long revision, KeyValue doneKey, KeyValue recordKey, KeyValue lockKey, KeyValue controlKey) {
   /**
-   * The start of the last period that is done; null for none.
+   * Returns the start of the last period that is done, or null if there is none.
    *
-   * @throws RefusedException if the key has anything else
+   * @throws RefusedException if the key {@code done} does not contain an instant
    */
   public Long done() {
     if (doneKey == null) {
@@ -32,7 +34,9 @@ public record JobState(
     }
   }
 
-  /** Whether the key {@code done} is valid, and has this start or a later one. */
+  /**
+   * Returns whether the key {@code done} is valid, and contains the given start or a later time.
+   */
   public boolean isDone(long start) {
     try {
       return doneKey != null && done() >= start;
@@ -41,7 +45,7 @@ public record JobState(
     }
   }
 
-  /** A record that cannot be read counts as none: it must not stop the job. */
+  /** Parses the record. A malformed record is treated as empty, so that it cannot stop the job. */
   JobRecord record() {
     try {
       return recordKey == null ? JobRecord.EMPTY : JobRecord.of(recordKey.json());
@@ -50,7 +54,7 @@ public record JobState(
     }
   }
 
-  /** A value that cannot be read counts as none, like a record. */
+  /** Parses the operator's commands. A malformed value is treated as no command. */
   JobControl control() {
     try {
       return controlKey == null ? JobControl.NONE : JobControl.of(controlKey.json());
@@ -72,7 +76,7 @@ public record JobState(
     return request != null && request.isPending(done(), record()) ? request : null;
   }
 
-  /** Returns what the record means once its last writer has lost the lock. */
+  /** Returns the record as it stands once its writer no longer holds the lock. */
   JobRecord settledRecord() {
     JobControl.RunRequest request = pendingRequest();
     // The attempts to repeat a period stay open, although the period is done.
@@ -80,8 +84,8 @@ public record JobState(
   }
 
   /**
-   * Returns whether the current period is done, or may be because the record does not say when it
-   * ends.
+   * Returns whether the current period is done. If the record does not say when the last done
+   * period ends, that period is assumed to be the current period.
    */
   boolean isCurrentPeriodDone(long now) {
     Long done = done();
@@ -102,7 +106,7 @@ public record JobState(
         && Objects.equals(success.attempt().periodStartMillis(), done());
   }
 
-  /** As the holder of the lock sees it. */
+  /** Returns this state without the lock key, so that the holder is not blocked by its own lock. */
   public JobState withoutLock() {
     return new JobState(revision, doneKey, recordKey, null, controlKey);
   }

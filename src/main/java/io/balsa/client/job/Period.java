@@ -4,8 +4,9 @@ import io.balsa.client.JobAttempt;
 import java.time.Duration;
 
 /**
- * A period that has begun, with the end that its schedule had at that time. It decides where a
- * calendar continues, because the schedule may have changed since.
+ * A job period for which a run has begun, with the start and end that the schedule gave it at the
+ * time. The schedule may have changed since. This class finds where the new schedule should
+ * continue, so that moving a daily job from 03:00 to 04:00 does not run it twice that day.
  *
  * @param end equal to the start if the end is unknown
  */
@@ -46,9 +47,9 @@ record Period(long start, long end) {
   }
 
   /**
-   * Returns the first start after this period that counts as missed if no run succeeds for it. This
-   * period covers the times before its end, except a calendar's time whose own period lies mostly
-   * beyond that end.
+   * Returns the start of the first later period that counts as missed if no run succeeds for it.
+   * Scheduled times before the end of this period are covered by it, and do not count. The
+   * exception is a calendar time whose own period lies mostly beyond that end.
    */
   long firstUncovered(Timetable timetable) {
     if (timetable instanceof Periods) {

@@ -11,7 +11,13 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 
-/** Divides the time of day as {@link io.balsa.client.JobOptions} says. Times are epoch millis. */
+/**
+ * Computes a job's start times for periods of a fixed length, such as an hour or a day.
+ *
+ * <p>Periods are counted in the zone's local time from midnight on Monday, 5 January 1970; see
+ * {@link io.balsa.client.JobOptions}. Hourly periods therefore start on the hour, and daily periods
+ * at midnight. Times are epoch milliseconds.
+ */
 record Periods(long lengthMillis, ZoneId zone) implements Timetable {
   private static final long MILLIS_MAX = Duration.ofDays(366).toMillis();
   private static final long MONDAY_MILLIS = Duration.ofDays(4).toMillis();
@@ -32,13 +38,14 @@ record Periods(long lengthMillis, ZoneId zone) implements Timetable {
     }
   }
 
-  /** The start of the period that contains this time. */
+  /** Returns the start of the period that contains the given time. */
   long startOf(long millis) {
     ZoneOffset offset = offsetAt(millis);
     LocalDateTime local =
         LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), offset)
             .minus(elapsed(millis), ChronoUnit.MILLIS);
-    // Of an hour that daylight saving repeats, short periods take both, and long ones the first.
+    // When daylight saving repeats an hour, short periods start in both passes of that hour, and
+    // long periods only in the first.
     boolean isShort = lengthMillis <= Duration.ofHours(1).toMillis();
     long start =
         ZonedDateTime.ofLocal(local, zone, isShort ? offset : null).toInstant().toEpochMilli();
@@ -64,7 +71,7 @@ record Periods(long lengthMillis, ZoneId zone) implements Timetable {
     return Math.min(start, NEVER);
   }
 
-  /** The time until the next period, unless the zone's offset changes first. */
+  /** Returns the time until the next period, assuming that the zone's offset does not change. */
   long remaining(long millis) {
     return lengthMillis - elapsed(millis);
   }

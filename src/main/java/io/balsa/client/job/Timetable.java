@@ -2,18 +2,27 @@ package io.balsa.client.job;
 
 import io.balsa.client.RefusedException;
 
-/** The times at which a job's periods start. Each period lasts until the next one starts. */
+/**
+ * Computes the times at which a periodic job becomes due. Each such time starts a period, which
+ * lasts until the next time. {@link Periods} implements fixed intervals, and {@link Calendar}
+ * implements schedules such as "daily at 03:00".
+ */
 sealed interface Timetable permits Periods, Calendar, Timetable.Lenient {
-  /** The end of a period that no other follows: the last millisecond of the year 9999. */
+  /** Stands for "no further period". The value is the last millisecond of the year 9999. */
   long NEVER = 253_402_300_799_999L;
 
-  /** Bounds the time that one question takes on the event loop. */
+  /**
+   * The most periods that are counted one by one, which bounds the time spent on the event loop.
+   */
   int STEPS_MAX = 10_000;
 
-  /** The first start after this time, or {@link #NEVER}. */
+  /** Returns the start of the first period after the given time, or {@link #NEVER}. */
   long next(long millis);
 
-  /** Ends where a calendar fails, so that the last time before the failure still gets its run. */
+  /**
+   * Treats a calendar's failure as the end of the schedule, so that the last period before the
+   * failure still gets its run.
+   */
   record Lenient(Timetable timetable) implements Timetable {
     @Override
     public long next(long millis) {
@@ -26,8 +35,9 @@ sealed interface Timetable permits Periods, Calendar, Timetable.Lenient {
   }
 
   /**
-   * The periods that start from {@code first}, which is a start, up to and including {@code until}.
-   * Beyond {@link #STEPS_MAX}, their number is extrapolated.
+   * Returns the periods that start between {@code first} and {@code until}, both inclusive. {@code
+   * first} must be the start of a period. Beyond {@link #STEPS_MAX} periods, the count is
+   * extrapolated.
    */
   default PeriodRange periodsBetween(long first, long until) {
     if (first > until) {
@@ -48,7 +58,7 @@ sealed interface Timetable permits Periods, Calendar, Timetable.Lenient {
 
   private long latest(long start, long until) {
     long low = start;
-    long high = until; // No start after it is in range.
+    long high = until; // Invariant: no period starts in (high, until].
     while (low < high) {
       long middle = low + (high - low) / 2;
       long next = next(middle);

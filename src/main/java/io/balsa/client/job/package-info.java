@@ -1,11 +1,19 @@
 /**
- * What a job stores, and what follows from it. The clients of a job agree through four kinds of
- * keys below {@code balsa/job/NAME/}: those of its lock, {@code done}, {@code record}, and {@code
- * control}, which an operator changes with a {@code JobAction}. Clients of 0.5.0 know only the
- * first two, so {@code done} alone says whether a period is done.
+ * Defines the stored state of periodic jobs, and decides from that state when a job should run. The
+ * clients of a job coordinate through these keys below {@code balsa/job/NAME/}:
+ *
+ * <ul>
+ *   <li>The keys below {@code lock/} let only one client run the job at a time.
+ *   <li>{@code done} holds the start of the last period for which a run has succeeded.
+ *   <li>{@code record} holds the latest attempts and the missed periods.
+ *   <li>{@code control} holds an operator's commands, and is changed by a {@code JobAction}.
+ * </ul>
+ *
+ * <p>Clients of release 0.5.0 know only the lock and {@code done}, so {@code done} alone decides
+ * whether a period is done.
  *
  * <p>Start with {@link io.balsa.client.job.JobPlanner}, which decides from a {@code JobState} and a
- * {@code Timetable} whether a run is due. {@code JobReport} tells people what a state means. Only
+ * {@code Timetable} whether a run is due. {@code JobReport} describes the state to operators. Only
  * {@code JobKeys} sends requests; {@code client.scope} takes the lock and runs the work. All times
  * are milliseconds since the epoch.
  */

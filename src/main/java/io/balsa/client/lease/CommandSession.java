@@ -9,9 +9,12 @@ import io.balsa.client.link.Sender;
 import io.vertx.core.Future;
 
 /**
- * Sends the writes of a client that has no session of its own. It opens one for the first write,
- * and another whenever that has ended. Confined to the client's scheduler, but for {@link #send}
- * and {@link #sendEvenIfFull}.
+ * Makes writes such as state machine commands safe to retry when the application has not opened a
+ * {@link Session} itself. It opens a session for the first write, and a new session whenever the
+ * previous session has ended.
+ *
+ * <p>{@link #send} and {@link #sendEvenIfFull} may be called from any thread. All state is confined
+ * to the client's scheduler.
  */
 public final class CommandSession implements Sender {
   private final ClientContext clientContext;
@@ -21,7 +24,7 @@ public final class CommandSession implements Sender {
   private Future<Session> session; // Null before the first command.
   private int awaitingGrant;
 
-  /** Opens no session yet. */
+  /** Creates the sender, without opening a session yet. */
   public CommandSession(ClientContext clientContext, Link link, Leases leases, long ttlSeconds) {
     this.clientContext = clientContext;
     this.link = link;
@@ -40,8 +43,9 @@ public final class CommandSession implements Sender {
   }
 
   /**
-   * As {@link #send}, but without a session if the store is too full to open one: only a machine's
-   * own commands can delete its keys. A link does not repeat such a write after an unknown outcome.
+   * Sends a command like {@link #send}, but without a session if the store is too full to open one.
+   * This is needed to free space, because only a state machine's own commands can delete its keys.
+   * A write without a session is not retried after an unknown outcome.
    */
   public <T> Future<T> sendEvenIfFull(LinkCall<T> command) {
     return send(command, true);
@@ -49,7 +53,8 @@ public final class CommandSession implements Sender {
 
   private <T> Future<T> send(LinkCall<T> command, boolean evenIfFull) {
     LinkCall<T> call = command.until(Deadline.in(timeoutMillis(), clientContext.scheduler()));
-    // Refused means that no attempt was or will be applied, so the next session may send it.
+    // A refusal means that no attempt was or will be applied, so a new session may resend the
+    // command.
     return clientContext.call(
         () ->
             attempt(call, evenIfFull)

@@ -22,27 +22,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A lease that is renewed every third of its time to live.
+ * Keeps a lease alive by renewing it after every third of its time to live (TTL), and reports when
+ * the lease is lost.
  *
- * <p>The cluster starts the time to live when a renewal arrives, this class when it is sent. So the
- * lease ends here before it ends in the cluster.
+ * <p>This class counts the TTL from when a renewal was sent, and the cluster counts from when it
+ * arrived. The client therefore sees the lease expire before the cluster does.
  *
- * <p>Renewals are hedged: after a tenth of the time to live without an answer, another one goes to
- * the next member. The earlier ones stay in flight, for their member may only be slow. So neither a
- * silent member nor the request timeout decides whether the lease lives.
+ * <p>Renewals are hedged: after a tenth of the TTL without a response, another renewal goes to the
+ * next member. Earlier renewals stay in flight, because their member may only be slow. The lease
+ * thus survives an unresponsive member, whatever the request timeout is.
  *
- * <p>Confined to the client's scheduler, except for the methods of {@link Lease}.
+ * <p>The methods of {@link Lease} may be called from any thread. Unless stated otherwise, the other
+ * methods must be called on the client's scheduler.
  */
 public final class KeptLease implements Lease, Expiring {
-  /** What a lease is for, which decides when it is given up. */
+  /** The purpose of a lease, which decides when the client gives the lease up as lost. */
   public enum Use {
-    /** Keys and sessions: given up after its time to live without a renewal. */
+    /** The lease carries keys or a session. It is given up after a whole TTL without a renewal. */
     PLAIN,
-    /** Locks: given up a margin earlier, so that their holders can stop, and after a restore. */
+    /**
+     * The lease carries locks. It is given up shortly before its TTL ends, so that the holders have
+     * time to stop. It is also given up after the cluster was restored from a backup.
+     */
     LOCKS,
-    /** Locks whose holders cannot be told: given up only if it is gone, and after a restore. */
+    /**
+     * The lease carries locks whose holders cannot be told to stop. It is given up only if the
+     * cluster reports it gone, or was restored from a backup.
+     */
     STANDING,
-    /** Another owner's, who may renew it too: it is never revoked here. */
+    /** The lease belongs to another owner, which may renew it too. This client never revokes it. */
     BORROWED
   }
 
@@ -63,19 +71,20 @@ public final class KeptLease implements Lease, Expiring {
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
   private Consumer<LeaseInfo> onRenewal = renewed -> {};
-  private String clusterId; // Null until a member has told it.
-  private Future<Void> revoked; // Null until it is requested.
-  private volatile long requestedNanos; // When the last answered renewal was sent.
+  private String clusterId; // Null until a member has reported it.
+  private Future<Void> revoked; // Null until the revocation is requested.
+  private volatile long requestedNanos; // When the last successful renewal was sent.
   private Scheduler.Pending renewal = Scheduler.Pending.NONE;
   private Scheduler.Pending expiry;
-  private long renewals; // That were planned.
-  private boolean isDetached; // Neither renewed, nor revoked when the client is closed.
+  private long renewals; // The number of renewals scheduled so far.
+  // A detached lease is not renewed, and is not revoked when the client is closed.
+  private boolean isDetached;
 
   /**
    * Starts to renew a lease.
    *
    * @param requestedNanos when the lease was requested
-   * @param deadline by which it must be {@link #usable}
+   * @param deadline the time by which the lease must be {@link #usable}
    */
   public KeptLease(
       ClientContext clientContext,
@@ -92,7 +101,8 @@ public final class KeptLease implements Lease, Expiring {
     this.use = use;
     this.ttlNanos = TimeUnit.SECONDS.toNanos(info.ttlSeconds());
     if (scheduler.nanos() - requestedNanos > ttlNanos / 2) {
-      // The grant waited for a silent member first. The lease began at some time before now.
+      // The grant was slow because it first waited for an unresponsive member. The lease began at
+      // an unknown time before now, so renew it before use.
       this.requestedNanos = scheduler.nanos();
       expiry =
           scheduler.after(Math.min(remainingMillis(), deadline.remainingMillis()), this::expire);
@@ -103,17 +113,19 @@ public final class KeptLease implements Lease, Expiring {
     }
   }
 
-  /** Completes as soon as the lease is known to have time left; fails if it ends before. */
+  /**
+   * Completes as soon as the lease is known to have time left, or fails if the lease ends first.
+   */
   Future<KeptLease> usable() {
     return usable.future();
   }
 
-  /** As {@link #ended}, but on the scheduler, and before a revocation is sent. */
+  /** Completes like {@link #ended}, but on the scheduler and before a revocation is sent. */
   public Future<Void> givenUp() {
     return givenUp.future();
   }
 
-  /** Sets the one listener for renewals. */
+  /** Sets the listener for successful renewals, replacing any earlier listener. */
   public void onRenewal(Consumer<LeaseInfo> listener) {
     onRenewal = listener;
   }
@@ -126,7 +138,7 @@ public final class KeptLease implements Lease, Expiring {
     return Math.max(HEDGE_MILLIS_MIN, ttlNanos / NANOS_PER_MILLI / HEDGES_PER_TTL);
   }
 
-  /** Until so much of the time to live has passed. */
+  /** Returns the time until the given amount of the TTL has elapsed. */
   private long millisUntil(long nanos) {
     return (nanos - (scheduler.nanos() - requestedNanos)) / NANOS_PER_MILLI;
   }
@@ -136,22 +148,24 @@ public final class KeptLease implements Lease, Expiring {
     return millisUntil(ttlNanos) - marginMillis();
   }
 
-  /** Any thread. */
+  /** Returns whether the client has stopped keeping the lease. May be called from any thread. */
   public boolean isOver() {
     return givenUp.future().isComplete();
   }
 
-  /** Whether more than half of its time to live is left, as it is while renewals succeed. */
+  /** Returns whether more than half of the TTL is left, which is true while renewals succeed. */
   public boolean isFresh() {
     return hasLeft(0.5);
   }
 
-  /** Whether more than this share of its time to live is left. Any thread. */
+  /**
+   * Returns whether more than the given fraction of the TTL is left. May be called from any thread.
+   */
   public boolean hasLeft(double share) {
     return !isOver() && scheduler.nanos() - requestedNanos < ttlNanos * (1 - share);
   }
 
-  /** Whether no renewal has succeeded in time. */
+  /** Returns whether the lease has run out of time without a successful renewal. */
   public boolean isOverdue() {
     return remainingMillis() <= 0;
   }
@@ -201,7 +215,7 @@ public final class KeptLease implements Lease, Expiring {
         .mapEmpty();
   }
 
-  /** The keys that the cluster has on this lease. Ahead of the client's other calls. */
+  /** Reads the keys attached to this lease. The request goes ahead of the client's other calls. */
   public Future<Set<String>> readKeys() {
     return sendAndCheck(LinkCalls.readLease(info.id()).as(Effect.RENEWAL)).map(LeaseStatus::keys);
   }
@@ -219,7 +233,10 @@ public final class KeptLease implements Lease, Expiring {
             });
   }
 
-  /** A backup brings back keys that were released since, and lacks those that were created. */
+  /**
+   * Gives up a lease for locks if the cluster ID has changed, which indicates a restore. A backup
+   * brings back locks that were released since it was taken, and lacks locks acquired since.
+   */
   private void checkClusterId(String found) {
     if (clusterId == null) {
       clusterId = found;
@@ -231,7 +248,7 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   private void renewed(long sentNanos, LeaseInfo renewed) {
-    expireIfOverdue(); // An answer that was read after a pause must not hide it.
+    expireIfOverdue(); // A response read after a process pause must not hide the expiry.
     if (isOver()) {
       return;
     }
@@ -244,7 +261,7 @@ public final class KeptLease implements Lease, Expiring {
     }
   }
 
-  // ---- The end
+  // ---- Expiry and revocation
 
   private void expire() {
     if (use != Use.STANDING || !usable.future().isComplete()) {
@@ -258,14 +275,19 @@ public final class KeptLease implements Lease, Expiring {
         info.id(), (scheduler.nanos() - requestedNanos) / NANOS_PER_MILLI);
   }
 
-  /** After a pause, the timer of the expiry may not have fired yet. */
+  /**
+   * Expires the lease if it is overdue. After a process pause, the timer may not have fired yet.
+   */
   public void expireIfOverdue() {
     if (isOverdue()) {
       expire();
     }
   }
 
-  /** Revokes it after the margin, so that others need not wait until it expires. */
+  /**
+   * Gives up the lease, and revokes it after the safety margin, so that other clients need not wait
+   * for its expiry.
+   */
   private void abandon(Throwable failure) {
     if (!isOver()) {
       lose(failure);
@@ -275,7 +297,7 @@ public final class KeptLease implements Lease, Expiring {
     }
   }
 
-  /** Ends the lease here without asking the cluster. */
+  /** Marks the lease as lost in this client, without contacting the cluster. */
   public void lose(Throwable failure) {
     if (!isOver()) {
       stop();
@@ -290,7 +312,10 @@ public final class KeptLease implements Lease, Expiring {
     expiry.cancel();
   }
 
-  /** Revokes the lease, with retries until the request timeout. On the scheduler. */
+  /**
+   * Revokes the lease, retrying until the request timeout. Must be called on the client's
+   * scheduler.
+   */
   public Future<Void> end() {
     if (isDetached) {
       expiry.cancel();
@@ -310,8 +335,8 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   /**
-   * Stops renewing the lease, and revokes it after the delay, which replaces an earlier one. The
-   * client no longer keeps it, so it outlives a close. Any thread.
+   * Stops renewing the lease, and revokes it after the given delay, which replaces any earlier
+   * delay. Closing the client no longer revokes the lease. May be called from any thread.
    */
   public void expireAfter(long millis) {
     scheduler.run(

@@ -9,7 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The leases of one client, which end when it is closed. Confined to the client's scheduler. */
+/**
+ * Grants a client's leases and tracks them, so that all can be revoked when the client is closed.
+ * Its state is confined to the client's scheduler.
+ */
 public final class Leases {
   private final ClientContext clientContext;
   private final Link link;
@@ -21,12 +24,12 @@ public final class Leases {
     this.link = link;
   }
 
-  /** Grants a lease, and renews it. Any thread. */
+  /** Grants a lease, and keeps renewing it. May be called from any thread. */
   public Future<KeptLease> grant(long ttlSeconds, KeptLease.Use use) {
     return grant(ttlSeconds, use, clientContext);
   }
 
-  /** The same for a session of this client, which is closed by itself. */
+  /** Grants and renews a lease for a session of this client, which can be closed separately. */
   public Future<KeptLease> grant(long ttlSeconds, KeptLease.Use use, ClientContext owner) {
     return clientContext.call(() -> request(ttlSeconds, use, owner));
   }
@@ -40,7 +43,7 @@ public final class Leases {
     granting.add(granted);
     return granted
         .andThen(answer -> granting.remove(granted))
-        // The end waits for this lease, and revokes it.
+        // If the client was closed meanwhile, end() waits for this grant and revokes the lease.
         .compose(
             lease ->
                 clientContext.isClosed()
@@ -54,18 +57,20 @@ public final class Leases {
     return lease;
   }
 
-  /** Ends them all without asking the cluster. */
+  /** Marks all leases as lost, without contacting the cluster. */
   public void lose(Throwable why) {
     List.copyOf(kept).forEach(lease -> lease.lose(why));
   }
 
-  /** Revokes them all. Always succeeds: a lease that cannot be revoked now expires. */
+  /**
+   * Revokes all leases. This always succeeds, because a lease that cannot be revoked will expire.
+   */
   public Future<Void> end() {
     return settled(List.copyOf(granting))
         .compose(none -> settled(List.copyOf(kept).stream().map(KeptLease::end).toList()));
   }
 
-  /** Succeeds when all have completed, whatever their outcomes. */
+  /** Succeeds when all the futures have completed, whatever their outcomes. */
   public static Future<Void> settled(List<? extends Future<?>> futures) {
     return futures.isEmpty()
         ? Future.succeededFuture()

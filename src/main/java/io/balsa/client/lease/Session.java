@@ -23,42 +23,47 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends each write of a client with an idempotency key, so that it can be repeated until its
- * outcome is known. The session is a lease; the cluster remembers the outcomes of the newest writes
- * of the session as long as the lease lives.
+ * Sends each write with an idempotency key, so that the write can be retried until its outcome is
+ * known without being applied twice. A session is backed by a lease. While the lease lives, the
+ * cluster remembers the outcomes of the session's newest writes.
  *
- * <p>The outcome that the caller gets:
+ * <p>After an attempt with an unknown outcome, the write is retried while the session lives. A
+ * plain write is retried for at most the session's TTL, and a state machine command until its
+ * deadline. Retrying continues if the cluster is busy or has no leader, because such a refusal says
+ * nothing about the earlier attempts.
+ *
+ * <p>The caller gets a refusal, which means that the write had no effect, in these cases:
  *
  * <ul>
- *   <li>The session ended before the write was sent: refused.
- *   <li>The write has waited so long that the {@link ServiceTime} does not allow it: refused.
- *   <li>The first attempt is refused: refused. A command that meets overload is repeated until its
- *       deadline is near.
- *   <li>The outcome of an attempt is unknown: the write is repeated while the session lives, for at
- *       most its time to live, and a command until its deadline; after that, the outcome is
- *       unknown.
- *   <li>A repetition is refused because the cluster is busy or has no leader: this says nothing
- *       about the earlier attempts, so the write is repeated as above.
- *   <li>A repetition is refused because the session has ended: the cluster has forgotten the
- *       outcome; unknown.
- *   <li>A repetition is refused because its machine is gone or its user is denied: the cluster has
- *       not looked for an earlier outcome; unknown.
- *   <li>A repetition is refused for another reason: this is the outcome that the cluster
- *       remembered.
- *   <li>The cluster says that the result is forgotten or lost: unknown.
+ *   <li>The session ended before the write was sent.
+ *   <li>The write was queued so long that too little time is left for it; see {@link ServiceTime}.
+ *   <li>The first attempt is refused. If the reason is overload, a command is first retried until
+ *       its deadline is near.
+ *   <li>A retry is refused for a reason not listed below. That refusal is the outcome that the
+ *       cluster remembered.
+ * </ul>
+ *
+ * <p>The caller gets an unknown outcome in these cases:
+ *
+ * <ul>
+ *   <li>The time for retries has run out.
+ *   <li>A retry is refused because the session has ended, so the cluster has forgotten the outcome.
+ *   <li>A retry is refused because its state machine is gone or its user lacks permission. The
+ *       cluster checks both before it looks for an earlier outcome.
+ *   <li>The cluster reports that the result is forgotten or lost.
  * </ul>
  */
 public final class Session implements Sender {
   /** The number of newest writes of a session whose outcomes the cluster remembers. */
   public static final int WINDOW = 128;
 
-  /** The most writes that wait to be sent. */
+  /** The maximum number of writes that may be queued for sending. */
   public static final int WAITING_MAX = 1_024;
 
-  /** The same for the commands of machines, whose callers have not asked for a session. */
+  /** The queue limit for state machine commands, whose callers did not choose to use a session. */
   public static final int COMMANDS_WAITING_MAX = 65_536;
 
-  /** The deadline of a command, which may have to wait behind so many. */
+  /** The timeout of a command, which allows for waiting in such a long queue. */
   static final long COMMAND_MILLIS = 60_000;
 
   private final ClientContext clientContext;
@@ -69,9 +74,9 @@ public final class Session implements Sender {
   private final Set<Write<?>> waiting = new LinkedHashSet<>();
   private final TreeSet<Long> inFlight = new TreeSet<>();
   private final ServiceTime writes = new ServiceTime();
-  private long sequence; // Of the last write that was sent.
+  private long sequence; // The sequence number of the last write that was sent.
 
-  /** On the client's scheduler. */
+  /** Creates a session on a granted lease. Must be called on the client's scheduler. */
   public Session(ClientContext clientContext, Link link, KeptLease lease) {
     this.clientContext = clientContext;
     this.scheduler = clientContext.scheduler();
@@ -81,7 +86,7 @@ public final class Session implements Sender {
     lease.givenUp().onComplete(none -> refuseWaiting());
   }
 
-  /** Ends the session. On the client's scheduler. */
+  /** Ends the session. Must be called on the client's scheduler. */
   public Future<Void> end() {
     return lease.end();
   }
@@ -90,7 +95,7 @@ public final class Session implements Sender {
     return lease.isOver();
   }
 
-  /** The refusal of a session that is over. */
+  /** Returns the error with which calls are refused once the session has ended. */
   public BalsaException endedError() {
     return clientContext.isClosed()
         ? clientContext.closedError()
@@ -111,7 +116,7 @@ public final class Session implements Sender {
     return queue(call.until(Deadline.in(timeoutMillis(), scheduler)), false);
   }
 
-  /** Sends the command of a machine. Any thread. */
+  /** Sends a state machine command. May be called from any thread. */
   public <T> Future<T> sendCommand(LinkCall<T> command) {
     long millis = Math.max(COMMAND_MILLIS, timeoutMillis());
     return queue(command.until(Deadline.in(millis, scheduler)), true);
@@ -140,7 +145,10 @@ public final class Session implements Sender {
         });
   }
 
-  /** The cluster forgets writes outside of the window, so they must be answered first. */
+  /**
+   * Returns whether another write may be sent. It must not push a write that is still in flight out
+   * of the window, because the cluster would forget that write's outcome.
+   */
   private boolean hasRoom() {
     return inFlight.isEmpty() || sequence + 1 - inFlight.first() < WINDOW;
   }
@@ -162,7 +170,7 @@ public final class Session implements Sender {
     private final boolean isCommand;
     private final long sinceNanos = scheduler.nanos();
     private final Promise<T> promise = Promise.promise();
-    private Scheduler.Pending timer = Scheduler.Pending.NONE; // While it waits.
+    private Scheduler.Pending timer = Scheduler.Pending.NONE; // Runs while the write is queued.
     private OnceKey key;
     private long attemptNanos; // When the last attempt began.
     private BalsaException unknownOutcome; // The last unknown outcome; null if there was none.
@@ -172,7 +180,10 @@ public final class Session implements Sender {
       this.isCommand = isCommand;
     }
 
-    /** A command may have to queue at the leader, however quick the last ones were. */
+    /**
+     * Returns whether enough time is left to send this write. A command needs more, because it may
+     * have to queue at the leader, however quick the previous commands were.
+     */
     boolean hasTime() {
       long leftNanos = call.deadline().remainingNanos();
       long waitedNanos = scheduler.nanos() - sinceNanos;
@@ -242,7 +253,7 @@ public final class Session implements Sender {
       if (!ClientErrors.isLeaseNotFound(failure)) {
         return Future.failedFuture(failure);
       }
-      // Either the lease of the session or that of the key is missing: check the former.
+      // The missing lease is either the session's or the written key's. Check the session's lease.
       return lease
           .confirm(call.deadline())
           .transform(
@@ -258,7 +269,7 @@ public final class Session implements Sender {
               });
     }
 
-    /** What the failure of the last attempt means for the whole write. */
+    /** Converts the failure of the last attempt into the outcome of the whole write. */
     private Throwable failureForCaller(Throwable last) {
       if (unknownOutcome == null) {
         return last;

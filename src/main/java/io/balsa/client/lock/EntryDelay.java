@@ -5,39 +5,47 @@ import io.balsa.client.core.Scheduler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the creation of a client's next key from delaying a hand-over of an exclusive lock. If it
- * reached the leader just before a release, the release would wait for a second fsync. That key
- * would have to wait anyway, so it can be created later:
+ * Briefly delays a client's next request for an exclusive lock, so that the lock passes between
+ * holders faster.
+ *
+ * <p>A request joins the lock's queue by creating a key. If that write reached the leader just
+ * before a release, the release would have to wait for a second fsync. The new request has to wait
+ * for the lock anyway, so its key can be created later:
  *
  * <ul>
- *   <li>While this client holds the lock, it is sent with the release, and shares its commit.
- *   <li>After the release of a contended lock, it lets a quick successor's release go first.
+ *   <li>While this client holds the lock, the new key is held back to be sent with the release.
+ *       Both writes then share one commit.
+ *   <li>After this client has released a contended lock, the new key is held back so that a quick
+ *       next holder can release first.
  * </ul>
  *
- * <p>Both delays are short, because other clients' requests can overtake a delayed one.
+ * <p>Both delays are at most 10 ms, because other clients can overtake a delayed request.
  */
 final class EntryDelay {
   private static final long MILLIS_MAX = 10;
-  // Of the time that the release took. The key must still be in time for the following fsync.
+  // The delay is the duration of the release divided by this number. The new key must still arrive
+  // in time for the following fsync.
   private static final int DELAYS_PER_RELEASE = 3;
 
   private final Scheduler scheduler;
   private final Runnable onChange;
-  private QueueKey held; // The last exclusive key of this client, until it has ended; else null.
-  private Deadline end; // Null for no delay.
-  private Scheduler.Pending timer; // For the end; null until somebody waits for that.
+  private QueueKey held; // The exclusive key last granted to this client; null once it has ended.
+  private Deadline end; // The end of the current delay; null if there is none.
+  private Scheduler.Pending timer; // Fires at the end of the delay; null until needed.
 
   /**
-   * Without a delay.
+   * Creates an instance with no delay in effect.
    *
-   * @param onChange runs when a delay or a hold may have ended
+   * @param onChange runs when a delay may have ended, or the lock may have been released
    */
   EntryDelay(Scheduler scheduler, Runnable onChange) {
     this.scheduler = scheduler;
     this.onChange = onChange;
   }
 
-  /** An exclusive key has its turn. The lock counts as contended if the key had to wait. */
+  /**
+   * Notes that a key has acquired the exclusive lock, which is contended if the key had to wait.
+   */
   void granted(QueueKey key, boolean hasWaited) {
     held = key;
     endIn(MILLIS_MAX);
@@ -57,7 +65,7 @@ final class EntryDelay {
   }
 
   private void delay(QueueKey key, long millis) {
-    if (key.equals(held)) { // Else it was lost, and a later key holds.
+    if (key.equals(held)) { // Otherwise the key was lost, and a later key holds the lock.
       held = key.ended().isComplete() ? null : key;
       endIn(millis);
       onChange.run();
@@ -72,7 +80,7 @@ final class EntryDelay {
     }
   }
 
-  /** Whether a new key must wait. If so, {@code onChange} will run. */
+  /** Returns whether a new key must wait. If so, {@code onChange} will run later. */
   boolean isActive() {
     if (end == null || end.remainingNanos() <= 0) {
       return false;
@@ -88,7 +96,9 @@ final class EntryDelay {
     onChange.run();
   }
 
-  /** Whether it may delay a later request. If so, {@code onChange} will run. */
+  /**
+   * Returns whether a future request may still be delayed. If so, {@code onChange} will run later.
+   */
   boolean isNeeded() {
     return held != null || isActive();
   }

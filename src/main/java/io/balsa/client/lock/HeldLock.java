@@ -14,7 +14,11 @@ import io.balsa.client.link.LinkCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** A lock, permit or leadership from its grant on. Any thread. */
+/**
+ * The handle that the application gets for an acquired lock, semaphore permit or leadership. It
+ * wraps the holder's key in the cluster: the key's create revision is the fencing token, and
+ * unlocking deletes the key. This class is thread-safe.
+ */
 final class HeldLock implements BalsaLock, Leadership, Expiring {
   private static final Buffer MARK = Buffer.buffer("mark of a downgraded writer");
 
@@ -98,12 +102,18 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
         : Future.failedFuture(ClientErrors.keyLost(key()));
   }
 
-  /** Gives an inherited key the value of its new holder. On the scheduler. */
+  /**
+   * Writes the new holder's value to a key that was created for another request. Must be called on
+   * the client's scheduler.
+   */
   Future<Void> relabel(Buffer value) {
     return put(key(), value);
   }
 
-  /** A delayed attempt has the same effect, or none once the hold has ended. */
+  /**
+   * Puts a key while the lock is held. Retrying is safe: a delayed attempt has the same effect, or
+   * none once the lock is gone.
+   */
   private Future<Void> put(String name, Buffer value) {
     return channel
         .sendPlain(LinkCalls.txn(whileHeld(name, value)).as(Effect.LEASE))

@@ -11,16 +11,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells the holders on one lease when their keys are gone. A linearizable read of the lease decides
- * that for all of them, and also finds a revocation or a restore.
+ * Detects that a held lock was lost because its key has disappeared from the cluster, and notifies
+ * the holder. One linearizable read of a lease checks all lock keys attached to it. That read also
+ * detects a revoked lease or a restored cluster.
  *
- * <p>The lease is read twice a second while a key is in doubt. A key is beyond doubt from a read
- * that began with its {@link KeyWatch} in place, until that watch ends. So a long hold costs no
- * requests but its renewals, and one that is shorter than the interval costs none at all.
+ * <p>The lease is polled twice a second until every key is covered by a {@link KeyWatch}. A key is
+ * covered once it is found by a read that began after its watch was established. Polling resumes
+ * when a watch ends.
+ *
+ * <p>A lock that is held for long therefore needs no further requests except lease renewals. A lock
+ * that is held for less than half a second is never polled.
  */
 final class HolderCheck {
   private static final long INTERVAL_MILLIS = 500;
-  // More keys share their reads: that is cheap for each, and leaves watches to the application.
+  // Above this number, keys are only polled. The shared read is then cheap per key, and the
+  // member's watches are left to the application.
   private static final int WATCHED_MAX = 16;
 
   private final Channel channel;
@@ -58,7 +63,7 @@ final class HolderCheck {
     }
   }
 
-  /** Null for none. */
+  /** Returns the oldest holder that no watch covers, or null if all are covered. */
   private Holder oldestNeedingPoll() {
     for (Holder holder : held.values()) {
       if (!holder.isCoveredByWatch()) {
@@ -75,7 +80,8 @@ final class HolderCheck {
       return;
     }
     nextRead = Deadline.in(INTERVAL_MILLIS, scheduler);
-    List<Holder> expected = List.copyOf(held.values()); // A later key may be missing in the answer.
+    // Copy the holders, because a key that is added later may be missing from the response.
+    List<Holder> expected = List.copyOf(held.values());
     List<KeyWatch> established = new ArrayList<>();
     for (Holder holder : expected) {
       established.add(holder.establishedWatch());
@@ -105,8 +111,9 @@ final class HolderCheck {
     private final Deadline firstRead = Deadline.in(INTERVAL_MILLIS, scheduler);
     private final Backoff backoff = Backoff.ofWork();
     private Deadline nextWatch = firstRead;
-    private KeyWatch watch; // Null before the first, and between two.
-    private KeyWatch confirmed; // Was in place when the last successful read began; null for none.
+    private KeyWatch watch; // Null before the first watch, and between two watches.
+    // The watch that was established when the last successful read began, or null.
+    private KeyWatch confirmed;
 
     Holder(QueueKey key) {
       this.key = key;
@@ -116,7 +123,7 @@ final class HolderCheck {
       return confirmed != null && confirmed.isEstablished();
     }
 
-    /** Null for none. */
+    /** Returns the watch if it is established, and otherwise null. */
     KeyWatch establishedWatch() {
       return watch != null && watch.isEstablished() ? watch : null;
     }

@@ -6,21 +6,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The one rule of locks, read locks and semaphores. Each key of a queue allows a number of holders,
- * which its name ends with. A key holds if neither it nor a key before it allows too few.
+ * Encodes in a lock key's name how many holders may share the lock, so that exclusive locks, read
+ * locks and semaphores can use one kind of queue.
  *
- * <p>Keys join a queue only at its end, so a holder stays one, and nobody overtakes. A writer that
- * downgrades therefore keeps its key, and adds a reader's key of the same name as a mark. Clients
- * before 0.5.0 take the mark for a waiter, and go on waiting for the writer's key.
+ * <p>Each holder and waiter has a key, and the keys queue in order of creation. A key without a
+ * suffix allows one holder, the suffix {@code -of-3} allows three, and {@code -read} allows any
+ * number. The n-th key holds the lock if it and all keys before it allow at least n holders.
+ *
+ * <p>Keys join only at the end of the queue, so a holder is never displaced and no waiter is
+ * overtaken. A writer that downgrades to a reader therefore keeps its key, and adds a
+ * <em>mark</em>: a key of the same name plus {@code -read}. Clients before 0.5.0 treat the mark as
+ * a waiter, and keep waiting for the writer's key.
  */
 public final class HolderLimit {
-  /** Of a lock. Its keys have no suffix, like those of etcd's clients. */
+  /** The limit of an exclusive lock. Its keys have no suffix, like the keys of etcd's clients. */
   public static final int EXCLUSIVE = 1;
 
-  /** Of a read lock. */
+  /** The limit of a read lock. */
   public static final int READERS = Integer.MAX_VALUE;
 
-  /** The most that a semaphore allows: a request may read the keys of all holders. */
+  /** The maximum permits of a semaphore, bounded because a request may read all holders' keys. */
   public static final int PERMITS_MAX = 10_000;
 
   private static final String READ = "-read";
@@ -33,7 +38,7 @@ public final class HolderLimit {
     return limit == EXCLUSIVE ? "" : limit == READERS ? READ : OF + limit;
   }
 
-  /** The limit of the key with this name. */
+  /** Returns the limit that a key's name encodes. */
   static int of(String name) {
     Matcher permits = PERMITS.matcher(name);
     if (permits.find()) {
@@ -42,17 +47,20 @@ public final class HolderLimit {
     return name.endsWith(READ) ? READERS : EXCLUSIVE;
   }
 
-  /** The key that says that this writer only reads now. */
+  /** Returns the name of the key that marks the given writer as downgraded to a reader. */
   static String markOf(String writer) {
     return writer + READ;
   }
 
-  /** The writer's key of which this one would be the mark; null if it is no reader's. */
+  /**
+   * Returns the writer's key that the given key would mark as downgraded, or null if the given key
+   * lacks the read suffix.
+   */
   static String markedBy(String name) {
     return name.endsWith(READ) ? name.substring(0, name.length() - READ.length()) : null;
   }
 
-  /** How many keys at the head of a queue hold; the oldest is first. */
+  /** Returns how many keys hold the lock, given the queue with the oldest key first. */
   public static int holders(List<KeyValue> queue) {
     return new Holders(queue).count();
   }

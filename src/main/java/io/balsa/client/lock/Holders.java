@@ -8,14 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Applies the {@link HolderLimit} to a queue that changes, in constant time for each change. */
+/**
+ * Tracks which keys in a lock's queue hold the lock and which are waiting, as keys are created and
+ * deleted. Read locks and semaphores can have several holders; {@link HolderLimit} defines the
+ * rule. Each change takes constant time.
+ */
 final class Holders {
-  // The limits, by the names of the keys.
+  // These two maps give each key's holder limit, by the key's name.
   private final Map<String, Integer> holding = new HashMap<>();
   private final Map<String, Integer> waiting = new LinkedHashMap<>();
   private final TreeMap<Integer, Integer> holdersByLimit = new TreeMap<>();
 
-  /** Of these keys; the oldest is first. */
+  /** Starts from the given queue, which has the oldest key first. */
   Holders(List<KeyValue> queue) {
     queue.forEach(key -> add(key.keyText()));
   }
@@ -32,7 +36,7 @@ final class Holders {
     return holds(name) || waiting.containsKey(name);
   }
 
-  /** How many further keys with this limit would hold. */
+  /** Returns how many more keys with the given limit would acquire the lock without waiting. */
   int room(int limit) {
     return waiting.isEmpty() ? free(limit) : 0;
   }
@@ -42,7 +46,7 @@ final class Holders {
     return Math.max(0, lowest - holding.size());
   }
 
-  /** A key was put. Returns the keys that hold because of that. */
+  /** Records that a key was put, and returns the keys that become holders as a result. */
   List<String> add(String name) {
     if (!contains(name)) {
       waiting.put(name, HolderLimit.of(name));
@@ -54,7 +58,7 @@ final class Holders {
     return advance();
   }
 
-  /** A key was deleted. Returns the keys that hold because of that. */
+  /** Records that a key was deleted, and returns the keys that become holders as a result. */
   List<String> remove(String name) {
     waiting.remove(name);
     release(name);

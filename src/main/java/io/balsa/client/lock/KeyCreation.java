@@ -19,21 +19,25 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * The attempts to create one {@link QueueKey}. All carry one idempotency key of the lease, which is
- * used up before the deletion: a delayed attempt cannot bring the key back.
+ * Creates the key with which a request joins a lock's queue (a {@link QueueKey}), and retries until
+ * the outcome is known.
+ *
+ * <p>An attempt that is delayed in the network must not recreate the key after its deletion,
+ * because that key would block the lock. All attempts therefore carry the same idempotency key,
+ * which is consumed before the deletion.
  */
 final class KeyCreation {
-  /** Where a key stood when it was created. */
+  /** The key's position in the queue when it was created. */
   enum Position {
     FIRST,
     BEHIND,
-    /** An earlier attempt has created it, so the queue must be read. */
+    /** An earlier attempt created the key, so the queue must be read to find its position. */
     UNKNOWN,
-    /** It was not created, because it would have had to wait. */
+    /** The key was not created, because it would have had to wait. */
     NONE
   }
 
-  /** The outcome. */
+  /** The key's create revision and its position in the queue. */
   record Result(long revision, Position position) {}
 
   private final Channel channel;
@@ -43,13 +47,14 @@ final class KeyCreation {
   private final String name;
   private final boolean isLeaseReused;
   private OnceKey idempotencyKey; // Null unless an attempt may yet be applied.
-  private int possiblyAppliedAttempts; // Attempts; the key cannot exist while this is 0.
+  private int possiblyAppliedAttempts; // The key cannot exist while this is 0.
   private boolean isStopped;
 
   /**
-   * Sends nothing yet. The lease is granted.
+   * Prepares the creation without sending anything. The lease must already be granted.
    *
-   * @param isLeaseReused if so, a refusal is not repeated: the caller tries another lease
+   * @param isLeaseReused if true, a refused attempt is not retried, because the caller tries
+   *     another lease
    */
   KeyCreation(
       Channel channel, SharedLease shared, String prefix, String name, boolean isLeaseReused) {
@@ -62,9 +67,10 @@ final class KeyCreation {
   }
 
   /**
-   * A transaction that reads nothing shares a batch with other calls, such as a release.
+   * Creates the key. Where possible, the transaction reads nothing, so that it can share a batch
+   * with other calls such as a release.
    *
-   * @param mayWait if not, the key is created only in an empty queue
+   * @param mayWait if false, the key is created only in an empty queue
    */
   Future<Result> start(Buffer value, boolean mayWait) {
     Operation put = Operation.put(name, value, lease.id());
@@ -85,8 +91,9 @@ final class KeyCreation {
   }
 
   /**
-   * For members before 0.4.0, and after later keys have overtaken an attempt. The next attempt then
-   * has a new idempotency key, and may find that the key exists.
+   * Creates the key unless it exists. This fallback serves members before 0.4.0. It is also used
+   * when later keys have overtaken an attempt, so that the cluster has forgotten its outcome. The
+   * next attempt then has a new idempotency key, and may find that the key exists.
    */
   private Future<Result> createIfMissing(Operation put) {
     Txn txn =
@@ -109,7 +116,10 @@ final class KeyCreation {
         .map(this::read);
   }
 
-  /** Takes the result of either transaction: the cluster may remember that of the first. */
+  /**
+   * Interprets the result of either kind of transaction, because the cluster may respond to the
+   * fallback with the remembered result of the first kind.
+   */
   private Result read(TxnResult result) {
     OperationResult put = find(result, "put");
     OperationResult get = find(result, "get");
@@ -118,7 +128,7 @@ final class KeyCreation {
       return new Result(put.revision(), isFirst ? Position.FIRST : Position.BEHIND);
     }
     if (get.items().isEmpty()) {
-      possiblyAppliedAttempts = 0; // No attempt has created it, and none will.
+      possiblyAppliedAttempts = 0; // No attempt has created the key, and none will.
       return new Result(0, Position.NONE);
     }
     return new Result(get.items().get(0).createRevision(), Position.UNKNOWN);
@@ -158,7 +168,10 @@ final class KeyCreation {
             });
   }
 
-  /** The link must not repeat it: each attempt that was not refused counts. */
+  /**
+   * Sends one attempt. The link must not retry it, because this class has to count every attempt
+   * that may have been applied.
+   */
   private Future<TxnResult> sendOnce(LinkCall<TxnResult> call) {
     return channel
         .link()
@@ -173,13 +186,13 @@ final class KeyCreation {
             });
   }
 
-  /** Makes no further attempt. Returns whether the key exists, or may yet. */
+  /** Stops retrying, and returns whether the key exists or may still be created. */
   boolean stop() {
     isStopped = true;
     return possiblyAppliedAttempts > 0;
   }
 
-  /** After this, an attempt has been applied or never will be. */
+  /** Ensures that every earlier attempt has either been applied already or never will be. */
   Future<?> consumeIdempotencyKey() {
     return idempotencyKey == null
         ? Future.succeededFuture()

@@ -9,19 +9,22 @@ import io.balsa.client.link.Link;
 import io.vertx.core.Future;
 
 /**
- * Watches a key from now on, until it is deleted or the link's watch ends. It never resumes,
- * because the next member may have another history. Confined to the client's scheduler.
+ * Watches a lock holder's key, and runs a callback when the key is deleted or the watch breaks.
+ * {@link HolderCheck} uses it to avoid polling.
+ *
+ * <p>Unlike an ordinary watch, it never resumes on another member, because that member may have a
+ * different history, as after a restore. This class must be used only on the client's scheduler.
  */
 final class KeyWatch implements Link.WatchSink {
   private final Channel channel;
   private final Runnable onEnd;
-  private Link.OpenWatch watch; // Null until it is in place.
+  private Link.OpenWatch watch; // Null until the watch is established.
   private boolean isOver;
 
   /**
-   * Not open yet.
+   * Creates the watch without opening it.
    *
-   * @param onEnd runs once unless it is closed before, also if it cannot be opened
+   * @param onEnd runs once when the watch ends or cannot be opened, but not after {@link #close}
    */
   KeyWatch(Channel channel, Runnable onEnd) {
     this.channel = channel;
@@ -41,7 +44,7 @@ final class KeyWatch implements Link.WatchSink {
     }
   }
 
-  /** Whether a deletion from now on would end it. */
+  /** Returns whether the watch is open, so that it will see any deletion from now on. */
   boolean isEstablished() {
     return watch != null && !isOver;
   }

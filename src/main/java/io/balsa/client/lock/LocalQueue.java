@@ -18,19 +18,26 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A client's requests for one lock, in order. Only the first enter the cluster's queue: as many
- * adjacent and like ones as can hold together. So clients take turns, and a crowd of one client
- * costs the members nothing.
+ * Queues one client's requests for one lock in memory, and lets only the first few join the lock's
+ * queue in the cluster. Clients therefore take turns, and many waiters in one client put no extra
+ * load on the cluster.
  *
- * <p>The entered waiters share their places. The place that has its turn goes to the oldest, and
- * the next like request inherits the place of one that gives up. Otherwise a busy client, whose
- * first waiter is always about to give up, would never get ahead.
+ * <p>Consecutive compatible requests enter the cluster's queue together if they can hold the lock
+ * together. For example, one request enters for an exclusive lock, and up to three for a semaphore
+ * with three permits.
  *
- * <p>Waiters and places call back while this class calls them, so all events run one at a time.
+ * <p>The entered requests ({@link Waiter}) share their positions in the cluster's queue ({@link
+ * LockQueueEntry}). An entry that acquires the lock goes to the oldest waiter. When a waiter gives
+ * up, the next compatible request inherits its entry. Otherwise a busy client, whose oldest waiter
+ * is always about to time out, would never reach the front.
+ *
+ * <p>Waiters and entries call back into this class while it is calling them, so all events are
+ * queued and run one at a time.
  */
 final class LocalQueue {
   private static final int ENTERED_MAX = 1_024;
-  // After so many places in a row were given up, an heir may overtake requests of another kind.
+  // After this many entries in a row were dropped, a compatible request may overtake requests of
+  // another kind to inherit an entry.
   private static final int DROPPED_IN_A_ROW_MAX = 2;
 
   private final Watches watches;
@@ -40,22 +47,26 @@ final class LocalQueue {
   private final EntryDelay delay;
   private final Set<Waiter> queued = new LinkedHashSet<>();
   private final Set<Waiter> entered = new LinkedHashSet<>();
-  private final Set<Waiter> waitEnded = new LinkedHashSet<>(); // Of both.
-  private final Set<Waiter> withRoom = new HashSet<>(); // Queued, and found to fit.
-  private final List<LockQueueEntry> entries =
-      new ArrayList<>(); // Invariant: one for each entered waiter.
-  private final Set<LockQueueEntry> behind = new HashSet<>(); // Of those.
+  // The queued and entered waiters whose wait has ended.
+  private final Set<Waiter> waitEnded = new LinkedHashSet<>();
+  // The queued waiters that a read of the cluster's queue has found room for.
+  private final Set<Waiter> withRoom = new HashSet<>();
+  // Invariant: there is one entry for each entered waiter.
+  private final List<LockQueueEntry> entries = new ArrayList<>();
+  // The entries that are known to wait behind another key.
+  private final Set<LockQueueEntry> behind = new HashSet<>();
   private final Deque<Runnable> events = new ArrayDeque<>();
-  private QueueView view; // Null while no place needs it.
+  private QueueView view; // Null while no entry needs it.
   private long lastNumber;
   private int droppedInARow;
   private boolean isRunning;
   private boolean isLookingForRoom;
 
   /**
-   * Without requests.
+   * Creates an empty queue.
    *
-   * @param idle called after the last request and its exclusive hold; no other may be added then
+   * @param idle called once no request is left and this client no longer holds the lock
+   *     exclusively; no request may be added after that
    */
   LocalQueue(Watches watches, String prefix, Consumer<LocalQueue> idle) {
     this.watches = watches;
@@ -65,7 +76,7 @@ final class LocalQueue {
     this.delay = new EntryDelay(channel.scheduler(), () -> run(() -> {}));
   }
 
-  /** Completes when the lock is held. */
+  /** Adds a request, and returns a future that completes when the lock is held. */
   Future<HeldLock> add(LockRequest request) {
     Waiter waiter = new Waiter(channel, this, request, ++lastNumber);
     run(
@@ -158,7 +169,10 @@ final class LocalQueue {
     winner.grant(held, entry.request());
   }
 
-  /** An outage fails all requests, which would else time out one after another. */
+  /**
+   * Fails the oldest waiter because an entry has failed. An outage also fails all queued requests,
+   * which would otherwise time out one after another.
+   */
   void failed(LockQueueEntry entry, Throwable failure) {
     ifPresent(
         entry,
@@ -178,7 +192,10 @@ final class LocalQueue {
     }
   }
 
-  /** The lock was taken when a place tried it, which says nothing to later requests. */
+  /**
+   * Handles an entry that tried the lock without waiting and found it taken. Requests made after
+   * that attempt began are not refused, because the lock may have become free since.
+   */
   private void onOccupied(LockQueueEntry entry, long lastRequestNumber) {
     forget(entry);
     entry.drop();
@@ -224,7 +241,11 @@ final class LocalQueue {
     entry.open(mayWait ? null : () -> ifPresent(entry, () -> onOccupied(entry, lastRequestNumber)));
   }
 
-  /** One read serves all attempts so far. Keys that are bound to fail would turn others away. */
+  /**
+   * Reads the cluster's queue to find out which non-waiting requests can share the lock now. One
+   * read serves all requests made so far. Reading first avoids creating keys that cannot succeed,
+   * and that would cause other requests to be refused.
+   */
   private void lookForRoom(LockRequest like) {
     if (isLookingForRoom) {
       return;
@@ -265,7 +286,10 @@ final class LocalQueue {
 
   // ---- Leaving
 
-  /** The places that are not known to be behind may yet go to the oldest waiters. */
+  /**
+   * Refuses the waiters whose wait has ended and that cannot get the lock now. The oldest waiters
+   * are spared, one for each entry that is not yet known to be behind another key.
+   */
   private void refuseBlockedWaiters() {
     while (!behind.isEmpty() && !waitEnded.isEmpty()) {
       Set<Waiter> candidates =

@@ -10,22 +10,24 @@ import io.balsa.data.Checks;
 import io.vertx.core.Future;
 
 /**
- * A key that waits for its turn in the cluster. It belongs to its {@link LocalQueue}, and outlives
- * the request for which it was created if another can use it.
+ * Takes a position in a lock's queue by creating a key in the cluster, and waits until that key
+ * holds the lock. The entry belongs to its {@link LocalQueue}, not to one request: if the request
+ * gives up, another request can take over the position.
  *
- * <p>A member holds an exclusive waiter, and answers when its key is first. A key that can hold
- * beside others is judged by the {@link QueueView}. So is an exclusive one if the member refuses to
- * hold it, as those before 0.3.0 do.
+ * <p>An entry for an exclusive lock long-polls a member, which responds when the key is first in
+ * the queue. An entry for a read lock or semaphore follows the queue through a {@link QueueView}
+ * instead. An exclusive entry also falls back to the view if the member refuses the long poll, as
+ * members before 0.3.0 do.
  */
 final class LockQueueEntry {
   private enum State {
-    /** Its key is being created, or has yet to be found in the queue. */
+    /** The key is being created, or its position in the queue is not known yet. */
     UNKNOWN,
     /** Another key is ahead. */
     BEHIND,
-    /** It has had its turn or has failed, and its queue is being told. */
+    /** The entry has acquired the lock or has failed, and the local queue is being notified. */
     DECIDED,
-    /** Its key is held, or is being deleted. */
+    /** The key has been handed to a holder, or is being deleted. */
     OVER;
 
     boolean mayBecome(State next) {
@@ -40,9 +42,9 @@ final class LockQueueEntry {
   private State state = State.UNKNOWN;
   private QueueKey key;
   private long revision; // 0 until its key is created.
-  private QueueView view; // Null unless it is judged there.
+  private QueueView view; // Null unless this entry waits through the view.
 
-  /** With the limit, lease and value of this request. */
+  /** Creates an entry with the limit, lease and value of the given request. */
   LockQueueEntry(Channel channel, LocalQueue queue, LockRequest request) {
     this.channel = channel;
     this.clientContext = channel.context();
@@ -62,12 +64,12 @@ final class LockQueueEntry {
     return key.name();
   }
 
-  /** The create revision of its key. */
+  /** Returns the key's create revision. */
   long revision() {
     return revision;
   }
 
-  /** Whether its key exists, or may yet. */
+  /** Returns whether the key's creation has begun, so that the key exists or may still appear. */
   boolean hasName() {
     return key.name() != null;
   }
@@ -86,14 +88,17 @@ final class LockQueueEntry {
   /**
    * Creates the key.
    *
-   * @param ifOccupied null to wait; otherwise the key is created only in an empty queue, and this
-   *     runs if it was not
+   * @param ifOccupied null to wait for the lock. Otherwise the key is created only in an empty
+   *     queue, and this callback runs if the queue was not empty
    */
   void open(Runnable ifOccupied) {
     create(ifOccupied, true);
   }
 
-  /** A lease that was kept from earlier locks may be gone, or unusable because of their keys. */
+  /**
+   * Creates the key, and retries once with another lease if a reused lease fails. A lease kept from
+   * earlier locks may be gone, or unusable because of their keys.
+   */
   private void create(Runnable ifOccupied, boolean mayChangeLease) {
     key = new QueueKey(channel, request, request.leases().get());
     key.create(request.value(), ifOccupied == null)
@@ -161,7 +166,7 @@ final class LockQueueEntry {
             failure -> enterView());
   }
 
-  // ---- What becomes of it
+  // ---- Outcomes
 
   void onBehind() {
     if (state == State.UNKNOWN) {
@@ -212,14 +217,16 @@ final class LockQueueEntry {
     }
   }
 
-  /** Hands over the key, which has its turn. */
+  /** Hands the key over to its holder, once the key has acquired the lock. */
   HeldLock take() {
     become(State.OVER);
     key.hold();
     return new HeldLock(channel, request.kind(), key, revision);
   }
 
-  /** Gives up the key; completes when it is deleted, or the client has stopped waiting for that. */
+  /**
+   * Deletes the key. Completes when the key is gone, or the client has stopped waiting for that.
+   */
   Future<Void> drop() {
     become(State.OVER);
     leaveView();

@@ -5,14 +5,17 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Supplier;
 
 /**
- * A request for a lock, a permit or a leadership.
+ * Holds the parameters of one request to acquire a lock, a semaphore permit or the leadership of an
+ * election.
  *
- * @param prefix of the keys of the lock's holder and waiters; ends with a slash
- * @param limit how many may hold it beside each other, see {@link HolderLimit}
- * @param value of the key
- * @param leases gives the lease of a new key; equal for requests that can use each other's
- * @param waitMillis as {@link io.balsa.client.LockOptions#setWaitMillis}
- * @param stop once it completes, the request is refused instead of waiting behind another
+ * @param prefix the common prefix of the keys of the lock's holders and waiters; ends with a slash
+ * @param limit how many holders may share the lock; see {@link HolderLimit}
+ * @param value the value to store in the request's key
+ * @param leases supplies the lease for a new key. Requests with equal suppliers can use each
+ *     other's leases
+ * @param waitMillis how long to wait; see {@link io.balsa.client.LockOptions#setWaitMillis}
+ * @param stop once this future completes, the request is refused instead of waiting behind another
+ *     request
  */
 record LockRequest(
     Kind kind,
@@ -32,7 +35,10 @@ record LockRequest(
     return limit > HolderLimit.EXCLUSIVE;
   }
 
-  /** Whether either can take over the other's key. Observers must not see another's candidate. */
+  /**
+   * Returns whether either request can take over the other's key. Election candidates also need
+   * equal values, so that observers never see the wrong candidate as leader.
+   */
   boolean isCompatibleWith(LockRequest other) {
     return limit == other.limit
         && leases.equals(other.leases)

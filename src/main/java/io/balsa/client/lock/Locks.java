@@ -20,7 +20,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The locks and leaderships of one client. Any thread. */
+/**
+ * Acquires distributed locks, semaphore permits and election leaderships for one client. It passes
+ * each request to the {@link LocalQueue} of its lock, and lets requests with the same TTL share a
+ * lease. The public methods are thread-safe.
+ */
 public final class Locks {
   private static final int WAITING_MAX = 100_000;
 
@@ -31,7 +35,7 @@ public final class Locks {
   private final Map<Long, SharedLease> shared = new HashMap<>(); // By time to live.
   private int waiting;
 
-  /** Equal for all requests with one time to live. */
+  /** Supplies the shared lease for a TTL. Requests with the same TTL have equal suppliers. */
   private record WithTtl(Locks locks, long seconds) implements Supplier<SharedLease> {
     @Override
     public SharedLease get() {
@@ -46,18 +50,19 @@ public final class Locks {
   }
 
   /**
-   * Completes when the lock is held.
+   * Requests a lock, and returns a future that completes when the lock is held.
    *
-   * @param prefix gives that of the lock's keys; what it throws fails the request
-   * @param limit see {@link HolderLimit}
-   * @param stop once it completes, the request is refused instead of waiting behind another
+   * @param prefix supplies the prefix of the lock's keys; if it throws, the request fails
+   * @param limit how many holders may share the lock; see {@link HolderLimit}
+   * @param stop once this future completes, the request is refused instead of waiting behind
+   *     another request
    */
   public Future<BalsaLock> lock(
       Supplier<String> prefix, int limit, LockOptions options, Future<?> stop) {
     return hold(Kind.LOCK, prefix, limit, options, stop);
   }
 
-  /** The same for a permit of a semaphore. */
+  /** Requests a semaphore permit, in the same way as {@link #lock}. */
   public Future<BalsaLock> permit(
       Supplier<String> prefix, int permits, LockOptions options, Future<?> stop) {
     return hold(Kind.PERMIT, prefix, permits, options, stop);
@@ -77,7 +82,7 @@ public final class Locks {
             });
   }
 
-  /** The same for a candidate of an election. */
+  /** Campaigns in an election, and returns a future that completes when the candidate leads. */
   public Future<Leadership> campaign(
       String prefix, Buffer value, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
@@ -89,17 +94,17 @@ public final class Locks {
                     .map(lock -> lock));
   }
 
-  /** The leader's key and value; null if there is none. */
+  /** Reads the key and value of the election's leader. The result is null if there is no leader. */
   public Future<KeyValue> leader(String prefix) {
     return LockQueue.first(channel, prefix, 0).map(LockQueue.First::holder);
   }
 
-  /** As {@link Election#observe}. */
+  /** Streams the leaders of an election; see {@link Election#observe}. */
   public ReadStream<KeyValue> observe(String prefix) {
     return new LeaderStream(watches, prefix, Outage.USUAL);
   }
 
-  /** As {@link Election#observe}, but outlasts any outage. */
+  /** Streams the leaders like {@link Election#observe}, but survives outages of any length. */
   public ReadStream<KeyValue> leaders(String prefix) {
     return new LeaderStream(watches, prefix, Outage.ENDLESS);
   }
@@ -115,7 +120,9 @@ public final class Locks {
                     .map(lease -> new StandingLease(this, channel, lease)));
   }
 
-  /** The value of a lock's key: this text, or the name of this process for null. */
+  /**
+   * Returns the value for a lock's key: the given text, or the process name if the text is null.
+   */
   Future<Buffer> holder(String text) {
     return (text == null ? channel.scheduler().processName() : Future.succeededFuture(text))
         .map(Buffer::buffer);
@@ -128,7 +135,7 @@ public final class Locks {
         new LockRequest(kind, prefix, limit, value, lease, options.getWaitMillis(), stop));
   }
 
-  /** On the scheduler. */
+  /** Validates and queues a request. Must be called on the client's scheduler. */
   Future<HeldLock> acquire(LockRequest request) {
     if (request.waitMillis() < 0) {
       return Future.failedFuture(
@@ -164,7 +171,7 @@ public final class Locks {
             channel,
             leases.grant(ttlSeconds, KeptLease.Use.LOCKS),
             retired -> shared.remove(ttlSeconds, retired));
-    if (lease.takesKeys()) { // Or it was refused at once.
+    if (lease.takesKeys()) { // False if the grant was refused at once.
       shared.put(ttlSeconds, lease);
     }
     return lease;

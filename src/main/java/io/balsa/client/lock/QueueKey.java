@@ -22,22 +22,24 @@ import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One key in the queue of a lock, from its creation to its deletion. Its name is never used again.
+ * Creates and deletes the key that represents one waiter or holder in a lock's queue, and reports
+ * if the key is lost. A key's name is never reused.
  *
- * <p>Its {@link SharedLease} outlives it, so nothing but this class removes it. The deletion
- * follows the end of its {@link KeyCreation}, and is repeated for as long as the lease lives, even
- * after the caller was told of a failure.
+ * <p>The key's {@link SharedLease} also serves other locks and keeps being renewed, so a leftover
+ * key would not expire and would block the lock. This class therefore first stops the {@link
+ * KeyCreation}, and then retries the deletion for as long as the lease lives, even after it has
+ * reported a failure to the caller.
  */
 final class QueueKey {
   private enum State {
-    /** It is being created, or waits for its turn. */
+    /** The key is being created, or is waiting for the lock. */
     WAITING,
     HELD,
-    /** The first deletion of a held key is in flight, which tells whether it was still there. */
+    /** The first deletion of a held key is in flight. Its result shows if the key still existed. */
     RELEASING,
-    /** It is being deleted, whether or not it exists. */
+    /** The key is being deleted, and it does not matter whether it still exists. */
     REMOVING,
-    /** Its holder has been told. */
+    /** The holder has been notified of the release or loss. */
     ENDED;
 
     boolean mayBecome(State next) {
@@ -63,9 +65,9 @@ final class QueueKey {
   private State state = State.WAITING;
   private KeptLease lease; // Null until it is granted.
   private String name; // Null until the creation begins.
-  private KeyCreation creation; // Likewise.
-  private boolean isMarked; // The mark of a downgrade may exist.
-  private Promise<Void> deleted; // Null until it is requested.
+  private KeyCreation creation; // Null until the creation begins.
+  private boolean isMarked; // Whether a second key that marks a downgrade may exist.
+  private Promise<Void> deleted; // Null until the deletion is requested.
 
   QueueKey(Channel channel, LockRequest request, SharedLease shared) {
     this.channel = channel;
@@ -77,12 +79,12 @@ final class QueueKey {
     shared.join(this);
   }
 
-  /** Null until its creation begins. */
+  /** Returns the key's name, or null before its creation begins. */
   String name() {
     return name;
   }
 
-  /** Null until it is granted. */
+  /** Returns the key's lease, or null before the lease is granted. */
   Expiring lease() {
     return lease;
   }
@@ -91,12 +93,12 @@ final class QueueKey {
     return lease.id();
   }
 
-  /** Whether the lease is older than this key, so that a failure may be the lease's alone. */
+  /** Returns whether the lease predates this key, in which case a new lease may cure a failure. */
   boolean isLeaseReused() {
     return isLeaseReused;
   }
 
-  /** Notices a loss of the lease during a pause of this process. */
+  /** Detects whether the lease has expired while this process was paused. */
   void expireIfOverdue() {
     if (lease != null) {
       lease.expireIfOverdue();
@@ -108,12 +110,18 @@ final class QueueKey {
     shared.retire();
   }
 
-  /** Succeeds in the turn that sends the deletion of a held key, or when the key has ended. */
+  /**
+   * Succeeds in the scheduler task that sends the deletion of a held key, or when the key has
+   * ended.
+   */
   Future<Void> leaving() {
     return leaving.future();
   }
 
-  /** Succeeds when this client has deleted the key or is closed; fails if it is lost or may be. */
+  /**
+   * Succeeds when this client has deleted the key or is closed. Fails if the key is lost, or may be
+   * lost.
+   */
   Future<Void> ended() {
     return ended.future();
   }
@@ -126,9 +134,9 @@ final class QueueKey {
   // ---- Creation
 
   /**
-   * Creates the key. {@link #delete} must follow, whatever the outcome.
+   * Creates the key. The caller must call {@link #delete} later, whatever the outcome.
    *
-   * @param mayWait if not, it is created only in an empty queue
+   * @param mayWait if false, the key is created only in an empty queue
    */
   Future<KeyCreation.Result> create(Buffer value, boolean mayWait) {
     shared
@@ -151,7 +159,10 @@ final class QueueKey {
 
   // ---- Holding
 
-  /** The key has its turn. If it has ended meanwhile, its holder learns that at once. */
+  /**
+   * Notes that the key now holds the lock. If the key has ended meanwhile, the holder learns that
+   * at once.
+   */
   void hold() {
     if (state != State.ENDED) {
       become(State.HELD);
@@ -159,13 +170,16 @@ final class QueueKey {
     }
   }
 
-  /** From now on its mark is deleted with it. Returns false unless it is held. */
+  /**
+   * Arranges for the downgrade mark to be deleted together with this key. Returns false if the key
+   * does not hold the lock.
+   */
   boolean expectMark() {
     isMarked |= state == State.HELD;
     return state == State.HELD;
   }
 
-  /** Somebody else has deleted the key of a holder. */
+  /** Reports the lock as lost, because somebody else has deleted the holder's key. */
   void lose() {
     boolean hasLeftMark = isMarked && state == State.HELD;
     finish(Future.succeededFuture(), Future.failedFuture(ClientErrors.keyLost(name)));
@@ -208,7 +222,10 @@ final class QueueKey {
     return deleted.future();
   }
 
-  /** Only a deletion that the link has not repeated tells whether the key was still there. */
+  /**
+   * Sends the first deletion of a held key without retries by the link. A retried deletion could
+   * not tell whether the key still existed.
+   */
   private void release(Deadline leavingTimeForAnotherMember) {
     sendDeletion(Effect.WRITE, leavingTimeForAnotherMember)
         .onComplete(
@@ -226,7 +243,9 @@ final class QueueKey {
             });
   }
 
-  /** The result is 1 if the key was there, and else 0. */
+  /**
+   * Deletes the key and any downgrade mark. The result is 1 if the key existed, and otherwise 0.
+   */
   private Future<Long> sendDeletion(Effect effect, Deadline deadline) {
     if (isMarked) {
       Txn both =
@@ -244,7 +263,7 @@ final class QueueKey {
 
   private void remove(Backoff backoff) {
     if (lease.isOver() || channel.context().isClosed()) {
-      return; // The key goes with its lease.
+      return; // The cluster deletes the key when its lease ends.
     }
     creation
         .consumeIdempotencyKey()
@@ -262,7 +281,10 @@ final class QueueKey {
     }
   }
 
-  /** The key may still exist, so its lease must not live longer than its other keys need it. */
+  /**
+   * Reports that the deletion has failed. The key may still exist, so the lease is retired: it ends
+   * as soon as its other keys no longer need it.
+   */
   private void abandon(Throwable failure) {
     if (state != State.ENDED) {
       shared.retire();
@@ -270,7 +292,7 @@ final class QueueKey {
     }
   }
 
-  /** The lease is being revoked, was lost or was never granted. */
+  /** Ends this key because its lease is being revoked, was lost or was never granted. */
   void leaseEnded(AsyncResult<Void> how) {
     if (!ClientErrors.isLeaseNotFound(how.cause()) || deleted == null) {
       end(how);
@@ -284,7 +306,10 @@ final class QueueKey {
     finish(how, how);
   }
 
-  /** The holder is told before its lease may be revoked, and before its release completes. */
+  /**
+   * Ends this key. The holder is notified first, before the lease may be revoked and before the
+   * release completes.
+   */
   private void finish(AsyncResult<Void> deletionOutcome, AsyncResult<Void> lockOutcome) {
     if (state != State.ENDED) {
       become(State.ENDED);

@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells all of a client's places in one queue where they stand. It reads the queue once, and
- * follows its changes for as long as it is open, so many places cost little more than one.
+ * Mirrors a lock's queue in the client, and notifies each waiting {@link LockQueueEntry} when it
+ * acquires the lock, has to wait, or has lost its key. The view reads the queue once and then
+ * watches it until closed, so many entries cost little more than one.
  */
 final class QueueView {
   private final Watches watches;
   private final Channel channel;
   private final String prefix;
-  private final Map<String, LockQueueEntry> entries =
-      new LinkedHashMap<>(); // By the names of their keys.
-  private Holders holders; // Null until it is read.
+  private final Map<String, LockQueueEntry> entries = new LinkedHashMap<>(); // By key name.
+  private Holders holders; // Null until the queue has been read.
   private long revision;
-  private DeletionWatch changes; // Null unless it follows.
+  private DeletionWatch changes; // Null while the queue is not being watched.
   private boolean isReading;
   private boolean isClosed;
 
@@ -33,7 +33,7 @@ final class QueueView {
     this.prefix = prefix;
   }
 
-  /** Adds a place whose key exists. */
+  /** Adds an entry whose key has been created. */
   void add(LockQueueEntry entry) {
     entries.put(entry.name(), entry);
     if (holders != null) {

@@ -11,12 +11,15 @@ import io.vertx.core.Future;
 import java.util.function.Supplier;
 
 /**
- * A lease that carries locks as well as its owner's keys, so that all of them go in one revision.
+ * A lease for locks that the client does not give up during an outage. It can also carry the
+ * owner's other keys, so that the locks and keys all disappear in one revision.
  *
- * <p>Unlike a {@link Lease}, it is not given up when renewals fail: it ends only when the cluster
- * says so, or was restored. That suits an owner who cannot tell the holders of its locks to stop.
- * They keep their locks through an election or a short restart, for which a new leader allows a
- * grace period. Any thread.
+ * <p>An ordinary {@link Lease} counts as lost when its renewals fail. This lease is lost only when
+ * the cluster reports it gone, or was restored from a backup. That suits an owner that has no way
+ * to tell lock holders to stop. The holders keep their locks through a leader election or a short
+ * restart, because a new leader gives leases a grace period.
+ *
+ * <p>This class is thread-safe.
  */
 public final class StandingLease {
   private final Locks locks;
@@ -24,7 +27,7 @@ public final class StandingLease {
   private final KeptLease lease;
   private final Supplier<SharedLease> leaseForLocks;
 
-  /** On the client's scheduler. */
+  /** Wraps a granted lease. Must be called on the client's scheduler. */
   StandingLease(Locks locks, Channel channel, KeptLease lease) {
     this.locks = locks;
     this.clientContext = channel.context();
@@ -37,23 +40,24 @@ public final class StandingLease {
     return lease.id();
   }
 
-  /** Whether more than half of its time to live is left, as it is while renewals succeed. */
+  /** Returns whether more than half of the TTL is left, which is true while renewals succeed. */
   public boolean isFresh() {
     return lease.isFresh();
   }
 
-  /** Whether more than this share of its time to live is left. */
+  /** Returns whether more than the given fraction of the TTL is left. */
   public boolean hasLeft(double share) {
     return lease.hasLeft(share);
   }
 
-  /** Whether it has ended, or may have. */
+  /** Returns whether the lease has ended, or may have expired. */
   public boolean isOverdue() {
     return lease.isOver() || lease.isOverdue();
   }
 
   /**
-   * Succeeds after {@link #revoke}; fails when the cluster says that it is gone, or was restored.
+   * Succeeds after {@link #revoke}. Fails when the cluster reports the lease gone, or was restored
+   * from a backup.
    */
   public Future<Void> ended() {
     return lease.ended();
@@ -64,11 +68,12 @@ public final class StandingLease {
   }
 
   /**
-   * Waits for a lock. When it is granted, the lease {@link #isFresh}.
+   * Waits for a lock. When the lock is granted, {@link #isFresh} is true.
    *
-   * @param prefix of the keys of the lock's holder and waiters; ends with a slash
-   * @param waitMillis as {@link LockOptions#setWaitMillis}
-   * @param stop once it completes, the request is refused instead of waiting behind another key
+   * @param prefix the common prefix of the keys of the lock's holder and waiters; ends with a slash
+   * @param waitMillis how long to wait; see {@link LockOptions#setWaitMillis}
+   * @param stop once this future completes, the request is refused instead of waiting behind
+   *     another key
    */
   public Future<BalsaLock> lock(String prefix, long waitMillis, Future<?> stop) {
     return clientContext.call(

@@ -9,20 +9,22 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /**
- * One request in a {@link LocalQueue}, with its timers and its outcome.
+ * Tracks one pending lock request in a {@link LocalQueue}: it runs the request's timers and
+ * completes the caller's future.
  *
- * <p>When its wait ends it becomes impatient. It is refused as busy only once somebody is known to
- * be ahead, and fails with a timeout if nothing is known within the request timeout.
+ * <p>The request does not fail as soon as its wait time ends, because the lock may be free and the
+ * cluster's response still on its way. It is refused as busy only once another request is known to
+ * be ahead. If that is still unknown after the request timeout, it fails with a timeout.
  */
 final class Waiter {
   private enum State {
-    /** It waits for its turn among the requests of its client. */
+    /** The request is queued only in this client. */
     QUEUED,
-    /** Its queue keeps a place in the cluster for it. */
+    /** The local queue keeps an entry in the cluster's queue for the request. */
     ENTERED,
-    /** It has a key whose turn it is, and that key may yet need its value. */
+    /** The request has a key that holds the lock, but may still have to write its own value. */
     GRANTED,
-    /** It fails once the key that was kept for it is deleted. */
+    /** The request will fail once the key that was kept for it is deleted. */
     REFUSED,
     DONE;
 
@@ -46,10 +48,11 @@ final class Waiter {
   private State state = State.QUEUED;
   private Scheduler.Pending waitTimer = Scheduler.Pending.NONE;
   private Scheduler.Pending deadline; // Null until the wait has ended.
-  private RefusedException busyError; // Its refusal if somebody is ahead; null while it is patient.
-  private Throwable failure; // Null until it is refused.
+  // The error to report if another request is ahead; null until the wait has ended.
+  private RefusedException busyError;
+  private Throwable failure; // Null until the request is refused.
 
-  /** The number rises with each request of its queue. */
+  /** Creates a waiter. The number increases with each request in the same queue. */
   Waiter(Channel channel, LocalQueue queue, LockRequest request, long number) {
     this.scheduler = channel.scheduler();
     this.timeoutMillis = channel.link().timeoutMillis();
@@ -87,7 +90,7 @@ final class Waiter {
     state = next;
   }
 
-  /** Starts its wait, which may end at once. */
+  /** Starts the wait, which may end at once. */
   void start() {
     long millis = request.waitMillis();
     if (millis > 0) {
@@ -130,7 +133,7 @@ final class Waiter {
     become(State.ENTERED);
   }
 
-  /** Takes a key that was created for this request, or for one like it. */
+  /** Accepts a lock whose key was created for this request or for a compatible request. */
   void grant(HeldLock held, LockRequest creator) {
     become(State.GRANTED);
     if (creator.value().equals(request.value())) {
@@ -155,7 +158,7 @@ final class Waiter {
     outcome.complete(held);
   }
 
-  /** Fails once its key is deleted, so that the caller does not find that key in its way. */
+  /** Fails the request once its key is deleted, so that the key cannot block the caller's retry. */
   void refuse(Throwable why, Future<?> deleted) {
     become(State.REFUSED);
     failure = why;

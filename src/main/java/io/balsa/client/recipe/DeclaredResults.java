@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds the {@code T} of a command that implements {@code Returns<T>}. Any thread. */
+/**
+ * Finds the result class of a state machine command by reflection, so that the client can decode
+ * the result. For a command that implements {@code Returns<Receipt>}, it finds {@code Receipt}.
+ * This class is thread-safe.
+ */
 final class DeclaredResults {
   private static final ClassValue<Class<?>> CLASSES =
       new ClassValue<>() {
@@ -27,16 +31,19 @@ final class DeclaredResults {
   private DeclaredResults() {}
 
   /**
-   * The class of the command's result.
+   * Returns the class of the command's result.
    *
-   * @throws IllegalArgumentException if it declares a generic type or a type variable
+   * @throws IllegalArgumentException if the declared result is a generic type or a type variable
    */
-  @SuppressWarnings("unchecked") // The compiler allows a class only one T.
+  @SuppressWarnings("unchecked") // A class can implement Returns with only one T.
   static <T> Class<T> of(Returns<T> command) {
     return (Class<T>) CLASSES.get(command.getClass());
   }
 
-  /** The {@code T} in terms of this type's own arguments; null unless it is a {@code Returns}. */
+  /**
+   * Resolves the {@code T} of {@code Returns<T>} in terms of the given type's arguments. Returns
+   * null if the type does not implement that interface.
+   */
   private static Type argumentOfReturns(Type type) {
     if (type instanceof ParameterizedType generic) {
       Class<?> raw = (Class<?>) generic.getRawType();

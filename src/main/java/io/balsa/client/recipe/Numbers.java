@@ -8,31 +8,36 @@ import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The counters and latches of one client. Any thread. */
+/**
+ * Creates a client's distributed counters and countdown latches, each of which is a number stored
+ * in one key. Concurrent additions to the same key are batched. The public methods are thread-safe.
+ */
 public final class Numbers {
   private static final long UNSUPPORTED_MILLIS = 10_000;
 
   private final Watches watches;
   private final Channel channel;
-  private final Map<String, AdditionBatcher> additions = new HashMap<>(); // On the scheduler.
-  private Deadline unsupported; // Likewise. Null unless the cluster has refused to add.
+  // Confined to the scheduler.
+  private final Map<String, AdditionBatcher> additions = new HashMap<>();
+  // Confined to the scheduler. Null unless the cluster has refused an addition as unsupported.
+  private Deadline unsupported;
 
   public Numbers(Watches watches) {
     this.watches = watches;
     this.channel = watches.channel();
   }
 
-  /** The counter in this key. */
+  /** Returns the counter that is stored in the given key. */
   public Counter counter(String key) {
     return new KeyCounter(this, new NumberKey(channel, key, false));
   }
 
-  /** The latch in this key. */
+  /** Returns the latch that is stored in the given key. */
   public KeyLatch latch(String key) {
     return new KeyLatch(this, watches, new NumberKey(channel, key, true));
   }
 
-  /** Adds to a number, and gives the number after that. */
+  /** Adds to a number, and returns the new value. */
   Future<Long> add(NumberKey number, long delta) {
     Deadline deadline = channel.writeDeadline();
     return channel
@@ -46,7 +51,10 @@ public final class Numbers {
                     .add(delta, deadline));
   }
 
-  /** Whether to ask the members to add. An old cluster is asked only now and then. */
+  /**
+   * Returns whether to try a server-side addition. After an older cluster has refused one, the next
+   * try waits for 10 s.
+   */
   boolean mayMembersAdd() {
     return unsupported == null || unsupported.hasPassed();
   }

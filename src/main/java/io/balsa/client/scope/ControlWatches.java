@@ -16,17 +16,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Wakes a client's scheduled jobs when an operator changes their key {@code control}. Confined to
- * the client's scheduler.
+ * Wakes a client's scheduled jobs when an operator pauses, resumes or triggers them. It does so by
+ * watching each job's key {@code control}, which stores those commands.
  *
- * <p>The first few jobs each watch their own key, which causes no traffic. All further jobs share
- * one watch on the keys of all jobs, if the user may read those. A job without a watch notices a
- * command at its next periodic read.
+ * <p>The first few jobs each watch their own key, which causes no traffic between commands. All
+ * further jobs share one watch on the keys of all jobs, if the user may read those keys. A job
+ * without a watch notices a command at its next periodic read.
+ *
+ * <p>This class must be used only on the client's scheduler.
  */
 final class ControlWatches {
   private static final int OWN_WATCHES = 4;
-  // Applies to a user without the shared watch. The member's other watches are left to the
-  // application.
+  // Limits the watches of a user that may not open the shared watch. The member's remaining watches
+  // are left to the application.
   private static final int OWN_WATCHES_MAX = 100;
   private static final long RETRY_MILLIS = 10_000;
 
@@ -41,12 +43,15 @@ final class ControlWatches {
     this.sharedDenial = Deadline.in(0, scheduler);
   }
 
-  /** Returns a listener that watches nothing until its job has read its keys. Any thread. */
+  /**
+   * Returns a listener that watches nothing until its job has read its keys. May be called from any
+   * thread.
+   */
   Listener listener(String key, Runnable wake) {
     return new Listener(key, wake);
   }
 
-  /** One routine's interest in its key. */
+  /** Subscribes one scheduled job to changes of its control key. */
   final class Listener {
     private final String key;
     private final Runnable wake;
@@ -123,7 +128,8 @@ final class ControlWatches {
     }
 
     /**
-     * The failure is null after a compaction. Each routine reads its keys, and then watches again.
+     * Wakes all listeners when the watch ends, so that each job rereads its keys and watches again.
+     * The failure is null after a compaction.
      */
     private void ended(Throwable failure) {
       feeds.remove(watched, this);

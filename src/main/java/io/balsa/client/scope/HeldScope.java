@@ -16,8 +16,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * A hold that is released when the work under it has ended. Every {@link Scope} that Balsa makes is
- * one. Create it on the scheduler.
+ * Runs the application's work under an acquired lock or leadership, and cancels the work if the
+ * lock is lost or the client shuts down. The lock is released only after the work has ended.
+ *
+ * <p>The scope also tracks whether the work noticed a cancellation. Such work may have stopped
+ * early, so it does not count as successful even if it returns normally.
+ *
+ * <p>Every {@link Scope} that Balsa passes to the application is an instance of this class. It must
+ * be created on the client's scheduler.
  */
 public class HeldScope implements Scope, Expiring {
   private final ClientContext clientContext;
@@ -25,9 +31,9 @@ public class HeldScope implements Scope, Expiring {
   private final BalsaLock hold;
   private final Future<Void> ended;
   private final Promise<Void> cancelled = Promise.promise();
-  private volatile boolean isListening; // The work waits for its cancellation.
-  private volatile boolean
-      isCancellationObserved; // The work has learnt of it, and may have stopped early.
+  private volatile boolean isListening; // Whether the work listens for its cancellation.
+  // Whether the work has noticed its cancellation, and so may have stopped early.
+  private volatile boolean isCancellationObserved;
 
   HeldScope(ClientContext clientContext, ScopedCall call, BalsaLock hold) {
     this.clientContext = clientContext;
@@ -66,12 +72,18 @@ public class HeldScope implements Scope, Expiring {
     return isCancellationObserved;
   }
 
-  /** As {@link #cancelled}, for an adapter: the work does not learn of it by this. */
+  /**
+   * Runs an adapter's action on cancellation. Unlike {@link #cancelled}, this does not count as the
+   * work noticing the cancellation.
+   */
   public final void onCancellation(Runnable action) {
     cancelled.future().onComplete(none -> action.run());
   }
 
-  /** The work has learnt of a cancellation, perhaps of an expiry that is not reported yet. */
+  /**
+   * Records that the work has noticed a cancellation. The cause may be a lease expiry that the
+   * scheduler has not reported yet.
+   */
   public final void markCancellationObserved() {
     isCancellationObserved = true;
   }
@@ -86,7 +98,7 @@ public class HeldScope implements Scope, Expiring {
     return ((Expiring) hold).expiry();
   }
 
-  /** Asks the work to stop, although the hold lasts. */
+  /** Signals the work to stop, although the lock is still held. */
   final void cancel() {
     cancelled.tryComplete();
   }
@@ -96,8 +108,8 @@ public class HeldScope implements Scope, Expiring {
   }
 
   /**
-   * Calls the application on its own scheduler, and completes on the client's. Fails with a {@link
-   * WorkFailure} if the work has begun.
+   * Runs the work on the caller's scheduler, and completes on the client's scheduler. Once the work
+   * has begun, any failure is a {@link WorkFailure}.
    */
   final <T> Future<T> run(Scheduler caller, Supplier<Future<T>> work) {
     if (hasEnded() || remainingMillis() <= 0 || !call.beginWork()) {
@@ -124,7 +136,10 @@ public class HeldScope implements Scope, Expiring {
     }
   }
 
-  /** Judges on the work's thread: a cancellation after this moment has cut nothing short. */
+  /**
+   * Decides the outcome while still on the work's thread, because a cancellation that arrives later
+   * cannot have cut the work short.
+   */
   private <T> void finish(AsyncResult<T> work, Promise<T> outcome) {
     boolean wasCancelled =
         isCancellationObserved
@@ -143,7 +158,7 @@ public class HeldScope implements Scope, Expiring {
             });
   }
 
-  /** Why the hold has ended before its release, or else why the work was cancelled. */
+  /** Returns why the lock was lost before its release, or otherwise why the work was cancelled. */
   final BalsaException loss() {
     if (ended.cause() instanceof BalsaException known) {
       return known;
@@ -157,15 +172,20 @@ public class HeldScope implements Scope, Expiring {
     return remainingMillis() <= 0 ? expiry() : ClientErrors.keyLost(hold.key());
   }
 
-  /** Releases the hold. The client keeps trying if that fails, so the caller need not know. */
+  /** Releases the lock. A failure is not reported, because the client keeps retrying. */
   final Future<Void> release() {
     cancelled.tryComplete();
     Future<Void> released = hold.unlock().otherwiseEmpty();
-    call.endWork(); // A close revokes the lease anyway, and may find no quorum.
+    // A closing client need not wait for the release: it revokes the lease anyway, and there may be
+    // no quorum.
+    call.endWork();
     return released;
   }
 
-  /** The same, with the outcome of work that counts only if the hold lasted through it. */
+  /**
+   * Releases the lock, and returns the work's outcome. A success counts only if the lock was held
+   * throughout the work.
+   */
   final <T> Future<T> release(AsyncResult<T> work) {
     boolean wasLost = ended.failed() || clientContext.isClosed();
     return hold.unlock()
@@ -180,7 +200,7 @@ public class HeldScope implements Scope, Expiring {
               if (work.failed()) {
                 return Future.failedFuture(work.cause());
               }
-              // A release that fails also fails the end, but finds no loss.
+              // A failed release also fails "ended", but does not show that the lock was lost.
               return wasLost || (released.succeeded() && ended.failed())
                   ? Future.failedFuture(ClientErrors.lostDuringWork(loss()))
                   : Future.succeededFuture(work.result());

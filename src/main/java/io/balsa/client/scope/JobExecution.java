@@ -25,19 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt at a job, under its lock: records the start, runs the work, and records the end. Each
- * write has the condition that the lock is still held.
+ * Performs one attempt at a periodic job while the job's lock is held. It records the start in the
+ * store, runs the application's work, and records the outcome. Each write succeeds only if the lock
+ * is still held, so a client that has lost the lock cannot overwrite its successor's record.
  */
 final class JobExecution extends HeldScope implements JobRun {
   private static final Logger LOG = LoggerFactory.getLogger(JobExecution.class);
 
-  /** What all turns of a job have in common. */
+  /** The state that all executions of a job share. */
   static final class Shared {
     private final ClientContext clientContext;
     private final JobKeys keys;
     private final JobPlanner planner;
     private boolean hasReportedDenial;
-    private PeriodRange loggedMissed; // The last ones; null at first.
+    private PeriodRange loggedMissed; // The missed periods last logged; null at first.
 
     Shared(ClientContext clientContext, JobKeys keys, JobPlanner planner) {
       this.clientContext = clientContext;
@@ -48,13 +49,13 @@ final class JobExecution extends HeldScope implements JobRun {
 
   private final Shared job;
   private final Scheduler scheduler;
-  // It is set before the work begins, which may read it on any thread.
+  // This field is set before the work begins. The work may read it on any thread.
   private volatile JobPlanner.Run run;
 
   private JobRecord begun; // Null if the user may not write the record.
   private long startNanos;
   private long durationMillis;
-  private RefusedException timeout; // Null unless the work has outlasted its limit.
+  private RefusedException timeout; // Null unless the work has timed out.
 
   JobExecution(Shared job, ScopedCall call, BalsaLock lock) {
     super(job.clientContext, call, lock);
@@ -94,11 +95,13 @@ final class JobExecution extends HeldScope implements JobRun {
             Deadline.NEVER,
             failure -> failure instanceof OutcomeUnknownException && shouldContinue(),
             () -> job.keys.begin(held(), state, begun))
-        // Only the record shows that a request to repeat a period has been served.
+        // Repeating a done period needs the record, because only the record shows that the
+        // operator's request has been served.
         .recover(
             failure ->
                 state.isDone(due.start()) ? Future.failedFuture(failure) : withoutRecord(failure))
-        // Whatever the outcome: a write that has failed for this client may have counted them.
+        // Log even after a failure: the write may have been applied, and have counted the missed
+        // periods.
         .andThen(written -> logMissed(run.missed()))
         .recover(
             failure ->
@@ -110,7 +113,10 @@ final class JobExecution extends HeldScope implements JobRun {
     return !hasEnded() && call().cancellation() == null && !job.clientContext.isClosed();
   }
 
-  /** A user of 0.5.0 may be allowed the lock and the key {@code done}, and nothing else. */
+  /**
+   * Continues without the record if the user may not write it and the job does not need it. A user
+   * set up for release 0.5.0 may have access only to the lock and the key {@code done}.
+   */
   private Future<Boolean> withoutRecord(Throwable failure) {
     if (!ClientErrors.isDenied(failure) || job.planner.needsRecord()) {
       return Future.failedFuture(failure);
@@ -214,14 +220,20 @@ final class JobExecution extends HeldScope implements JobRun {
         WorkFailure.failed(thrown, logFields(), this::retryMillis));
   }
 
-  /** The other clients try the next period first: this one may be why the work fails. */
+  /**
+   * Returns when to retry after a failure. If the backoff reaches into the next period, the other
+   * clients get to try first, because this client may be the cause of the failure.
+   */
   private long retryMillis(long backoffEndMillis) {
     return backoffEndMillis < run.next()
         ? backoffEndMillis
         : run.next() + 2 * JobRoutine.headStartMillisMax(run.next() - run.start());
   }
 
-  /** If the write fails, the next holder of the lock finds an attempt without an end. */
+  /**
+   * Writes the record if possible, and then fails with the given outcome. If the write fails, the
+   * next lock holder finds an attempt that never reported its end.
+   */
   private Future<Void> recordAndFail(JobRecord record, Throwable outcome) {
     Future<?> written =
         record == null || hasEnded()
@@ -230,7 +242,7 @@ final class JobExecution extends HeldScope implements JobRun {
     return written.transform(either -> Future.failedFuture(outcome));
   }
 
-  /** Keeps the lock while it tries, so that nobody repeats the work. */
+  /** Records the success, and keeps the lock while retrying so that no client repeats the work. */
   private Future<Void> recordSuccess(Backoff backoff, boolean isFirstTry) {
     return job.clientContext
         .retry(this::writeSuccess, () -> !hasEnded())
@@ -265,7 +277,10 @@ final class JobExecution extends HeldScope implements JobRun {
             });
   }
 
-  /** An operator may have moved the key {@code done} further ahead during the run. */
+  /**
+   * Marks the period done, unless an operator has moved the key {@code done} further ahead during
+   * the run.
+   */
   private Future<Boolean> writeSuccess() {
     JobRecord record = begun == null ? null : job.planner.succeeded(begun, run, durationMillis);
     return job.keys

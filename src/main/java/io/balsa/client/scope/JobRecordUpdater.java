@@ -15,9 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a job's record true between runs: registers a new calendar, corrects the next time after a
- * change of the schedule, and reports a broken calendar. These writes need no lock. Confined to the
- * client's scheduler.
+ * Keeps a periodic job's stored {@link JobRecord} up to date between runs. It records when a
+ * calendar schedule was first used, corrects the next run time after the schedule has changed, and
+ * stores the error if the calendar function fails. These writes do not need the job's lock.
+ *
+ * <p>This class must be used only on the client's scheduler.
  */
 final class JobRecordUpdater {
   private static final Logger LOG = LoggerFactory.getLogger(JobRecordUpdater.class);
@@ -30,9 +32,9 @@ final class JobRecordUpdater {
   private final JobPlanner planner;
   private final long createdNanos;
   private boolean hasSeenJob;
-  private boolean hasAgreed; // The record has had this client's schedule.
+  private boolean hasAgreed; // Whether the record has ever matched this client's schedule.
   private boolean hasLoggedChange;
-  private long correctedDone = -1; // The revision of the key done at the last correction.
+  private long correctedDone = -1; // The revision of the key "done" at the last correction.
   private Deadline nextErrorReport;
 
   JobRecordUpdater(Scheduler scheduler, JobKeys keys, JobPlanner planner) {
@@ -47,9 +49,13 @@ final class JobRecordUpdater {
     hasSeenJob = true;
   }
 
-  /** Throws a refusal if the calendar is broken. */
+  /**
+   * Records when the job's calendar took effect. Throws a {@link RefusedException} if the calendar
+   * is broken.
+   */
   Future<?> register(JobState state) {
-    // The cluster may have been unavailable at the first time, or the first trigger late.
+    // Backdate a new job to the creation of this object. The cluster may have been unavailable at
+    // the first scheduled time, or the first trigger may have been late.
     long age = hasSeenJob ? 0 : TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - createdNanos);
     return keys.replace(state, planner.registered(state, scheduler.wallMillis() - age))
         .recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "job: ")));
@@ -85,9 +91,9 @@ final class JobRecordUpdater {
   }
 
   /**
-   * During a rollout, the old and the new instances must not undo each other's corrections. So an
-   * instance that has agreed with the record leaves a new time alone, until that time passes
-   * without a run.
+   * Returns whether this instance should write the correction. During a rollout, old and new
+   * instances must not undo each other's corrections. An instance whose schedule once matched the
+   * record therefore leaves a changed time alone, until that time passes without a run.
    */
   private boolean isResponsible(JobPlanner.Correction correction, boolean isFirstInPeriod) {
     if (correction.clearsError()) {

@@ -11,11 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Decides when a scheduled job is checked next: at its next period, when another client releases
- * its lock, or at an operator's command. Confined to the client's scheduler.
+ * Drives a scheduled job in one client: it lets a {@link JobRunner} run the job if it is due, and
+ * decides when to check again. The next check happens when the next period starts, when another
+ * client releases the job's lock, or when an operator sends a command.
+ *
+ * <p>This class must be used only on the client's scheduler.
  */
 final class JobRoutine {
-  // The wall clock may jump, and an operator may change the keys.
+  // Sleep is limited because the wall clock may jump, and an operator may change the keys.
   private static final long SLEEP_MILLIS_MAX = 50_000;
   private static final long HEAD_START_MILLIS_MAX = 500;
 
@@ -27,7 +30,7 @@ final class JobRoutine {
   private final ControlWatches.Listener control;
   private final JobRunner runner;
   private RoutineLoop routineLoop;
-  private Long ownDone; // The last period that this routine has done itself.
+  private Long ownDone; // The start of the last period that this routine completed itself.
 
   JobRoutine(
       JobRunner.Parts parts,
@@ -44,7 +47,7 @@ final class JobRoutine {
     this.runner = new JobRunner(parts, planner, control::watchAfter);
   }
 
-  /** Must precede the first round. */
+  /** Connects this job to the loop that repeats it. Must be called before the first round. */
   void attach(RoutineLoop loop) {
     routineLoop = loop;
     parts.scheduled().register(parts.keys().name(), loop);
@@ -90,7 +93,7 @@ final class JobRoutine {
                 over.tryComplete();
               }
             });
-    // If the watch is refused, the timer remains.
+    // If the watch is refused, the timer still ends the wait.
     watch.deleted().onSuccess(compacted -> over.tryComplete());
     long millis =
         Math.min(SLEEP_MILLIS_MAX, TimeUnit.SECONDS.toMillis(parts.lockOptions().getTtlSeconds()));
@@ -115,13 +118,16 @@ final class JobRoutine {
     return hasRunLast ? millis : millis + headStartMillis(until);
   }
 
-  /** The last runner tries first, so that the others find the lock taken and send no write. */
+  /**
+   * Returns a random delay that gives the client that ran last a head start. The other clients then
+   * find the lock taken, and send no write.
+   */
   private long headStartMillis(long start) {
     long most = headStartMillisMax(planner.next(start) - start);
     return most / 5 + scheduler.random().nextLong(most - most / 5 + 1);
   }
 
-  /** Returns by how much a client that has not run last is late for a period of this length. */
+  /** Returns the longest head start for a period of the given length. */
   static long headStartMillisMax(long periodMillis) {
     return Math.min(HEAD_START_MILLIS_MAX, periodMillis / 10);
   }

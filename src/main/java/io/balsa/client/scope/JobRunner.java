@@ -21,9 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a job's lock if a run is due, and leaves the run to a {@link JobExecution}. Clients do not
- * queue for the lock: they try it only when it is free, so normally only one client writes.
- * Confined to the client's scheduler.
+ * Checks whether a periodic job is due, and if so takes the job's lock and runs it through a {@link
+ * JobExecution}. Clients do not queue for the lock. They try it only after reading that it is free,
+ * so normally only one client writes.
+ *
+ * <p>This class must be used only on the client's scheduler.
  */
 final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
@@ -41,7 +43,10 @@ final class JobRunner {
     }
   }
 
-  /** What one try has found, and in which state. A {@code Run} has succeeded. */
+  /**
+   * The step that a check decided on, and the state that it read. A step of type {@code Run} means
+   * that the job ran and succeeded.
+   */
   record Outcome(JobPlanner.Step step, JobState state) {}
 
   private final Parts parts;
@@ -51,9 +56,12 @@ final class JobRunner {
   private final LongConsumer onControlRead;
   private final JobRecordUpdater recordUpdater;
   private final JobExecution.Shared shared;
-  private Long reportedDone; // The last future time that the log has named.
+  private Long reportedDone; // The last future value of the key "done" that was logged.
 
-  /** The listener gets the revision of each read that has included the key {@code control}. */
+  /**
+   * Creates a runner. The listener gets the revision of each read that included the key {@code
+   * control}.
+   */
   JobRunner(Parts parts, JobPlanner planner, LongConsumer onControlRead) {
     this.parts = parts;
     this.scheduler = parts.clientContext().scheduler();
@@ -100,8 +108,8 @@ final class JobRunner {
   }
 
   /**
-   * One try to run the job. Only routines need permits, because the application paces its own calls
-   * of {@code runIfDue}.
+   * Checks the job once, and runs it if it is due. Only scheduled jobs need permits, because the
+   * application paces its own calls of {@code runIfDue}.
    */
   private final class DueCheck {
     private final ScopedCall call;
@@ -165,7 +173,7 @@ final class JobRunner {
                       : Future.failedFuture(failure));
     }
 
-    /** Another client may have run since the keys were read. */
+    /** Rereads the keys under the lock, because another client may have run the job meanwhile. */
     private Future<Outcome> runUnder(JobExecution execution, int retries) {
       return scheduler
           .processName()

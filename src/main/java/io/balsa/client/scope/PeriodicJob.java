@@ -15,8 +15,9 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Implements {@link Job}. A {@link JobRunner} makes each try to run the job, and a {@link
- * JobRoutine} repeats the tries of {@code schedule}.
+ * Implements {@link Job}, the API for running work once per period across all clients. {@code
+ * runIfDue} uses a {@link JobRunner} to check the job once and run it if it is due. {@code
+ * schedule} starts a {@link JobRoutine}, which repeats that check in the background.
  */
 final class PeriodicJob implements Job {
   private static final long EARLY_MILLIS_MAX = 200;
@@ -59,7 +60,10 @@ final class PeriodicJob implements Job {
                             failure instanceof WorkFailure ? failure.getCause() : failure)));
   }
 
-  /** A trigger that is set for the start of a period may fire a little before it. */
+  /**
+   * Waits for the next period if it is about to start, because an external trigger that is set for
+   * that time may fire slightly early.
+   */
   private Future<Void> awaitNearPeriod() {
     long now = scheduler.wallMillis();
     long next = planner.next(now);

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An asynchronous semaphore for the routines of one client. Each routine waits at most once at a
- * time, which bounds the queue. Confined to the client's scheduler.
+ * An in-memory asynchronous semaphore that limits how many of a client's scheduled jobs start or
+ * run at once. Each job waits for at most one permit at a time, which bounds the queue.
  *
  * <p>Waiters are served batch by batch, so none starves. Within a batch the order is random, so
  * that clients with the same jobs do not all try the same lock at the same moment.
+ *
+ * <p>This class must be used only on the client's scheduler.
  */
 final class Permits {
   private final Scheduler scheduler;

@@ -17,7 +17,10 @@ import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** An election by a lock: its holder is the leader, and the value of its key is the leader's. */
+/**
+ * Implements {@link Election} on top of a distributed lock. Candidates queue for the lock, and its
+ * holder is the leader. The leader publishes its value in its lock key, where observers read it.
+ */
 record QueueElection(
     Scopes scopes, ClientContext clientContext, Locks locks, String name, String prefix)
     implements Election {

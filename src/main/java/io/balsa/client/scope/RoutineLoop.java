@@ -14,11 +14,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats a round of waiting for a hold and working under it, until it is closed. */
+/**
+ * Runs the background loop behind {@code Job.schedule} and {@code Election.whileLeading}. Each
+ * round waits for a lock or leadership, and runs the application's work under it. The loop backs
+ * off after failures, and repeats until the {@link Routine} is closed.
+ */
 public final class RoutineLoop implements Routine {
   private static final Logger LOG = LoggerFactory.getLogger(RoutineLoop.class);
 
-  /** Between two runs, where the first may have ended at once. */
+  /** The pause between two runs, which prevents a busy loop if the work ends at once. */
   static final long PAUSE_MILLIS = 1_000;
 
   private final ClientContext clientContext;
@@ -31,19 +35,19 @@ public final class RoutineLoop implements Routine {
   private final Backoff workBackoff = Backoff.ofWork();
   private final Backoff clusterBackoff = Backoff.ofFailures();
   private final Promise<Void> ended = Promise.promise();
-  private volatile ScopedCall call; // Of the round under way; null between two.
+  private volatile ScopedCall call; // The current round's call; null between rounds.
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private boolean isClosed;
   private boolean isInOutage;
-  private boolean isWoken; // The next round follows the present round without a delay.
+  private boolean isWoken; // Whether the next round should start without a delay.
 
   /**
-   * Not started yet.
+   * Creates the loop without starting it.
    *
-   * @param name for the log
-   * @param isOwnerEnding whether its client is being closed, or its verticle undeployed
-   * @param calls begins the call of a round
-   * @param round gives the milliseconds until the next round
+   * @param name identifies the routine in log messages
+   * @param isOwnerEnding tells whether the client is being closed, or the verticle undeployed
+   * @param calls begins the call for each round
+   * @param round performs one round, and returns the milliseconds until the next round
    */
   RoutineLoop(
       ClientContext clientContext,
@@ -61,7 +65,7 @@ public final class RoutineLoop implements Routine {
     this.round = round;
   }
 
-  /** Succeeds when it is closed, and no round is under way. */
+  /** Succeeds once the loop is closed and its last round has ended. */
   public Future<Void> ended() {
     return ended.future();
   }
@@ -70,7 +74,7 @@ public final class RoutineLoop implements Routine {
     return isClosed || isOwnerEnding.getAsBoolean();
   }
 
-  /** Begins a round. On the scheduler. */
+  /** Begins a round. Must be called on the client's scheduler. */
   void start() {
     if (isEnding()) {
       ended.tryComplete();
@@ -82,8 +86,8 @@ public final class RoutineLoop implements Routine {
   }
 
   /**
-   * Begins the next round without its delay, because what the routine has read may be outdated. On
-   * the scheduler.
+   * Begins the next round without delay, because the state that the routine has read may be
+   * outdated. Must be called on the client's scheduler.
    */
   void wake() {
     isWoken = true;
@@ -137,7 +141,9 @@ public final class RoutineLoop implements Routine {
       long now = scheduler.wallMillis();
       long backoffEnd = now + workBackoff.nextMillis(scheduler.random());
       long retry = failure.retryMillis(backoffEnd);
-      if (retry != backoffEnd) { // Or short periods would never get a second attempt again.
+      // Without this reset, the backoff would outgrow short periods, which would then never get a
+      // second attempt.
+      if (retry != backoffEnd) {
         workBackoff.reset();
       }
       return Math.max(1, retry - now);
@@ -146,7 +152,7 @@ public final class RoutineLoop implements Routine {
     return outcome.succeeded() ? outcome.result() : PAUSE_MILLIS;
   }
 
-  /** Begins no further round, and cancels the present one. On the scheduler. */
+  /** Stops the loop, and cancels the current round. Must be called on the client's scheduler. */
   void stop() {
     stopRepeating();
     if (call != null) {
@@ -162,14 +168,15 @@ public final class RoutineLoop implements Routine {
     }
   }
 
-  /** Begins no further round, but lets the present round continue. Any thread. */
+  /** Stops the loop, but lets the current round finish. May be called from any thread. */
   public void stopAfterRound() {
     scheduler.run(this::stopRepeating);
   }
 
   /**
-   * Stops the routine, and succeeds when its work has ended or the time for that is up. Unlike
-   * {@link #close}, it does not wait for the cluster to confirm the release. Any thread.
+   * Stops the routine, and succeeds when its work has ended or the wait has timed out. Unlike
+   * {@link #close}, it does not wait for the cluster to confirm the release. May be called from any
+   * thread.
    */
   public Future<Void> stopWork() {
     return clientContext.release(

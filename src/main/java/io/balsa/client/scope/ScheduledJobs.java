@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the limits that the scheduled jobs of a client and its sessions share, and detects
- * duplicate names. Confined to the client's scheduler.
+ * Limits how many of a client's scheduled jobs may start or run at the same time, and warns if two
+ * jobs are scheduled under the same name. A client and its sessions share one instance, whose state
+ * is confined to the client's scheduler.
  */
 public final class ScheduledJobs {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledJobs.class);
@@ -28,19 +29,25 @@ public final class ScheduledJobs {
   }
 
   /**
-   * A job holds such a permit while it reads its keys, takes its lock and records its start. So the
-   * cluster's latency sets the pace at which runs begin.
+   * Returns the permits for starting. A job holds one while it reads its keys, takes its lock and
+   * records its start, so the cluster's latency sets the pace at which runs begin.
    */
   Permits starts() {
     return starts;
   }
 
-  /** A job holds such a permit from before it takes its lock until it has released the lock. */
+  /**
+   * Returns the permits for running. A job holds one from before it takes its lock until it has
+   * released the lock.
+   */
   Permits runs() {
     return runs;
   }
 
-  /** As {@link io.balsa.client.BalsaClient#limitConcurrentJobRuns}. Any thread. */
+  /**
+   * Implements {@link io.balsa.client.BalsaClient#limitConcurrentJobRuns}. May be called from any
+   * thread.
+   */
   public void limitRuns(int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException(

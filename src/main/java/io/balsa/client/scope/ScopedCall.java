@@ -8,9 +8,11 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One scoped call, or one round of a routine, as a shutdown sees it: it waits for its hold, is at
- * work, and ends. Its owner calls {@link #beginWork} before the work, and {@link #end} whatever
- * happens. Any thread.
+ * Tracks one call that runs application work under a lock, such as {@code withLock} or one run of a
+ * job. A shutdown uses it to cancel the call and to wait for the work to end.
+ *
+ * <p>A call first waits for its lock, then runs the work, and then ends. Its owner must call {@link
+ * #beginWork} before the work, and {@link #end} whatever happens. This class is thread-safe.
  */
 public final class ScopedCall {
   private final String name;
@@ -18,9 +20,10 @@ public final class ScopedCall {
   private final Promise<Void> idle = Promise.promise();
   private final Promise<Void> abandoned = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
-  private final AtomicReference<Thread> worker = new AtomicReference<>(); // Null for none.
-  private volatile Runnable wake = () -> {}; // Ends the last pause.
-  private boolean hasBegun; // This and the next two are guarded by this.
+  // The thread that is executing the work, or null.
+  private final AtomicReference<Thread> worker = new AtomicReference<>();
+  private volatile Runnable wake = () -> {}; // Ends the latest pause() or await().
+  private boolean hasBegun; // This field and the next two are guarded by "this".
   private RefusedException cancellation;
   private boolean isOverdue;
 
@@ -28,26 +31,27 @@ public final class ScopedCall {
     this.name = name;
   }
 
-  /** For the log, such as {@code job=billing}. */
+  /** Returns the name for log messages, such as {@code job=billing}. */
   String name() {
     return name;
   }
 
-  /** Gives the reason when the call should stop waiting for its hold, or its work should stop. */
+  /** Completes with the reason when the call should stop waiting for its lock, or stop its work. */
   public Future<RefusedException> cancelled() {
     return cancelled.future();
   }
 
   /**
-   * Completes {@code over} after this time, or when the call is cancelled, unless something else
-   * does so first. On the scheduler; one pause at a time.
+   * Completes {@code over} after the given time or when the call is cancelled, unless something
+   * else completes it first. Only one pause may be active at a time. Must be called on the client's
+   * scheduler.
    */
   Future<Void> pause(Scheduler scheduler, long millis, Promise<Void> over) {
     Scheduler.Pending timer = scheduler.after(millis, over::tryComplete);
     return await(scheduler, over).andThen(none -> timer.cancel());
   }
 
-  /** As {@link #pause}, but without a timer. */
+  /** Waits like {@link #pause}, but without a time limit. */
   Future<Void> await(Scheduler scheduler, Promise<Void> over) {
     wake = () -> scheduler.run(over::tryComplete);
     if (cancellation() != null) {
@@ -56,18 +60,20 @@ public final class ScopedCall {
     return over.future();
   }
 
-  /** Why it is cancelled; null if it is not. */
+  /** Returns why the call was cancelled, or null if it was not. */
   public synchronized RefusedException cancellation() {
     return cancellation;
   }
 
-  /** Returns false if the call is cancelled; its work must not run then. */
+  /**
+   * Marks the work as begun. Returns false if the call is cancelled; the work must then not run.
+   */
   public synchronized boolean beginWork() {
     hasBegun |= cancellation == null;
     return cancellation == null;
   }
 
-  /** The work's code runs on the current thread, until {@link #leaveThread}. */
+  /** Notes that the work runs on the current thread until {@link #leaveThread}. */
   public void enterThread() {
     worker.set(Thread.currentThread());
   }
@@ -76,12 +82,12 @@ public final class ScopedCall {
     worker.compareAndSet(Thread.currentThread(), null);
   }
 
-  /** The work needs its hold no more. */
+  /** Notes that the work no longer needs its lock. */
   void endWork() {
     idle.tryComplete();
   }
 
-  /** The call has its outcome. */
+  /** Marks the call as finished, once its outcome is known. */
   public void end() {
     endWork();
     ended.tryComplete();
@@ -95,7 +101,7 @@ public final class ScopedCall {
     return Thread.currentThread().equals(worker.get());
   }
 
-  /** Completes when there is no work to wait for. */
+  /** Cancels the call, and returns a future that completes when there is no work to wait for. */
   Future<Void> cancel(RefusedException why) {
     boolean isAwaited;
     synchronized (this) {
@@ -111,7 +117,8 @@ public final class ScopedCall {
   }
 
   /**
-   * Work that has called {@code System.exit} never ends, so a shutdown hook must not wait for it.
+   * Returns whether the work has called {@code System.exit}. Such work never ends, so a shutdown
+   * hook must not wait for it.
    */
   boolean isExiting() {
     Thread thread = worker.get();
@@ -127,14 +134,17 @@ public final class ScopedCall {
     return hasBegun && !idle.future().isComplete();
   }
 
-  /** Nobody waits for its work from now on. Returns true once, and only if it is at work. */
+  /**
+   * Marks the work as overdue, so that later cancellations do not wait for it. Returns true only
+   * the first time, and only if the work is still running.
+   */
   synchronized boolean becomeOverdue() {
     boolean isNewlyOverdue = isAtWork() && !isOverdue;
     isOverdue = true;
     return isNewlyOverdue;
   }
 
-  /** Releases the hold although the work has not ended. */
+  /** Releases the lock although the work has not ended. */
   void abandon() {
     abandoned.tryComplete();
   }

@@ -14,8 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open scoped calls of one client and its sessions. It lets a hold outlast its work: a close or
- * an undeployment cancels the calls, and waits for their work. Any thread, unless stated otherwise.
+ * Tracks all calls that run application work under a lock, such as {@code withLock} and job runs,
+ * for one client and its sessions. When the client is closed or a verticle is undeployed, it
+ * cancels the calls and waits for their work. This keeps a lock from being released while its work
+ * is still running.
+ *
+ * <p>Methods may be called from any thread, unless stated otherwise.
  */
 public final class ScopedCalls {
 
@@ -30,13 +34,13 @@ public final class ScopedCalls {
 
   private final ClientContext clientContext;
   private final Scheduler scheduler;
-  private final ScopedCalls parent; // Null unless it belongs to a session.
+  private final ScopedCalls parent; // Null unless this instance belongs to a session.
   private final Shutdown shutdown;
   private final Set<ScopedCall> open = new LinkedHashSet<>(); // Guarded by itself.
   private final Promise<Void> drained = Promise.promise();
   private volatile State state = State.OPEN; // Written on the scheduler.
 
-  /** Of a client. */
+  /** Creates the tracker for a client. */
   public ScopedCalls(ClientContext clientContext) {
     this(clientContext, null);
   }
@@ -57,15 +61,16 @@ public final class ScopedCalls {
     return equals(client) || (parent != null && parent.belongsTo(client));
   }
 
-  /** Of a session of this client. */
+  /** Creates the tracker for a session of this client. */
   public ScopedCalls ofSession(ClientContext session) {
     return new ScopedCalls(session, this);
   }
 
   /**
-   * Begins a call that belongs to no verticle. In a closed client it is cancelled already.
+   * Begins a call that belongs to no verticle. If the client is closed, the returned call is
+   * already cancelled.
    *
-   * @param name for the log
+   * @param name identifies the call in log messages
    */
   public ScopedCall begin(String name) {
     ScopedCall call = new ScopedCall(name);
@@ -78,7 +83,7 @@ public final class ScopedCalls {
       open.add(call);
     }
     call.ended().onComplete(none -> remove(call));
-    if (state == State.CLOSED) { // Whether the drain has seen it or not.
+    if (state == State.CLOSED) { // drain() may have missed this call.
       call.cancel(clientContext.closedError());
     }
     if (parent != null) {
@@ -102,12 +107,12 @@ public final class ScopedCalls {
     return all().isEmpty();
   }
 
-  /** Whether any work still relies on its hold. */
+  /** Returns whether any work still relies on its lock. */
   public boolean isAtWork() {
     return all().stream().anyMatch(ScopedCall::isAtWork);
   }
 
-  /** Whether the caller is the work of a call, and so would wait for itself. */
+  /** Returns whether the current thread is running a call's work, and so would wait for itself. */
   public boolean isCalledByWork() {
     return all().stream().anyMatch(ScopedCall::runsOnThisThread);
   }
@@ -120,7 +125,10 @@ public final class ScopedCalls {
 
   // ---- Closing
 
-  /** Cancels all calls, and succeeds when their work has ended or is overdue. On the scheduler. */
+  /**
+   * Cancels all calls, and succeeds when their work has ended or is overdue. Must be called on the
+   * client's scheduler.
+   */
   public Future<Void> drain() {
     if (state == State.OPEN) {
       state = State.CLOSING;
@@ -128,7 +136,8 @@ public final class ScopedCalls {
         shutdown.begin(this);
       }
       boolean isJustCancelled = all().stream().anyMatch(call -> call.cancellation() == null);
-      // The second pass takes the calls that began meanwhile. A steady load cannot prolong it.
+      // The second pass cancels the calls that began during the first. It also refuses new calls,
+      // so a steady load cannot prolong the drain.
       cancelAll().compose(none -> refuseAndCancel()).onComplete(none -> drained.tryComplete());
       shutdown
           .awaitWork(drained.future(), isJustCancelled)
@@ -172,7 +181,10 @@ public final class ScopedCalls {
     drained.tryComplete();
   }
 
-  /** Cancels all calls, and does not wait: their holds are lost. On the scheduler. */
+  /**
+   * Cancels all calls without waiting, because their locks are lost. Must be called on the client's
+   * scheduler.
+   */
   public void abort() {
     refuseAndCancel();
     drained.tryComplete();
@@ -181,9 +193,9 @@ public final class ScopedCalls {
   // ---- Undeploying
 
   /**
-   * Begins a call that ends with the caller's verticle at the latest.
+   * Begins a call that is cancelled when the caller's verticle is undeployed.
    *
-   * @param ttlSeconds of its hold
+   * @param ttlSeconds the TTL of the call's lock
    */
   ScopedCall begin(String name, Scheduler caller, long ttlSeconds) {
     ScopedCall call = begin(name);
@@ -206,7 +218,10 @@ public final class ScopedCalls {
     return over.future();
   }
 
-  /** Vert.x drops the timers and sockets of the verticle, so its work may never end. */
+  /**
+   * Waits a limited time for the call to end. Vert.x drops an undeployed verticle's timers and
+   * sockets, so its work may never end.
+   */
   private Future<Void> awaitEnd(ScopedCall call, long ttlSeconds) {
     return shutdown
         .awaitWork(call.ended(), /* isJustCancelled= */ true)
@@ -219,7 +234,10 @@ public final class ScopedCalls {
         .mapEmpty();
   }
 
-  /** As if its process had crashed. Its lease has other holds, and lives on. */
+  /**
+   * Releases the lock after its TTL, as if the process had crashed. The lock would not expire by
+   * itself, because its lease serves other locks and is still renewed.
+   */
   private void releaseLater(ScopedCall call, long ttlSeconds) {
     call.cancel(ClientErrors.undeployed());
     if (call.becomeOverdue()) {

@@ -9,7 +9,11 @@ import io.balsa.client.core.Expiring;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
-/** A lock as the work of {@code withLock} gets it: a cancellation fails its end. Any thread. */
+/**
+ * Wraps the lock that {@code withLock} passes to the application's work, so that {@link #ended}
+ * also fails when the call is cancelled. Work that stops on losing its lock thus also stops at a
+ * shutdown. This class is thread-safe.
+ */
 final class ScopedLock implements BalsaLock, Expiring {
   private final ClientContext clientContext;
   private final HeldScope scope;
@@ -18,7 +22,7 @@ final class ScopedLock implements BalsaLock, Expiring {
   private volatile boolean isListening;
   private volatile boolean isCancelled;
 
-  /** On the scheduler. */
+  /** Wraps an acquired lock. Must be called on the client's scheduler. */
   ScopedLock(ClientContext clientContext, HeldScope scope, BalsaLock lock) {
     this.clientContext = clientContext;
     this.scope = scope;

@@ -22,7 +22,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The scoped calls of one client. Any thread. */
+/**
+ * Implements the client operations that acquire a lock, run the application's work and then release
+ * the lock: {@code withLock}, {@code whileLeading} and periodic jobs. Each call is registered with
+ * {@link ScopedCalls}, so that a shutdown can wait for its work.
+ *
+ * <p>Methods may be called from any thread, unless stated otherwise.
+ */
 public final class Scopes {
   private final Watches watches;
   private final ClientContext clientContext;
@@ -30,7 +36,7 @@ public final class Scopes {
   private final ScopedCalls calls;
   private final ScheduledJobs scheduled;
   private final ControlWatches controls;
-  private final Set<RoutineLoop> routines = new LinkedHashSet<>(); // On the scheduler.
+  private final Set<RoutineLoop> routines = new LinkedHashSet<>(); // Confined to the scheduler.
 
   public Scopes(Watches watches, Locks locks, ScopedCalls calls, ScheduledJobs scheduled) {
     this.watches = watches;
@@ -42,9 +48,10 @@ public final class Scopes {
   }
 
   /**
-   * As {@link io.balsa.client.BalsaClient#withLock}.
+   * Implements {@link io.balsa.client.BalsaClient#withLock}.
    *
-   * @param acquire is called on the client's scheduler, with the {@code stop} of a lock
+   * @param acquire requests the lock. It is called on the client's scheduler, with a future that
+   *     completes when the request should stop waiting
    */
   public <T> Future<T> withLock(
       String name,
@@ -77,7 +84,10 @@ public final class Scopes {
     return scope.run(caller, () -> work.apply(scoped)).transform(done -> scope.release(done));
   }
 
-  /** Makes one scoped call on the scheduler. Its outcome precedes the end of a shutdown. */
+  /**
+   * Makes one scoped call on the scheduler. The outcome is reported before the call ends, so that
+   * it precedes the end of a shutdown.
+   */
   <T> Future<T> once(
       String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<T>> steps) {
     return clientContext.call(
@@ -99,12 +109,12 @@ public final class Scopes {
         });
   }
 
-  /** The election whose candidates' keys have this prefix. */
+  /** Returns the election whose candidates' keys have the given prefix. */
   public Election election(String name, String prefix) {
     return new QueueElection(this, clientContext, locks, name, prefix);
   }
 
-  /** As {@link io.balsa.client.BalsaClient#job}. */
+  /** Implements {@link io.balsa.client.BalsaClient#job}. */
   public Job job(String name, JobOptions options) {
     JobKeys keys = new JobKeys(watches.channel(), name);
     return new PeriodicJob(
@@ -114,7 +124,10 @@ public final class Scopes {
         options);
   }
 
-  /** A routine would repeat an invalid request for ever. */
+  /**
+   * Returns lock options with the given TTL. The TTL is validated here, because a routine would
+   * retry an invalid request forever.
+   */
   static LockOptions ttl(long seconds) {
     if (seconds < 1) {
       throw ClientErrors.invalid("ttlSeconds: found " + seconds + ", expected 1 or more");
@@ -123,9 +136,10 @@ public final class Scopes {
   }
 
   /**
-   * Starts {@link RoutineLoop} that end with the caller's verticle at the latest.
+   * Starts a {@link RoutineLoop}, which stops at the latest when the caller's verticle is
+   * undeployed.
    *
-   * @param beforeStart is called on the scheduler
+   * @param beforeStart is called on the scheduler before the first round
    */
   Routine repeat(
       String name,
@@ -150,7 +164,7 @@ public final class Scopes {
         caller.onEnd(
             () -> {
               scheduler.run(routineLoop::stop);
-              return Future.succeededFuture(); // A round under way has a hook of its own.
+              return Future.succeededFuture(); // A running round has its own hook.
             });
     scheduler.run(
         () -> {
@@ -168,7 +182,7 @@ public final class Scopes {
     return routineLoop;
   }
 
-  /** Stops all routines, because the client is closed. On the scheduler. */
+  /** Stops all routines, because the client is closed. Must be called on the client's scheduler. */
   public void end() {
     List.copyOf(routines).forEach(RoutineLoop::stop);
   }

@@ -12,15 +12,17 @@ import java.util.function.Supplier;
  * Defines the order of a graceful shutdown, and how long it waits for the application's work.
  *
  * <ol>
- *   <li>A managed member announces its stop and hands over its vote. At the same time, the client
- *       cancels its routines and scoped calls, and waits for their work.
+ *   <li>With managed membership, the member announces its stop and hands its voter role to another
+ *       member. At the same time, the client cancels the work that runs under its locks, such as
+ *       jobs, and waits for that work to end.
  *   <li>The client closes. It releases its locks and leases, unless some work is still running.
  *   <li>The member finishes its requests, takes a backup if one is due, and closes its files.
  * </ol>
  *
  * <p>An application may do parts of the first step earlier. For example, Spring announces the stop
- * and cancels the routines before its web server drains, and later closes each routine and the
- * store. All these waits share one budget of 30 s, which is used only while somebody is waiting.
+ * and cancels the routines (scheduled jobs and leader tasks) before its web server drains. It later
+ * closes each routine and the store. All these waits share one budget of 30 s, which runs down only
+ * while a caller is waiting.
  *
  * <p>Outside a shutdown, each close of a routine, a session or a verticle has 30 s of its own,
  * because a running application may close any number of them.
@@ -31,10 +33,11 @@ public final class Shutdown {
   /** How long a shutdown waits for cancelled work in total. */
   public static final long WORK_MILLIS = 30_000;
 
-  /** How long a member waits for its own client to close, which may find no quorum. */
+  /** How long a member waits for its own client to close. Without a quorum, closing can stall. */
   public static final long RELEASE_MILLIS = 1_000;
 
-  // Shared by work that is cancelled only after the budget is used up, and may well stop at once.
+  // Extra time shared by all work that is cancelled only after the budget is used up, because such
+  // work may well stop at once.
   private static final long RESERVE_MILLIS = 1_000;
   // A close that follows another this soon is taken to be part of the same shutdown.
   private static final long LINGER_MILLIS = 5_000;
@@ -49,20 +52,24 @@ public final class Shutdown {
 
   // ---- The order
 
-  /** Stops an embedded member and its client. Each argument performs one step. Any thread. */
+  /**
+   * Stops an embedded member and its client. Each argument performs one step. May be called from
+   * any thread.
+   */
   public static Future<Void> stopMember(
       Supplier<Future<Void>> announceStop,
       Supplier<Future<Void>> drainClient,
       Supplier<Future<Void>> closeClient,
       Supplier<Future<Void>> stopMember) {
     return Future.succeededFuture()
-        // The vote must be safe even if the process is killed while it waits for the work.
+        // Hand over the voter role at once, because the process may be killed while it waits for
+        // the work.
         .compose(none -> Future.all(announceStop.get(), drainClient.get()))
         .compose(none -> closeClient.get())
         .compose(none -> stopMember.get());
   }
 
-  /** Stops a server, which has no client of its own. Any thread. */
+  /** Stops a server, which has no client of its own. May be called from any thread. */
   public static Future<Void> stopServer(
       Supplier<Future<Void>> announceStop, Supplier<Future<Void>> stopMember) {
     return stopMember(announceStop, Future::succeededFuture, Future::succeededFuture, stopMember);
@@ -71,14 +78,17 @@ public final class Shutdown {
   // ---- The deadline
 
   /**
-   * Begins a shutdown, or joins the current one. It lasts until all initiators have left. Any
-   * thread.
+   * Begins a shutdown, or joins the shutdown in progress. A shutdown lasts until all initiators
+   * have left. May be called from any thread.
    */
   public void begin(Object initiator) {
     scheduler.run(() -> initiators.add(initiator));
   }
 
-  /** Leaves the shutdown, because the initiator continues to run after all. Any thread. */
+  /**
+   * Leaves the shutdown, because the initiator continues to run after all. May be called from any
+   * thread.
+   */
   public void withdraw(Object initiator) {
     scheduler.run(
         () -> {
@@ -89,8 +99,8 @@ public final class Shutdown {
   }
 
   /**
-   * Leaves the shutdown after a moment, in which the next part of the application may join it. Any
-   * thread.
+   * Leaves the shutdown after a short delay, during which the next part of the application may join
+   * it. May be called from any thread.
    */
   public void finish(Object initiator) {
     scheduler.run(() -> scheduler.after(LINGER_MILLIS, () -> withdraw(initiator)));
@@ -98,7 +108,8 @@ public final class Shutdown {
 
   /**
    * Ends a shutdown that was only inferred from a close that timed out. An application that starts
-   * new work, for example by redeploying a verticle, continues to run. Any thread.
+   * new work, for example by redeploying a verticle, is not shutting down. May be called from any
+   * thread.
    */
   void applicationStartsWork() {
     scheduler.run(() -> withdraw(budget));

@@ -2,7 +2,10 @@ package io.balsa.client.scope;
 
 import java.util.function.LongUnaryOperator;
 
-/** The application's work has not run to its end, as opposed to a failure of the cluster. */
+/**
+ * Signals that the application's work under a lock has failed or was cancelled. The wrapper lets
+ * callers tell this apart from a failure of the cluster, which is logged and retried differently.
+ */
 final class WorkFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -21,25 +24,25 @@ final class WorkFailure extends Exception {
   }
 
   /**
-   * Of a job.
+   * Creates the failure of a job's run.
    *
-   * @param detail for the log, such as {@code attempt=2}; it becomes the message
-   * @param retryTime as {@link #retryMillis}
+   * @param detail text for the log, such as {@code attempt=2}; it becomes the message
+   * @param retryTime computes the result of {@link #retryMillis}
    */
   static WorkFailure failed(Throwable thrown, String detail, LongUnaryOperator retryTime) {
     return new WorkFailure(thrown, detail, false, retryTime);
   }
 
   /**
-   * Work that has stopped because it was cancelled.
+   * Creates the failure of work that was cancelled.
    *
-   * @param thrown null if it has returned, or has not ended at all
+   * @param thrown the work's exception; null if the work returned normally, or has not ended
    */
   static WorkFailure cancelled(Throwable thrown) {
     return new WorkFailure(thrown, "", true, LongUnaryOperator.identity());
   }
 
-  /** The time of day of the next attempt, given the end of the backoff. */
+  /** Returns the wall-clock time of the next attempt, given the end of the backoff. */
   long retryMillis(long backoffEndMillis) {
     return retryTime.applyAsLong(backoffEndMillis);
   }

@@ -11,7 +11,13 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Waits until keys are deleted. Confined to the client's scheduler. */
+/**
+ * Watches a key, and completes a future when the key is deleted. The {@code following} factory
+ * methods create a variant that instead passes every change of a key or prefix to a listener. Both
+ * variants retry during outages.
+ *
+ * <p>This class must be used only on the client's scheduler.
+ */
 public final class DeletionWatch {
   private final Promise<Boolean> deleted = Promise.promise();
   private final Predicate<WatchEvent> isAwaited;
@@ -19,10 +25,10 @@ public final class DeletionWatch {
   private boolean isClosing;
 
   /**
-   * Starts to wait.
+   * Starts waiting for the key's deletion.
    *
    * @param from the first revision at which the key may have been deleted
-   * @param outageMillis see {@link Outage}
+   * @param outageMillis how long to keep retrying during an outage; see {@link Outage}
    */
   public DeletionWatch(Watches watches, Buffer key, long from, long outageMillis) {
     this(
@@ -32,13 +38,16 @@ public final class DeletionWatch {
         event -> event.changes().stream().anyMatch(Change::isDelete));
   }
 
-  /** Passes on the changes of a prefix, through any outage, until it is cancelled or compacted. */
+  /**
+   * Passes all changes below a prefix to the listener, until the watch is cancelled or its revision
+   * is compacted. The watch survives outages of any length.
+   */
   public static DeletionWatch following(
       Watches watches, String prefix, long from, Consumer<WatchEvent> listener) {
     return following(watches, WatchOptions.ofPrefix(prefix), from, listener);
   }
 
-  /** Passes on the changes of a key or a prefix in the same way. */
+  /** Passes all changes of a key or prefix to the listener, like the overload for a prefix. */
   public static DeletionWatch following(
       Watches watches, WatchOptions keys, long from, Consumer<WatchEvent> listener) {
     return new DeletionWatch(
@@ -60,7 +69,10 @@ public final class DeletionWatch {
         .onFailure(deleted::tryFail);
   }
 
-  /** True if the key was deleted; false if the history is compacted and the key must be read. */
+  /**
+   * Completes with true if the key was deleted. Completes with false after {@link #cancel}, or if
+   * the history was compacted, in which case the caller must read the key.
+   */
   public Future<Boolean> deleted() {
     return deleted.future();
   }
@@ -91,7 +103,7 @@ public final class DeletionWatch {
             })
         .endHandler(
             none -> {
-              if (!isClosing) { // It is called after a compaction too.
+              if (!isClosing) { // The end handler is also called after a compaction.
                 deleted.tryFail(ClientErrors.closed());
               }
             })
@@ -103,7 +115,7 @@ public final class DeletionWatch {
             });
   }
 
-  /** Closes the watch first: a caller that goes on holds no watch any more. */
+  /** Closes the watch before completing the future, so that the caller continues with none open. */
   private void complete(boolean isDeleted) {
     isClosing = true;
     if (watch == null) {

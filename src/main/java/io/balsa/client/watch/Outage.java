@@ -13,12 +13,15 @@ import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** How long a stream may be without a member: see {@link WatchOptions#setOutageMillis}. */
+/**
+ * Limits how long a watch or other stream keeps retrying while no member can serve it. Applications
+ * set the limit with {@link WatchOptions#setOutageMillis}.
+ */
 public final class Outage {
-  /** The limit of the link. */
+  /** Selects the default limit of the client's link. */
   public static final long USUAL = 0;
 
-  /** For a stream whose failure nobody would hear of: it had better go on later. */
+  /** Retries forever. This suits a stream whose failure nobody would notice. */
   public static final long ENDLESS = Long.MAX_VALUE;
 
   private Outage() {}
@@ -27,7 +30,10 @@ public final class Outage {
     return wantedMillis == USUAL ? link.outageMillis() : wantedMillis;
   }
 
-  /** As {@link Retry#until}, on the caller's scheduler, while the client and the caller last. */
+  /**
+   * Retries a request with {@link Retry#until} on the caller's scheduler. Retrying stops at the
+   * outage limit, when the client is closed, or when the caller has ended.
+   */
   public static <T> Future<T> retry(
       Channel channel, long wantedMillis, Supplier<Future<T>> request, BooleanSupplier isWanted) {
     Scheduler caller = channel.scheduler().ofCaller();

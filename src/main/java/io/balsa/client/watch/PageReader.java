@@ -14,16 +14,21 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads all pages of a range, one after the other, at the revision of the first. The member ends a
- * page at 1 MiB. Where it cannot, the first page has one key, and the number of keys then follows
- * the size of their values. Confined to one context.
+ * Reads a key range page by page, with all pages at the revision of the first page.
+ *
+ * <p>The member normally limits each page to 1 MiB. Members before 0.6.0 cannot do that. The reader
+ * then starts with a single key, and chooses the number of keys for each page from the sizes in the
+ * previous page.
+ *
+ * <p>An instance must be used from one context only.
  */
 public final class PageReader {
-  /** What the keys and values of a page take at most, unless it has one item. */
+  /** The maximum size of a page's keys and values. A page with a single item may be larger. */
   public static final long PAGE_BYTES = 1 << 20;
 
   private static final int FIRST_KEYS = 32;
-  private static final int GROWTH = 4; // A longer step could meet far larger values.
+  // Pages grow by at most this factor, because later values may be far larger.
+  private static final int GROWTH = 4;
 
   /** Reads one page, as {@link LinkCalls#range(RangeOptions, Long)} does. */
   public interface Source {
@@ -33,9 +38,9 @@ public final class PageReader {
   private final Source source;
   private final RangeOptions options;
   private final int keysMax;
-  private Long maxBytes = PAGE_BYTES; // Null if the source cannot bound a page.
+  private Long maxBytes = PAGE_BYTES; // Null if the source cannot limit a page's bytes.
 
-  /** The limit of the options is the most keys of a page. */
+  /** Creates a reader. The limit in the options is the maximum number of keys per page. */
   public PageReader(Source source, RangeOptions options) {
     this.source = source;
     this.options = new RangeOptions(options);
@@ -47,7 +52,7 @@ public final class PageReader {
     this((page, bytes) -> channel.send(LinkCalls.range(page, bytes)), options);
   }
 
-  /** A reader of pages that only their number of keys can bound. */
+  /** Returns a reader for a source that can limit pages only by their number of keys. */
   public static PageReader byKeys(
       Function<RangeOptions, Future<RangeResult>> range, RangeOptions options) {
     PageReader reader = new PageReader((page, bytes) -> range.apply(page), options);
@@ -60,7 +65,10 @@ public final class PageReader {
     options.setLimit(Math.min(keysMax, 1));
   }
 
-  /** Reads the next page; after a failure, the same one. Not to be called after the last. */
+  /**
+   * Reads the next page, or the same page again after a failure. Must not be called after the last
+   * page.
+   */
   public Future<RangeResult> next() {
     return source
         .read(options, maxBytes)
@@ -83,7 +91,7 @@ public final class PageReader {
             });
   }
 
-  /** Members before 0.6.0 refuse the field by its name. */
+  /** Detects the error of members before 0.6.0, which reject the byte limit and name its field. */
   private static boolean isMaxBytesUnsupported(Throwable failure) {
     return failure instanceof RefusedException refused
         && refused.kind().equals(ErrorKinds.INVALID)

@@ -3,7 +3,11 @@ package io.balsa.client.watch;
 import io.balsa.client.core.ClientContext;
 import io.vertx.core.streams.ReadStream;
 
-/** A lazy stream of the items themselves, whose end handler is called only if it is complete. */
+/**
+ * Base class for streams that pass their buffered items to the reader unchanged, as a plain Vert.x
+ * {@link ReadStream}. The stream sends no request until it has a handler. Its end handler is called
+ * only after all items were delivered, and never after a failure.
+ */
 public abstract class PlainStream<T> extends LazyStream<T, T, ReadStream<T>> {
   protected PlainStream(ClientContext clientContext) {
     super(clientContext.schedulerOfCaller());
@@ -14,7 +18,10 @@ public abstract class PlainStream<T> extends LazyStream<T, T, ReadStream<T>> {
     return this;
   }
 
-  /** A reader that sets its handlers one by one must not take a part for the whole. */
+  /**
+   * Returns false, so that a reader that sets its handlers one by one cannot mistake a failed
+   * stream for a complete stream.
+   */
   @Override
   protected final boolean endsAfterFailure() {
     return false;

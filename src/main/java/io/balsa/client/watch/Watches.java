@@ -14,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The open watches of one client, which end when it is closed. Any thread. */
+/**
+ * Opens a client's watches and tracks them, so that they end when the client is closed or the
+ * verticle that reads them is undeployed. This class is thread-safe.
+ */
 public final class Watches {
   private final Channel channel;
-  // Each with the hook that ends it with the verticle that reads it. In order, for the simulator.
+  // Maps each watch to the hook that ends it when its verticle is undeployed. The map is ordered to
+  // keep the simulator deterministic.
   private final Map<ResumingWatch, Scheduler.Pending> open = new LinkedHashMap<>();
 
   public Watches(Channel channel) {
@@ -28,12 +32,15 @@ public final class Watches {
     return channel;
   }
 
-  /** As {@link io.balsa.client.BalsaClient#watch}. */
+  /** Implements {@link io.balsa.client.BalsaClient#watch}. */
   public Future<WatchStream> watch(WatchOptions options) {
     return watch(options, reason -> {});
   }
 
-  /** The same; {@code onLoss} gets the reason once for each outage, on the stream's scheduler. */
+  /**
+   * Opens a watch that also reports outages. {@code onLoss} gets the reason once per outage, on the
+   * stream's scheduler.
+   */
   public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
     return resuming(options, onLoss).map(watch -> watch);
   }
@@ -68,7 +75,7 @@ public final class Watches {
     return placed.future();
   }
 
-  /** An undeployment need not wait for it. */
+  /** Ends the watch without making the undeployment wait. */
   private static Future<Void> cutAtOnce(ResumingWatch watch) {
     watch.cut();
     return Future.succeededFuture();
@@ -94,7 +101,7 @@ public final class Watches {
     }
   }
 
-  /** As {@link io.balsa.client.BalsaClient#mirror}. */
+  /** Implements {@link io.balsa.client.BalsaClient#mirror}. */
   public MirrorStream mirror(WatchOptions options) {
     if (options.getFrom() != 0) {
       throw ClientErrors.invalid(
@@ -103,7 +110,7 @@ public final class Watches {
     return new RangeMirror(this, new WatchOptions(options));
   }
 
-  /** Ends them all, because the client is closed. */
+  /** Ends all watches, because the client is closed. */
   public List<Future<Void>> cut() {
     List<ResumingWatch> all;
     synchronized (open) {

@@ -1,6 +1,7 @@
 /**
- * Streams with backpressure: watches that resume, mirrors of ranges and scans. A stream is confined
- * to the scheduler of its reader.
+ * Implements the client's streams, all with backpressure: watches that resume after a lost
+ * connection, mirrors of key ranges, and scans. A stream is confined to the scheduler of its
+ * reader.
  *
  * <p>Start with {@link io.balsa.client.watch.Watches}, then {@code ResumingWatch}.
  */
