@@ -11,9 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Chooses the event loops of a member or client, so that a handler of the application that blocks
- * costs no lease. What a renewal needs stays off two loops: that of the creator, and the one that
- * calls handlers which belong to no verticle. Any thread.
+ * Chooses the event loops on which a member or client runs, so that a blocking application handler
+ * cannot delay lease renewals until a lease expires.
+ *
+ * <p>The code that renewals depend on avoids the two loops that are most likely to run application
+ * code. One is the loop that created the member or client. The other runs the application's
+ * handlers that belong to no verticle.
+ *
+ * <p>This class is thread-safe.
  */
 public final class EventLoopPlacement {
   private final VertxInternal vertx;
@@ -29,7 +34,7 @@ public final class EventLoopPlacement {
     this.avoided = avoided;
   }
 
-  /** For a member or client that the calling code creates. */
+  /** Chooses the loops for a member or client that the calling code is creating. */
   public static EventLoopPlacement ofCaller(Vertx vertx) {
     if (!isShared(vertx)) {
       return onCallerLoop(vertx);
@@ -42,7 +47,7 @@ public final class EventLoopPlacement {
     return new EventLoopPlacement(vertx, own, handlers, List.of(creator, handlers));
   }
 
-  /** Avoids no loop. Calls between the caller and its client wake no other thread. */
+  /** Uses the caller's loop and avoids none, so that calls to the client need no thread switch. */
   public static EventLoopPlacement onCallerLoop(Vertx vertx) {
     EventLoop caller = loopOf(vertx.getOrCreateContext());
     return new EventLoopPlacement(vertx, caller, caller, List.of());
@@ -71,7 +76,7 @@ public final class EventLoopPlacement {
     return ((ContextInternal) context).nettyEventLoop();
   }
 
-  /** A new context for a client's state. It does not end with the calling verticle. */
+  /** Creates a context for a client's state. The context outlives the calling verticle. */
   public Context newOwnContext() {
     return newContext(own);
   }
@@ -90,7 +95,7 @@ public final class EventLoopPlacement {
         .build();
   }
 
-  /** Whether a verticle that serves renewals may run on this context. */
+  /** Whether a verticle that serves lease renewals may run on this context. */
   public boolean allows(Context context) {
     return !context.isEventLoopContext() || !avoided.contains(loopOf(context));
   }

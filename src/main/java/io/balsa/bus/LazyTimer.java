@@ -4,8 +4,10 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 
 /**
- * A timer that runs once each time it is scheduled, so that a thread with nothing to watch is not
- * woken. It ends with its verticle, and is confined to that verticle's context.
+ * Runs an action once after a fixed delay, each time that it is scheduled. It replaces a periodic
+ * timer, which would wake the thread even when there is nothing to check.
+ *
+ * <p>It must be used only on its verticle's context, and stops when that verticle is undeployed.
  */
 public final class LazyTimer {
   private final ContextInternal context;
@@ -13,7 +15,7 @@ public final class LazyTimer {
   private Runnable action;
   private boolean isScheduled;
 
-  /** Call this on the verticle's context, and then set the {@link #handler}. */
+  /** Creates a timer. Call this on the verticle's context, and then set the {@link #handler}. */
   public LazyTimer(Vertx vertx, long millis) {
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.millis = Math.max(1, millis);
@@ -28,7 +30,8 @@ public final class LazyTimer {
   /** Runs the action after the delay, unless a run is already scheduled. */
   public void schedule() {
     if (!isScheduled) {
-      // Not on the context of the current request, whose trace the action would continue.
+      // Use the verticle's context. On the current request's context, the action would become part
+      // of that request's trace.
       context.dispatch(none -> context.owner().setTimer(millis, id -> run()));
       isScheduled = true;
     }

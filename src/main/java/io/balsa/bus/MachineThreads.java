@@ -1,14 +1,17 @@
 package io.balsa.bus;
 
 /**
- * Recognises the threads that run a machine's commands and queries, on which clients refuse every
- * call. Such a call could wait for the command that makes it, and its effect would outlast a
- * command that is refused.
+ * Detects whether the current thread is running an application's state machine, so that Balsa
+ * clients can refuse calls from inside its commands and queries.
  *
- * <p>It goes by names, because the client may belong to another copy of Balsa than the member.
+ * <p>Such a call could deadlock by waiting for the command that makes it. Its effect would also
+ * remain if the command were refused afterwards.
+ *
+ * <p>Threads are recognised by name, because the client and the member may come from different
+ * copies of Balsa's classes.
  */
 public final class MachineThreads {
-  /** The start of the name of each thread that runs an application's machine, and of no other. */
+  /** The name prefix reserved for threads that run an application's state machine. */
   public static final String NAME_PREFIX = "balsa-machine-";
 
   private MachineThreads() {}
@@ -18,7 +21,7 @@ public final class MachineThreads {
     return Thread.currentThread().getName().startsWith(NAME_PREFIX);
   }
 
-  /** The failure of a call that the current thread must not make. */
+  /** Returns the exception for a client call from inside a command or query. */
   public static IllegalStateException callRefused() {
     return new IllegalStateException(
         "a machine's command or query must not call a Balsa client: the call could wait for the"
@@ -26,7 +29,10 @@ public final class MachineThreads {
             + " the State, and act on the machine's keys from a watch");
   }
 
-  /** Throws {@link #callRefused} inside a command or query. Must precede any effect of a call. */
+  /**
+   * Throws {@link #callRefused} inside a command or query. A client must check this before its call
+   * has any effect.
+   */
   public static void refuseCall() {
     if (isCurrent()) {
       throw callRefused();

@@ -13,15 +13,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The calls that wait for a replica, in their order and within a bound. One thread at a time. */
+/**
+ * Queues client calls while the member has no running replica to serve them, for example during
+ * startup.
+ *
+ * <p>The queue keeps the calls in arrival order, and limits both their number and their bytes. This
+ * class is not thread-safe.
+ */
 final class QueuedCalls {
   private static final int CALLS_MAX = 4_096;
   private static final long CALL_BYTES = 256;
   private static final long TIMEOUT_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
-  // A watch has no timeout. Its client opens it again, or reports the reason.
+  // A watch has no timeout of its own. After this time, its client reopens it or reports the
+  // reason.
   private static final long WATCH_MILLIS = 3_000;
 
-  /** One call, and the credit for it if it opens a watch. */
+  /** A queued call. If it opens a watch, it also collects that watch's flow control credit. */
   static final class QueuedCall {
     private final String address;
     private final Call call;
@@ -60,7 +67,7 @@ final class QueuedCalls {
     this.bytesMax = bytesMax;
   }
 
-  /** False if there is no room. */
+  /** Queues a call, or returns false if the queue is full. */
   boolean add(String address, Call call, long nowNanos) {
     long size = CALL_BYTES + bytes(call.request());
     if (calls.size() >= CALLS_MAX || (!calls.isEmpty() && bytes + size > bytesMax)) {
@@ -80,7 +87,7 @@ final class QueuedCalls {
     return call.request() instanceof Request.LockWait ? millis / 2 : millis;
   }
 
-  /** Keeps a credit or a request for progress, if its watch is waiting. */
+  /** Attaches flow control credit or a progress request to its watch, if that watch is queued. */
   void addToWatch(String address, Call call) {
     for (QueuedCall queued : calls) {
       if (call.request() instanceof Request.WatchCredit credit
@@ -109,7 +116,7 @@ final class QueuedCalls {
     return take(queued -> true);
   }
 
-  /** Takes all as inputs of a replica, each with the rest of its time. */
+  /** Empties the queue into batches for a replica. Each call keeps its remaining timeout. */
   List<ReplicaInput.Calls> handOver(long nowNanos) {
     Map<String, List<Call>> batches = new LinkedHashMap<>();
     for (QueuedCall queued : takeAll()) {
@@ -139,7 +146,7 @@ final class QueuedCalls {
     return taken;
   }
 
-  /** Of the keys and values in a request. */
+  /** Returns the size of the keys and values in a request. */
   private static long bytes(Request request) {
     if (request instanceof Request.Write write) {
       return bytes(write.op());

@@ -6,12 +6,13 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.MessageConsumerImpl;
 
 /**
- * Creates the consumers for a member's internal messages. Its verticles stop one after the other,
- * so a message can arrive just as its consumer is unregistered. That is harmless, but Vert.x would
- * log a warning.
+ * Creates event bus consumers that drop late messages without logging a warning.
+ *
+ * <p>A member's verticles stop one after the other, so an internal message can arrive just as its
+ * consumer is unregistered. That is harmless, but an ordinary Vert.x consumer would log it.
  */
 public final class QuietConsumer {
-  // False on the module path, where the warning is not worth another --add-exports.
+  // This is false on the module path. Suppressing the warning is not worth another --add-exports.
   private static final boolean IS_EXPORTED =
       Vertx.class
           .getModule()
@@ -19,7 +20,10 @@ public final class QuietConsumer {
 
   private QuietConsumer() {}
 
-  /** A local consumer of message bodies. It must not be paused: an overflow would be silent too. */
+  /**
+   * Registers a local consumer of message bodies. Do not pause it: messages that overflow its
+   * buffer would also be dropped silently.
+   */
   public static <T> MessageConsumer<T> of(Vertx vertx, String address, Handler<T> handler) {
     MessageConsumer<T> consumer =
         vertx.eventBus().localConsumer(address, message -> handler.handle(message.body()));

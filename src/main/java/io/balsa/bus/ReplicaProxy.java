@@ -16,15 +16,18 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Stands between the clients of a managed member and its replica, which may not run yet, or be
- * replaced. While there is none, calls wait for the next one, or are refused with the reason. Any
- * thread.
+ * Forwards client calls to the member's replica, and queues them while no replica is running.
  *
- * <p>It is no consumer on the event bus: a second consumer would reorder or lose calls whenever the
- * two change places, and a relay would cost each batch a change of threads.
+ * <p>In managed mode, where Balsa maintains the membership itself, clients can call a member before
+ * its replica has started or while the replica is being replaced. Such calls wait for the next
+ * replica, or are refused with the reason for the delay.
+ *
+ * <p>Clients call this class directly instead of through the event bus. A second consumer would
+ * reorder or lose calls whenever it swapped places with the replica, and a relay would cost a
+ * thread switch for each batch. This class is thread-safe.
  */
 public final class ReplicaProxy {
-  // The revision and the term are unknown as well.
+  // Without a replica, the IDs, the revision and the term are all unknown.
   static final Answers.Header NO_MEMBER = new Answers.Header(0, 0, 0, 0);
 
   private final String replica;
@@ -32,7 +35,8 @@ public final class ReplicaProxy {
   private final LongSupplier nanoClock;
   private final Function<String, Reply.MemberStatus> status;
   private final QueuedCalls queued;
-  private final Map<String, Long> lastSent = new HashMap<>(); // Call numbers, by their client.
+  // The highest call number forwarded for each client.
+  private final Map<String, Long> lastSent = new HashMap<>();
   private State state = State.WAITING;
   private String reason = "the member is starting";
 
@@ -46,12 +50,12 @@ public final class ReplicaProxy {
   }
 
   /**
-   * Begins without a replica.
+   * Creates a proxy that has no replica yet.
    *
-   * @param replica its address
+   * @param replica the replica's event bus address
    * @param bus sends a value to an address
-   * @param queuedBytesMax the memory for calls that wait
-   * @param status gives the status of a member that waits for this reason
+   * @param queuedBytesMax the memory limit for queued calls
+   * @param status builds the member's status from the reason why it is waiting
    */
   public ReplicaProxy(
       String replica,
@@ -66,7 +70,7 @@ public final class ReplicaProxy {
     this.queued = new QueuedCalls(queuedBytesMax);
   }
 
-  /** Takes the calls of a client, or its end. */
+  /** Accepts a batch of calls from a client, or the notice that the client has gone. */
   synchronized void submit(ReplicaInput input) {
     if (input instanceof ReplicaInput.ClientGone gone) {
       lastSent.remove(gone.answerTo());
@@ -96,13 +100,13 @@ public final class ReplicaProxy {
     bus.accept(replica, input);
   }
 
-  /** The last replica has failed and stopped: ends the calls and watches that it left open. */
+  /** Ends the calls and watches that a replica left open when it failed and stopped. */
   public synchronized void replicaLost(String reason) {
     lastSent.forEach((client, number) -> bus.accept(client, new ReplicaLost(number, reason)));
     lastSent.clear();
   }
 
-  /** Null for a call that is held, or has no reply. */
+  /** Returns the immediate reply, or null if the call was queued or needs no reply. */
   private Reply answerOrQueue(String address, Call call) {
     Request request = call.request();
     if (request instanceof Request.WatchClose close) {
@@ -126,8 +130,8 @@ public final class ReplicaProxy {
   }
 
   /**
-   * Answers what concerns this member alone; null for other calls. No user is known without a
-   * state, so the status is as open as the probes are.
+   * Answers a call that concerns only this member, and returns null for other calls. Without a
+   * replica no users are known, so the status needs no authentication, like the health probes.
    */
   private Reply answerLocally(Call call) {
     if (call.request() instanceof Request.Status) {
@@ -142,7 +146,10 @@ public final class ReplicaProxy {
     return needsCurrentReplica(call.request()) ? waiting() : null;
   }
 
-  /** The next replica may begin empty, and knows nothing that the last one has opened. */
+  /**
+   * Whether a request cannot wait for the next replica. That replica may start empty, and knows
+   * nothing of the backups or responses that its predecessor opened.
+   */
   private static boolean needsCurrentReplica(Request request) {
     return (request instanceof Request.MemberList list && !list.linearizable())
         || request instanceof Request.RootCheck
@@ -155,13 +162,13 @@ public final class ReplicaProxy {
   }
 
   /**
-   * Refuses the calls whose deadline has passed.
+   * Refuses the queued calls whose deadline has passed.
    *
-   * @return whether calls are held, so that further ticks are needed
+   * @return whether the proxy is still queueing, so that further ticks are needed
    */
   public synchronized boolean tick() {
     if (state != State.WAITING) {
-      return false; // Without allocating, so that a full heap does not end the member here.
+      return false; // This path allocates nothing, so that a full heap cannot stop the member here.
     }
     queued
         .takeExpired(nanoClock.getAsLong())
@@ -169,7 +176,7 @@ public final class ReplicaProxy {
     return true;
   }
 
-  /** A replica runs: it gets the calls that wait, and all later ones. */
+  /** Forwards the queued calls, and all later calls, to a replica that has started. */
   public synchronized void startForwarding() {
     if (state == State.WAITING) {
       tick();
@@ -178,7 +185,7 @@ public final class ReplicaProxy {
     }
   }
 
-  /** Holds calls from now on. The replica has been sent all earlier ones, and must answer them. */
+  /** Queues calls from now on. The replica must still answer the calls already sent to it. */
   public synchronized void startQueueing(String reason) {
     if (state != State.STOPPED) {
       this.state = State.WAITING;
@@ -186,7 +193,7 @@ public final class ReplicaProxy {
     }
   }
 
-  /** No replica will run again: refuses the calls that wait, and all later ones. */
+  /** Refuses the queued calls and all later calls, because no replica will run again. */
   public synchronized void stop() {
     state = State.STOPPED;
     queued.takeAll().forEach(each -> answer(each.address(), each.call(), stopping()));

@@ -5,9 +5,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 
 /**
- * Handlers for {@link Future#andThen(Handler)}, which run before the rest of the chain. Those of
- * {@code onSuccess} and {@code onFailure} may not: if another thread completes the future while the
- * chain is being built, they are queued, and the next stage runs at once.
+ * Creates success and failure handlers for {@link Future#andThen(Handler)}, for side effects that
+ * must happen before the next stage of a future chain.
+ *
+ * <p>{@code onSuccess} and {@code onFailure} do not guarantee that order. If another thread
+ * completes the future while the chain is being built, their handlers are queued, but the next
+ * stage runs at once.
  */
 public final class Steps {
   private Steps() {}

@@ -12,17 +12,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out which certificate has issued which. */
+/**
+ * Builds the X.509 certificate chain for a private key from an unordered list of certificates, by
+ * checking which certificate has issued which.
+ */
 final class CertificateChains {
   private CertificateChains() {}
 
   /**
-   * The certificate of {@code key}, followed by its issuers. Repeated and unrelated certificates
-   * are left out. Empty if the key has no certificate.
+   * Returns the certificate of {@code key}, followed by its issuers. Duplicate and unrelated
+   * certificates are left out. The result is empty if no certificate matches the key.
    */
   static List<X509Certificate> of(PrivateKey key, List<X509Certificate> certificates, Instant now)
       throws GeneralSecurityException {
-    // Of several for one key: a cross-signed root serves more clients than its self-signed twin.
+    // This ranks certificates for the same key. A cross-signed root is preferred, because more
+    // clients accept it than its self-signed version.
     Comparator<X509Certificate> better =
         Comparator.<X509Certificate, Boolean>comparing(each -> isValid(each, now))
             .thenComparing(each -> !isSelfIssued(each))
@@ -48,7 +52,7 @@ final class CertificateChains {
     return List.copyOf(chain);
   }
 
-  /** Whether both name the same holder and key, as a certificate and its renewal may. */
+  /** Whether both have the same subject and public key, as a certificate and its renewal may. */
   static boolean hasSameSubjectAndKey(X509Certificate one, X509Certificate other) {
     return one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
         && one.getPublicKey().equals(other.getPublicKey());
@@ -62,9 +66,9 @@ final class CertificateChains {
       issued.verify(issuer.getPublicKey());
       return true;
     } catch (SignatureException | InvalidKeyException e) {
-      return false; // A CA that was replaced under the same name.
+      return false; // The CA was replaced by another with the same name.
     } catch (GeneralSecurityException e) {
-      return true; // This Java lacks the algorithm, which the other end may have.
+      return true; // This JVM lacks the algorithm, but the other end may support it.
     }
   }
 

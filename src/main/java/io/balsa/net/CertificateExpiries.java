@@ -9,14 +9,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Which certificate ends the service of one end of TLS connections first.
+ * Finds the certificate whose expiry will be the first to break the TLS connections of a member or
+ * client.
  *
- * <p>The presented chain and the trusted CA that has issued it always count. Any other trusted CA
- * may have issued the other end's certificates, so it counts until it has expired. Then it is taken
- * for a leftover, unless no valid CA remains. A CA that was renewed with the same key never counts.
+ * <p>The presented chain and the trusted CA that issued it are always considered. Any other trusted
+ * CA may have issued the remote side's certificates, so it is considered until it expires. After
+ * that it is ignored as a leftover, unless no valid CA remains. A CA certificate that has been
+ * renewed with the same key is always ignored.
  */
 public final class CertificateExpiries {
-  /** What a certificate is to its user. */
+  /** The role of a certificate in the TLS configuration. */
   public enum Kind {
     LEAF,
     ISSUER,
@@ -24,9 +26,9 @@ public final class CertificateExpiries {
   }
 
   /**
-   * The end of one certificate.
+   * The expiry time of one certificate.
    *
-   * @param subject safe to print; the serial number if the certificate has no subject
+   * @param subject the subject, made safe to print; the serial number if there is no subject
    */
   public record Expiry(Kind kind, String subject, Instant ends) {
     static Expiry of(Kind kind, X509Certificate certificate) {
@@ -56,7 +58,7 @@ public final class CertificateExpiries {
     current.stream()
         .filter(ca -> chain.stream().anyMatch(issued -> CertificateChains.hasIssued(ca, issued)))
         .map(anchor -> Expiry.of(Kind.TRUSTED, anchor))
-        .max(BY_END) // Any one of them is enough.
+        .max(BY_END) // One valid trust anchor is enough.
         .ifPresent(needed::add);
   }
 
@@ -68,7 +70,7 @@ public final class CertificateExpiries {
                     && other.getNotAfter().toInstant().isAfter(old.getNotAfter().toInstant()));
   }
 
-  /** The earliest expiry that counts at this time, which may have passed. */
+  /** Returns the earliest expiry that is relevant at the given time. It may be in the past. */
   Optional<Expiry> first(Instant now) {
     Optional<Expiry> ofTrusted =
         trusted.stream()

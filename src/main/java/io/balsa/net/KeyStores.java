@@ -12,16 +12,19 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Recognizes, opens and lists Java key stores. */
+/**
+ * Recognizes PKCS12 and JKS key stores by their first bytes, opens them, and lists their keys and
+ * trusted certificates.
+ */
 final class KeyStores {
   private static final int HEAD_BYTES = 9;
-  // A SEQUENCE with any form of length, which begins with the INTEGER 3 (RFC 7292 §4).
+  // Matches an ASN.1 SEQUENCE, in any length encoding, that starts with INTEGER 3 (RFC 7292 §4).
   private static final String PKCS12_HEAD = "30([0-7].|80|81..|82.{4}|83.{6}|84.{8})020103.*";
   private static final String JKS_HEAD = "feedfeed.*";
 
   private KeyStores() {}
 
-  /** The type of key store that a file is; empty for any other content. */
+  /** Returns a file's key store type, or empty if the file is not a key store. */
   static Optional<String> type(byte[] file) {
     String head = HexFormat.of().formatHex(file, 0, Math.min(file.length, HEAD_BYTES));
     if (head.matches(PKCS12_HEAD)) {
@@ -30,7 +33,7 @@ final class KeyStores {
     return head.matches(JKS_HEAD) ? Optional.of("JKS") : Optional.empty();
   }
 
-  /** Opens a file that has a {@link #type}. A null password skips all that is encrypted. */
+  /** Opens a file whose {@link #type} is known. A null password skips the encrypted entries. */
   static KeyStore load(byte[] file, char[] password) throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance(type(file).orElseThrow());
     store.load(new ByteArrayInputStream(file), password);
@@ -54,7 +57,10 @@ final class KeyStores {
     return keys;
   }
 
-  /** What Java trusts in a store: its certificate entries, and the certificate of each key. */
+  /**
+   * Returns the certificates that Java trusts in a store: its certificate entries, and the
+   * certificate of each key.
+   */
   static List<X509Certificate> trusted(KeyStore store) throws KeyStoreException {
     List<X509Certificate> trusted = new ArrayList<>();
     for (String alias : aliases(store)) {

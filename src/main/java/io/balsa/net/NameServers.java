@@ -22,17 +22,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The name servers and search domains of a resolv.conf(5), asked without any cache.
+ * Resolves host names by directly querying the DNS servers listed in resolv.conf(5), with that
+ * file's search domains. Nothing is cached, so a changed DNS record is seen at once.
  *
- * @param ndots a name with at least so many dots is tried without a search domain first
+ * @param ndots a name with at least this many dots is first tried without a search domain
  */
 record NameServers(List<InetSocketAddress> servers, List<String> domains, int ndots) {
   private static final int PORT = 53;
-  private static final long QUERY_MILLIS = 2_000; // Until the next server is asked.
-  private static final int QUERIES_MAX = 16; // For one name, with its aliases.
+  private static final long QUERY_MILLIS = 2_000; // After this, the next server is queried.
+  private static final int QUERIES_MAX = 16; // The limit for one name, including its aliases.
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Skips what it does not understand. Of several search lists, the last one counts. */
+  /**
+   * Parses a resolv.conf, skipping unknown entries. If it has several search lists, the last wins.
+   */
   static NameServers parse(List<String> lines) {
     List<InetSocketAddress> servers = new ArrayList<>();
     List<String> domains = List.of();
@@ -60,7 +63,7 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
     return new NameServers(List.copyOf(servers), domains, ndots);
   }
 
-  /** The absolute names that a host stands for, in the order in which they are tried. */
+  /** Returns the fully qualified names to try for a host, in order. */
   List<String> candidates(String host) {
     if (host.endsWith(".")) {
       return List.of(host);
@@ -75,8 +78,9 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
   }
 
   /**
-   * The addresses of a host; empty if the servers know none, or do not answer. Blocks, and runs
-   * Netty's event loop on the calling thread meanwhile, so that it leaves no thread behind.
+   * Returns a host's addresses, or an empty list if the servers know none or do not respond. This
+   * method blocks. It runs Netty's event loop on the calling thread, so that it leaves no thread
+   * behind.
    */
   List<InetAddress> addresses(String host, boolean withIpv6) {
     if (servers.isEmpty()) {
@@ -93,7 +97,7 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
         if (found.isSuccess()) {
           return found.getNow();
         }
-        // Without an answer for this name, the next one might lead to another host.
+        // Stop if this query got no response, because the next name might belong to another host.
         if (!found.isDone() || DnsNameResolver.isTransportOrTimeoutError(found.cause())) {
           break;
         }
@@ -110,7 +114,7 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
   private DnsNameResolver resolver(ManualIoEventLoop loop, boolean withIpv6) {
     return new DnsNameResolverBuilder(loop)
         .datagramChannelFactory(() -> unpooled(new NioDatagramChannel()))
-        .socketChannelFactory(() -> unpooled(new NioSocketChannel())) // For long answers.
+        .socketChannelFactory(() -> unpooled(new NioSocketChannel())) // TCP, for long responses.
         .nameServerProvider(new SequentialDnsServerAddressStreamProvider(servers))
         .searchDomains(List.of())
         .hostsFileEntriesResolver((host, types) -> null)
@@ -125,7 +129,7 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
         .build();
   }
 
-  /** A pool would keep direct memory, of which an application may have little. */
+  /** Disables buffer pooling, which would retain direct memory that may be scarce. */
   private static <C extends Channel> C unpooled(C channel) {
     channel.config().setAllocator(UnpooledByteBufAllocator.DEFAULT);
     return channel;

@@ -33,24 +33,30 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Mutual TLS 1.3 from a shared secret. Each end draws a P-256 key, and signs its own certificate.
- * The subject is the HMAC-SHA256 of a label and the public key, under the secret. The other end
- * recomputes it, and TLS proves possession of the private key. Any thread.
+ * Creates and verifies self-signed certificates that prove knowledge of the shared cluster secret.
+ * This gives members and clients mutual TLS 1.3 without a CA.
  *
- * <p>The subject is {@code CN=} and the HMAC in hexadecimal. Its key is the secret in UTF-8, and
- * its input is {@code balsa peer key v1}, a zero byte, and the public key in DER. It is compared in
- * constant time, under each of the secrets. A member serves its client API only on a connection
- * that asks for the server name {@code clients.balsa.invalid}.
+ * <p>Each side generates a P-256 key and signs its own certificate. The certificate's subject is an
+ * HMAC-SHA256 of the public key, keyed with the secret. The other side recomputes the HMAC, and the
+ * TLS handshake proves possession of the private key.
  *
- * <p>The issuer is computed in the same way, and is as good a proof. The two differ if release
- * 0.5.0 reads another secret from the member's settings: that release checks only the subject, so
- * the subject is under its secret. No other field counts.
+ * <p>In detail, the subject is {@code CN=} followed by the HMAC in hexadecimal. The HMAC's key is
+ * the secret in UTF-8. Its input is {@code balsa peer key v1}, a zero byte, and the public key in
+ * DER. The verifier tries each accepted secret, and compares in constant time. A member serves its
+ * client API only on connections that request the server name {@code clients.balsa.invalid}.
+ *
+ * <p>The issuer field is computed in the same way, and is also accepted as proof. It differs from
+ * the subject only if release 0.5.0 would parse a different secret from the member's settings. That
+ * release checks only the subject, so the subject then uses the secret as 0.5.0 parses it. All
+ * other fields are ignored.
+ *
+ * <p>This class is thread-safe.
  */
 public final class SecretCertificates {
   public static final String PROTOCOL = "TLSv1.3";
   public static final String OTHER_SECRET = "it presents another cluster secret";
 
-  /** The server name (SNI) by which a client, unlike a member, opens its handshake. */
+  /** The server name (SNI) that distinguishes a client's handshake from a member's. */
   public static final String CLIENT_SERVER_NAME = "clients.balsa.invalid";
 
   // All releases must compute the same subject.
@@ -58,7 +64,7 @@ public final class SecretCertificates {
   private static final String HMAC = "HmacSHA256";
   private static final byte[] ECDSA_WITH_SHA256 =
       HexFormat.of().parseHex("300a06082a8648ce3d040302");
-  private static final int INTEGER = 0x02; // The tags of DER.
+  private static final int INTEGER = 0x02; // This and the following constants are DER tags.
   private static final int BIT_STRING = 0x03;
   private static final int UTC_TIME = 0x17;
   private static final int GENERALIZED_TIME = 0x18;
@@ -71,21 +77,21 @@ public final class SecretCertificates {
 
   /** The secrets of a member or a client. */
   public interface Secrets {
-    /** The first is presented, and all are accepted. */
+    /** Returns the accepted secrets. The first is used for this side's own certificate. */
     List<String> current();
 
     /** The secret that a member of release 0.5.0 presents with the same settings. */
     String firstFormer();
 
     /**
-     * The secrets that a peer may prove, as release 0.5.0 reads them.
+     * Returns the additional secrets to accept, as release 0.5.0 parses them from the settings.
      *
-     * @param provesBoth whether the peer has such secrets too
+     * @param provesBoth whether the peer's certificate proves both a current and a former secret
      */
     List<String> former(boolean provesBoth);
   }
 
-  /** Draws the key, which takes too long for an event loop. */
+  /** Generates the key and certificate. This is too slow to run on an event loop. */
   public SecretCertificates(Secrets secrets) throws GeneralSecurityException {
     this.secrets = secrets;
     KeyPair pair = newKey();
@@ -118,7 +124,7 @@ public final class SecretCertificates {
     return engine;
   }
 
-  /** Checks an established session again: a resumed one has not passed the trust manager. */
+  /** Checks an established session again, because a resumed session bypasses the trust manager. */
   public boolean accepts(SSLSession session) {
     try {
       return accepts((X509Certificate) session.getPeerCertificates()[0]);
@@ -161,7 +167,7 @@ public final class SecretCertificates {
     }
   }
 
-  /** A self-signed certificate of version 1 that never expires (RFC 5280 §4.1). */
+  /** Creates a self-signed version 1 certificate that never expires (RFC 5280 §4.1). */
   public static X509Certificate certificate(KeyPair pair, String subject, String issuer)
       throws GeneralSecurityException {
     byte[] signed =
@@ -186,7 +192,7 @@ public final class SecretCertificates {
             .generateCertificate(new ByteArrayInputStream(whole));
   }
 
-  /** A value of less than 64 KiB. */
+  /** Encodes a DER value, whose content must be shorter than 64 KiB. */
   private static byte[] der(int tag, byte[]... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (byte[] part : parts) {
@@ -210,7 +216,10 @@ public final class SecretCertificates {
     return SingleKeyManager.factory(pair.getPrivate(), List.of(certificate));
   }
 
-  /** The JDK adds no check of host names to an extended trust manager. */
+  /**
+   * Trusts the certificates that prove the secret. It is an extended trust manager, so that the JDK
+   * adds no host name check.
+   */
   private final class Verifier extends X509ExtendedTrustManager {
     private void check(X509Certificate[] chain) throws CertificateException {
       if (chain == null || chain.length == 0 || !accepts(chain[0])) {

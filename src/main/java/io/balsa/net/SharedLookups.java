@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how often a host is looked up. All callers share the lookup that is running, and its
+ * Limits how often a host name is looked up in DNS. All callers share the running lookup, and its
  * result is reused for a second. A host that keeps failing is looked up less often, because each
  * failure costs several queries for every search domain. This class is thread-safe.
  */

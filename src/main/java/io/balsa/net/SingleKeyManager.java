@@ -15,11 +15,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Presents one key with its certificates. The JDK's key managers need a key store, which encrypts
- * the key with a password by algorithms that FIPS providers lack.
+ * Supplies one private key and its certificate chain to TLS handshakes, without using a key store.
  *
- * <p>It offers the key for every key type: each TLS provider has its own names for those, and
- * checks whether the key is of the type that it asked for. Immutable.
+ * <p>The JDK's key managers need a key store, which encrypts the key with password-based algorithms
+ * that FIPS providers lack.
+ *
+ * <p>The key is offered for every requested key type. Each TLS provider has its own names for the
+ * types, and checks for itself whether the key fits. This class is immutable.
  */
 public final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
@@ -33,15 +35,15 @@ public final class SingleKeyManager extends X509ExtendedKeyManager {
   }
 
   /**
-   * A factory that is ready for use, and has only such a manager.
+   * Returns an initialized factory whose only key manager presents the given key.
    *
-   * @param chain begins with the key's certificate
+   * @param chain the certificate chain, starting with the key's own certificate
    */
   public static KeyManagerFactory factory(PrivateKey key, List<X509Certificate> chain) {
     return new KeyManagerFactory(new Fixed(new SingleKeyManager(key, chain)), null, "single") {};
   }
 
-  /** Null if the other end names the CAs that it accepts, and none of them is in the chain. */
+  /** Returns the alias, or null if the other end accepts only CAs that are not in the chain. */
   private String alias(Principal[] issuers) {
     boolean isAccepted =
         issuers == null

@@ -7,7 +7,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A key or a trust store that the application keeps in memory, and may replace. */
+/**
+ * Gets a TLS key or trust store from a supplier in the application, instead of from a file. Each
+ * read calls the supplier again, so the application can rotate certificates without a restart.
+ */
 final class SuppliedTls implements TlsSource {
   private interface Reader {
     Identity read() throws KeyStoreException;

@@ -19,9 +19,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * A PEM file or a key store, told apart by its content at each reading.
+ * Reads TLS certificates and private keys from a PEM file or a Java key store. The format is
+ * detected from the content on every read.
  *
- * @param password of a key store and of the key in it; null for none
+ * @param password the password of a key store and of the key in it; null for none
  */
 record TlsFile(Path path, String password) implements TlsSource {
   private static final int MEBIBYTES_MAX = 16;
@@ -85,7 +86,7 @@ record TlsFile(Path path, String password) implements TlsSource {
 
     @Override
     public String toString() {
-      return file.toString(); // Never the key.
+      return file.toString(); // Never print the key.
     }
   }
 
@@ -171,7 +172,7 @@ record TlsFile(Path path, String password) implements TlsSource {
 
     @Override
     public String toString() {
-      return file.toString(); // Never the key.
+      return file.toString(); // Never print the key.
     }
   }
 }

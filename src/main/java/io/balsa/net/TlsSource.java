@@ -9,30 +9,31 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Where a certificate, a key or CAs come from: a file, or the application. {@code toString} is its
- * name for messages.
+ * Provides a TLS certificate, a private key or trusted CAs, either from a file or from the
+ * application's memory. A source is read repeatedly to detect renewed certificates. Its {@code
+ * toString} names it in error messages.
  */
 public sealed interface TlsSource permits TlsFile, SuppliedTls {
   /**
-   * A PEM file, or a key store in PKCS12 or JKS; null if {@code path} is null.
+   * Returns a source for a PEM, PKCS12 or JKS file, or null if {@code path} is null.
    *
-   * @param password of a key store; null for none
+   * @param password the key store's password; null for none
    */
   static TlsSource file(Path path, String password) {
     return path == null ? null : new TlsFile(path, password);
   }
 
-  /** The application's key with its chain; null if {@code entry} is null. */
+  /** Returns a source for the application's key and chain, or null if {@code entry} is null. */
   static TlsSource key(String name, Supplier<KeyStore.PrivateKeyEntry> entry) {
     return entry == null ? null : SuppliedTls.key(name, entry);
   }
 
-  /** The application's CAs; null if {@code store} is null. */
+  /** Returns a source for the application's trusted CAs, or null if {@code store} is null. */
   static TlsSource trustStore(String name, Supplier<KeyStore> store) {
     return store == null ? null : SuppliedTls.trustStore(name, store);
   }
 
-  /** Reads the current content without parsing it, which is cheap enough for every second. */
+  /** Reads the current content without parsing it. This is cheap enough to do every second. */
   Content read() throws UnusableTlsException;
 
   /** A private key, and certificates in any order. */
@@ -45,20 +46,20 @@ public sealed interface TlsSource permits TlsFile, SuppliedTls {
 
     @Override
     public String toString() {
-      return "Identity"; // Never the key.
+      return "Identity"; // Never print the key.
     }
   }
 
-  /** What a source held once. Equal to another reading if nothing has changed. */
+  /** The content from one read of a source. Two reads are equal if the source has not changed. */
   interface Content {
     /**
-     * Parses it as the certificate to present.
+     * Parses the content as the certificate and key to present.
      *
      * @param key the content of a separate key file; null for none
      */
     Identity identity(Content key) throws UnusableTlsException;
 
-    /** Parses it as the certificates to trust, of which there is at least one. */
+    /** Parses the content as the certificates to trust. The result is never empty. */
     List<X509Certificate> authorities() throws UnusableTlsException;
   }
 }

@@ -3,14 +3,14 @@ package io.balsa.net;
 import java.nio.file.Path;
 
 /**
- * The sources of the certificates for one end of TLS connections.
+ * Specifies where a TLS client or server gets its certificate, its private key and its trusted CAs.
  *
- * @param certificate what this end presents, with its chain; null for nothing
- * @param key of the certificate; null if the certificate's source has it
+ * @param certificate the certificate to present, with its chain; null to present none
+ * @param key the certificate's private key; null if the certificate's source includes it
  * @param authorities the CAs that sign the other end's certificates; null if none are configured
  */
 public record TlsSources(TlsSource certificate, TlsSource key, TlsSource authorities) {
-  /** Files without passwords. Each may be null. */
+  /** Creates sources from files that need no password. Each path may be null. */
   public TlsSources(Path certificate, Path key, Path authorities) {
     this(
         TlsSource.file(certificate, null),

@@ -18,24 +18,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Resolves a host name past the JVM's cache. The cache keeps addresses for 30 s or for ever, while
- * a rollout replaces every instance behind a name, and only a setting for the whole JVM turns it
- * off.
+ * Resolves host names while bypassing the JVM's DNS cache.
  *
- * <p>So it reads the hosts file and asks the name servers itself. The JVM resolves only the names
- * that those do not know, and all names if its cache is off. Any thread; blocks.
+ * <p>A rollout replaces every instance behind a name, but the JVM caches the old addresses for 30 s
+ * or forever. That cache can only be disabled for the whole JVM. This class therefore reads the
+ * hosts file and queries the name servers itself. It uses the JVM's resolver only if those do not
+ * know the name, or if the cache is disabled.
+ *
+ * <p>Lookups block. This class is thread-safe.
  */
 public final class UncachedLookup {
   private static final String HOSTS_FILE = "jdk.net.hosts.file";
   private static final Path SYSTEM_HOSTS = Path.of("/etc/hosts");
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
-  // Enough to outlast the cache. Few, because a JVM may be set to cache each for ever.
+  // There are enough spellings to outlast the cache (see byJvm). The number is kept small, because
+  // a JVM may be set to cache each spelling forever.
   private static final int SPELLINGS = 64;
 
   private UncachedLookup() {}
 
   /**
-   * The addresses of a host now, at least one.
+   * Returns a host's current addresses. The result is never empty.
    *
    * @param host a name or an IP address, IPv6 without brackets
    */
@@ -45,7 +48,8 @@ public final class UncachedLookup {
       return List.of(InetAddress.getByAddress(literal));
     }
     String file = System.getProperty(HOSTS_FILE);
-    if (file != null) { // The JVM asks no resolver then, and searches this file by case.
+    // With this property, the JVM uses no DNS and searches the file case-sensitively.
+    if (file != null) {
       return inHostsFile(Path.of(file), host);
     }
     List<InetAddress> found =
@@ -76,7 +80,10 @@ public final class UncachedLookup {
     return NameServers.parse(lines);
   }
 
-  /** The addresses in a hosts file, or else those in DNS, that this JVM can use; may be empty. */
+  /**
+   * Looks a host up in the hosts file, and then in DNS. The result has only addresses that this JVM
+   * can use, and may be empty.
+   */
   static List<InetAddress> direct(String host, Path hostsFile, NameServers servers) {
     boolean withIpv6 = hasIpv6();
     List<InetAddress> listed =
@@ -100,19 +107,20 @@ public final class UncachedLookup {
   }
 
   /**
-   * DNS ignores case (RFC 4343) and the cache does not, so each second has its own spelling. That
-   * outlasts a cache of 30 s if the name has five letters.
+   * Uses the JVM's resolver, but changes the name's capitalisation every second to miss the cache.
+   * DNS ignores case (RFC 4343), while the cache does not. Five letters give enough spellings to
+   * outlast a cache of 30 s.
    */
   private static List<InetAddress> byJvm(String host) throws UnknownHostException {
     long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
     try {
       return List.of(InetAddress.getAllByName(spelling(host, Math.floorMod(second, SPELLINGS))));
-    } catch (UnknownHostException e) { // musl searches /etc/hosts by case.
+    } catch (UnknownHostException e) { // musl searches /etc/hosts case-sensitively.
       return List.of(InetAddress.getAllByName(host));
     }
   }
 
-  /** The shortest spelling of an address, IPv6 without brackets and scope. */
+  /** Formats an address in its shortest form, IPv6 without brackets and scope. */
   public static String text(InetAddress address) {
     return NetUtil.toAddressString(address);
   }
@@ -155,7 +163,10 @@ public final class UncachedLookup {
     return found;
   }
 
-  /** Empty where the system has no such file, as Windows. A comment may be in any encoding. */
+  /**
+   * Reads a file, or returns no lines if it is missing, as on Windows. ISO 8859-1 tolerates
+   * comments in any encoding.
+   */
   private static List<String> linesIfAny(Path file) {
     try {
       return Files.readAllLines(file, StandardCharsets.ISO_8859_1);

@@ -2,11 +2,14 @@ package io.balsa.net;
 
 import java.io.IOException;
 
-/** A source of certificates cannot be used. The message names it, and never has a password. */
+/**
+ * Reports that a TLS certificate, key or trust store cannot be read or used. The message names the
+ * file or other source, and never contains a password.
+ */
 public final class UnusableTlsException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Another setting that would help. Only the caller knows its name. */
+  /** The kind of setting that would fix the problem. Only the caller knows the setting's name. */
   public enum Remedy {
     NONE,
     KEY_FILE,
@@ -28,7 +31,7 @@ public final class UnusableTlsException extends IOException {
     this.remedy = remedy;
   }
 
-  /** With the reason that a library gave. */
+  /** Wraps a library's exception, and uses its message as the reason. */
   static UnusableTlsException of(TlsSource source, Exception cause) {
     UnusableTlsException failure =
         new UnusableTlsException(source, "cannot be used: " + ForeignText.of(cause));
@@ -36,7 +39,10 @@ public final class UnusableTlsException extends IOException {
     return failure;
   }
 
-  /** By identity, because one file may serve as both the certificate and the CAs. */
+  /**
+   * Whether the given source caused this failure. Sources are compared by identity, because one
+   * file may serve as both the certificate and the CAs.
+   */
   @SuppressWarnings("ReferenceEquality")
   public boolean hasSource(TlsSource other) {
     return source == other;

@@ -13,12 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * An API that is built at its first request, on a worker thread: that loads hundreds of classes.
- * Meanwhile requests wait, and if they are many, their connections are not read. Confined to one
- * event loop.
+ * Defers building an API's request handler until its first request arrives, because building it
+ * loads hundreds of classes.
+ *
+ * <p>The handler is built on a worker thread while the requests wait. If many are waiting, their
+ * connections are paused to bound memory use. This class must be used only on one event loop.
  */
 public final class LazyApi implements Handler<HttpServerRequest> {
-  // Each may buffer 64 KiB. Their connections are read on, so that pings are answered.
+  // This many requests may wait without pausing their connections, so that pings are still
+  // answered. Each request may buffer 64 KiB.
   static final int FREELY_WAITING_MAX = 16;
 
   private final ContextInternal context;
@@ -28,12 +31,14 @@ public final class LazyApi implements Handler<HttpServerRequest> {
   private Handler<HttpServerRequest> api; // Null until it is loaded.
   private int waiting;
 
-  /** Call this on the verticle's context, which is also the builder's. */
+  /**
+   * Creates a lazy API. Call this on the verticle's context, in which the builder will also run.
+   */
   public LazyApi(Vertx vertx, Callable<Handler<HttpServerRequest>> builder) {
     this(vertx, Future::succeededFuture, builder);
   }
 
-  /** The same for an API that needs others loaded first. */
+  /** Creates a lazy API that is built only after other APIs have been loaded. */
   public LazyApi(
       Vertx vertx,
       Supplier<Future<?>> prerequisites,
@@ -43,13 +48,13 @@ public final class LazyApi implements Handler<HttpServerRequest> {
     this.builder = builder;
   }
 
-  /** Builds the API, unless that has begun. */
+  /** Builds the API, unless it is already built or being built. */
   public Future<Void> load() {
     if (loading == null || loading.failed()) {
       loading =
           prerequisites
               .get()
-              // Not in the application's worker pool, which may be busy for any time.
+              // Avoid the application's worker pool, which may stay busy indefinitely.
               .compose(done -> context.executeBlockingInternal(builder))
               .andThen(built -> api = built.result())
               .mapEmpty();
@@ -71,7 +76,8 @@ public final class LazyApi implements Handler<HttpServerRequest> {
     request.pause();
     Future<Void> loaded = load();
     waiting++;
-    // In HTTP/1.1 a paused request stops the reading. In HTTP/2 any number of others could follow.
+    // In HTTP/1.1, pausing a request pauses its connection. In HTTP/2, any number of further
+    // requests could arrive.
     if (waiting > FREELY_WAITING_MAX && request.version() == HttpVersion.HTTP_2) {
       ReadPauses reading = ReadPauses.of(request.connection());
       reading.pause();
@@ -85,7 +91,7 @@ public final class LazyApi implements Handler<HttpServerRequest> {
     if (loaded.failed()) {
       request.connection().shutdown(0, TimeUnit.SECONDS);
       context.reportException(loaded.cause());
-    } else if (!request.response().closed()) { // Else a call would never learn of its end.
+    } else if (!request.response().closed()) { // The API would miss an earlier close.
       request.resume(); // The body follows in a later task, when the API has set its handlers.
       api.handle(request);
     }

@@ -5,13 +5,16 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The metrics that the client port's event loops count together. Any thread. */
+/**
+ * Collects the Prometheus metrics for requests and gRPC traffic on a member's client port. All
+ * event loops of the port share one instance. This class is thread-safe.
+ */
 public final class PortMetrics {
   private final LongAdder grpcReceivedBytes = new LongAdder();
   private final LongAdder grpcSentBytes = new LongAdder();
   private PrometheusMeterRegistry registry; // Null until an API is loaded.
 
-  /** The registry for requests. The first call loads Micrometer, so it blocks. */
+  /** Returns the registry for request metrics. The first call blocks while it loads Micrometer. */
   public synchronized PrometheusMeterRegistry registry() {
     if (registry == null) {
       registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -19,7 +22,9 @@ public final class PortMetrics {
     return registry;
   }
 
-  /** Counts the bytes of gRPC messages. These are shown before the gRPC API is loaded, too. */
+  /**
+   * Counts the bytes of gRPC messages. The counters are exported even before the gRPC API loads.
+   */
   public void countGrpc(long receivedBytes, long sentBytes) {
     grpcReceivedBytes.add(receivedBytes);
     grpcSentBytes.add(sentBytes);

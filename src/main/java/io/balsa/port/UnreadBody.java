@@ -5,15 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a request that have arrived and were not read. A single chunk, the usual case, is
- * not copied. More go into small blocks: a buffer that doubles would take twice what is booked.
+ * Buffers the bytes of a request body that have arrived but have not been read yet.
+ *
+ * <p>Usually the body is a single chunk, which is kept without copying. Several chunks are copied
+ * into small fixed-size blocks, because a buffer that grows by doubling could use twice the memory
+ * reserved for the request.
  */
 final class UnreadBody {
   private static final int BLOCK_BYTES = 2 << 10;
 
-  private Buffer single; // Null unless it has all unread bytes.
-  private List<byte[]> blocks; // Otherwise these have them; null for none.
-  private int start; // Of the unread bytes, in the chunk or the first block.
+  private Buffer single; // The only chunk, if it holds all unread bytes; otherwise null.
+  private List<byte[]> blocks; // The unread bytes of several chunks; otherwise null.
+  private int start; // The offset of the first unread byte in the chunk or the first block.
   private int length;
 
   int length() {
@@ -49,13 +52,13 @@ final class UnreadBody {
     }
   }
 
-  /** Counted from the first unread byte. */
+  /** Returns the byte at an index, counted from the first unread byte. */
   byte byteAt(int index) {
     int at = start + index;
     return single != null ? single.getByte(at) : blocks.get(at / BLOCK_BYTES)[at % BLOCK_BYTES];
   }
 
-  /** Four bytes as an unsigned number, the highest first. */
+  /** Returns the four bytes at an index as an unsigned big-endian number. */
   long numberAt(int index) {
     long number = 0;
     for (int i = 0; i < Integer.BYTES; i++) {

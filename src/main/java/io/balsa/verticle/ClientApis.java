@@ -10,9 +10,12 @@ import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.function.Predicate;
 
-/** The APIs of the client port on one event loop: which one gets a request. */
+/**
+ * Routes each request on the client port to Balsa's HTTP API, the etcd gRPC API or etcd's JSON
+ * gateway, and loads those APIs on demand. Each event loop has its own instance.
+ */
 final class ClientApis implements Handler<HttpServerRequest> {
-  private static final String GATEWAY_PREFIX = "/v3"; // Of /v3/ and /v3beta/.
+  private static final String GATEWAY_PREFIX = "/v3"; // Matches /v3/ and /v3beta/.
 
   private final EventLoopState loop;
   private final LazyApi http;
@@ -42,7 +45,10 @@ final class ClientApis implements Handler<HttpServerRequest> {
     return etcd;
   }
 
-  /** The HTTP API checks the origin of a request before it passes that to the gateway. */
+  /**
+   * Enables the JSON gateway. Its requests go through the HTTP API, which checks their origin
+   * first.
+   */
   private Handler<HttpServerRequest> buildJson() {
     gateway = etcd.gateway()::serve;
     return http;

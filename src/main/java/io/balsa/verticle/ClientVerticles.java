@@ -17,8 +17,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes and deploys the verticles by which clients reach one member. They are undeployed before its
- * {@link MemberVerticles}, so that requests under way can finish. Any thread, one call at a time.
+ * Deploys the verticles that serve a member's clients: the client port, the metrics port and the
+ * event bus API.
+ *
+ * <p>They are undeployed before the member's {@link MemberVerticles}, so that requests in flight
+ * can finish. Any thread may call the methods, but not concurrently.
  */
 public final class ClientVerticles {
   private final Vertx vertx;
@@ -28,7 +31,9 @@ public final class ClientVerticles {
   private final List<ApiVerticle> apis = new ArrayList<>();
 
   /**
-   * @param isLazy whether each API is loaded at its first request, and not before its port opens
+   * Creates an instance that has deployed nothing yet.
+   *
+   * @param isLazy whether each API is loaded at its first request, instead of before its port opens
    */
   public ClientVerticles(
       Vertx vertx,
@@ -65,32 +70,33 @@ public final class ClientVerticles {
   }
 
   /**
-   * Before any instance stops. Otherwise a client that one of them sends away would reconnect just
-   * as the last one closes, and not know whether its request was served.
+   * Closes the listening sockets before any verticle instance stops. Otherwise a client
+   * disconnected by one instance could reconnect just as the last instance closes, and would not
+   * know whether its request was served.
    */
   private Future<Void> closeClientPorts() {
     apis.forEach(ApiVerticle::closePorts);
     return ListenAddresses.closedPortsAreReleased(vertx);
   }
 
-  /** Deploys the addresses for metrics and health checks only, if there are any. */
+  /** Opens the addresses that serve only metrics and health checks, if any are configured. */
   public Future<Void> deployMetrics(ApiOptions options, List<Endpoint> listen) {
     return listen.isEmpty()
         ? Future.succeededFuture()
         : deployments.deploy(new MetricsVerticle(options, listen, addresses, isLazy));
   }
 
-  /** One for all instances: they share their sockets. */
+  /** Returns the first instance, which represents all of them because they share their sockets. */
   public ApiVerticle api() {
     return apis.get(0);
   }
 
-  /** Undeploys all, the last deployed first. */
+  /** Undeploys all verticles in reverse order of deployment. */
   public Future<Void> undeploy() {
     return deployments.undeploy();
   }
 
-  /** Undeploys those that still respond, and does not wait. */
+  /** Starts undeploying all verticles without waiting, because some may no longer respond. */
   public void abandon() {
     deployments.abandon();
   }

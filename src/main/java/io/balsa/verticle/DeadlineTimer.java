@@ -6,8 +6,10 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One timer for a deadline that moves. It is cheaper to set and to cancel than a timer of Vert.x,
- * but its owner must cancel it at the end. Confined to its event loop.
+ * Runs an action at a deadline that can be moved or cancelled.
+ *
+ * <p>It is cheaper to set and cancel than a Vert.x timer. It is not cancelled automatically when
+ * its verticle stops, so the owner must cancel it. This class must be used only on its event loop.
  */
 final class DeadlineTimer {
   private final ContextInternal context;
@@ -20,7 +22,7 @@ final class DeadlineTimer {
     this.action = action;
   }
 
-  /** Runs the action at this {@link System#nanoTime}, and not at the time that was set before. */
+  /** Schedules the action for the given {@link System#nanoTime}, replacing any earlier deadline. */
   void set(long nanos) {
     if (!isSet() || nanos != dueNanos) {
       cancel();

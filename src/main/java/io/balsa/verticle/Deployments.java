@@ -12,17 +12,25 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Verticles that are undeployed one after the other, the last deployed first. Any thread. */
+/**
+ * Deploys a group of verticles, and later undeploys them one at a time in reverse order. It also
+ * keeps verticles off the event loops that {@link EventLoopPlacement} excludes. This class is
+ * thread-safe.
+ */
 final class Deployments {
-  // Other threads may take the loops in between.
+  // Finding an allowed loop can take several attempts, because other threads advance the round
+  // robin too.
   private static final int PLACEMENTS_MAX = 16;
 
   private final Vertx vertx;
   private final EventLoopPlacement eventLoopPlacement;
   private final Consumer<Context> guard;
-  private final Deque<Supplier<Future<Void>>> undeployments = new ArrayDeque<>(); // In order.
+  // The steps of undeployment, in the order in which they will run.
+  private final Deque<Supplier<Future<Void>>> undeployments = new ArrayDeque<>();
 
-  /** The guard gets the context of each verticle, before that starts. */
+  /**
+   * Creates an empty group. The guard receives each verticle's context before the verticle starts.
+   */
   Deployments(Vertx vertx, EventLoopPlacement eventLoopPlacement, Consumer<Context> guard) {
     this.eventLoopPlacement = eventLoopPlacement;
     this.guard = guard;
@@ -35,8 +43,10 @@ final class Deployments {
   }
 
   /**
-   * Vert.x takes its loops in turn, and lets nobody choose one. A misplaced attempt deploys nothing
-   * and is undeployed. It must not fail: Vert.x keeps failed deployments, and with them the member.
+   * Retries a deployment until it lands on an allowed event loop, because Vert.x assigns loops
+   * round robin and offers no choice. An attempt on the wrong loop starts nothing and is
+   * undeployed. It must not fail instead: Vert.x retains failed deployments, which would leak the
+   * member.
    */
   private Future<Void> deploy(Deployable verticle, int attempts) {
     Guarded attempt =
@@ -56,7 +66,7 @@ final class Deployments {
         .map(deployment -> add(() -> vertx.undeploy(deployment)));
   }
 
-  /** Runs a verticle after the guard, if its context is allowed. */
+  /** Starts a verticle only if its context is allowed, and calls the guard first. */
   private final class Guarded implements Deployable {
     private final Deployable verticle;
     private final Predicate<Context> allows;
@@ -83,7 +93,7 @@ final class Deployments {
     }
   }
 
-  /** Adds a step that precedes the undeployment of all so far. */
+  /** Adds an undeployment step, which will run before all steps added so far. */
   synchronized Void add(Supplier<Future<Void>> undeployment) {
     undeployments.push(undeployment);
     return null;

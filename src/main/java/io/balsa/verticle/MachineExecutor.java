@@ -13,27 +13,31 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads for the application's code. They are daemons of this member's own and no workers of
- * Vert.x: code that never returns cannot be stopped, and must not keep Vert.x or the JVM from
- * closing. The replica's lanes bound their number.
+ * Runs the commands and queries of the application's state machines on dedicated daemon threads.
+ *
+ * <p>It does not use Vert.x workers, because application code that never returns cannot be stopped,
+ * and must not keep Vert.x or the JVM from shutting down. The replica limits how many runs are
+ * active at once, which bounds the number of threads.
  *
  * <p>The replica's lock guards this object.
  */
 final class MachineExecutor implements Host {
-  // Then the replica's event loop gets a turn, and proposes the outcomes.
+  // After this time, a thread takes no more runs, so that the replica's event loop can propose the
+  // outcomes.
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final Replica replica;
   private final Runnable flushLater;
   private final Handler<Throwable> failed;
   private final ExecutorService threads;
-  private final Map<Thread, MachineRun> running = new HashMap<>(); // Until they are interrupted.
-  private int waiting; // Threads, for the disk.
+  // The run on each thread. An entry is removed when its thread is interrupted.
+  private final Map<Thread, MachineRun> running = new HashMap<>();
+  private int waiting; // The number of threads waiting for values from disk.
 
   /**
-   * Starts no thread before the first run.
+   * Creates an executor that starts no thread before the first run.
    *
-   * @param flushLater called on any thread
+   * @param flushLater schedules a flush of the replica; may be called on any thread
    */
   MachineExecutor(String name, Replica replica, Runnable flushLater, Handler<Throwable> failed) {
     this.replica = replica;
@@ -48,7 +52,10 @@ final class MachineExecutor implements Host {
             });
   }
 
-  /** Call after each flush: starts the new runs, and wakes or interrupts the others. */
+  /**
+   * Starts new runs, wakes the runs that wait for values, and interrupts overdue runs. Call this
+   * after each flush of the replica.
+   */
   void flushed() {
     if (threads.isShutdown()) {
       return;
@@ -120,14 +127,14 @@ final class MachineExecutor implements Host {
         try {
           replica.wait();
         } catch (InterruptedException e) {
-          // The code has interrupted itself, or the run is closed.
+          // The application's code has interrupted its own thread, or the run was closed.
         }
       }
       waiting--;
     }
   }
 
-  /** Interrupts the code. What it does then has no outcome. */
+  /** Interrupts the application's code. Whatever it does afterwards is discarded. */
   void close() {
     running.values().forEach(MachineRun::close);
     threads.shutdownNow();

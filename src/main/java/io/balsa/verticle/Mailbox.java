@@ -13,26 +13,34 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The address of one of the engine's verticles. Without heap, the event bus may drop a message or
- * stop delivering, and tell no exception handler. The engine relies on each batch, so the mailbox
- * remembers those under way, and delivers nothing after a gap. Any thread.
+ * Sends messages to one of a member's internal verticles over the event bus, and detects when a
+ * message is lost.
  *
- * <p>A message is lost if later messages or tasks have overtaken it, and the heap was short while
- * it was under way. Without a shortage, an interceptor of the application has held it back.
+ * <p>When the heap is exhausted, the event bus may drop a message or stop delivering, without
+ * calling any exception handler. The member depends on every message. The mailbox therefore tracks
+ * the messages in flight, and delivers nothing more after a gap.
+ *
+ * <p>A message counts as lost if later messages or tasks have overtaken it, and the heap ran short
+ * while it was in flight. Without a heap shortage, the mailbox assumes that an application's
+ * interceptor has held the message back.
+ *
+ * <p>This class is thread-safe.
  */
 final class Mailbox {
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int PROBES_MAX = 4; // A delivery may take several turns of the context.
+  // Probe several times, because a delivery may take several tasks on the consumer's context.
+  private static final int PROBES_MAX = 4;
 
   private record Sent(Object input, int shortages) {}
 
   private final String address;
-  private final Queue<Sent> inFlight = new ConcurrentLinkedQueue<>(); // The bus holds them too.
+  // The event bus holds these messages too, so the queue retains no extra data.
+  private final Queue<Sent> inFlight = new ConcurrentLinkedQueue<>();
   private volatile Context consumer; // Null until it is registered.
   private volatile boolean isProbing;
   private volatile boolean hasGap;
   private volatile boolean isClosed;
-  private Sent suspect; // This and the next two are the watchdog's.
+  private Sent suspect; // Only the watchdog thread uses this field and the next two.
   private int probes;
   private long probeNanos;
 
@@ -40,7 +48,7 @@ final class Mailbox {
     this.address = address;
   }
 
-  /** The lock keeps the bus and the queue in the same order. */
+  /** Sends a message. The lock keeps the event bus and the queue in the same order. */
   synchronized void send(Vertx vertx, Object input) {
     if (!isClosed) {
       if (consumer != null) {
@@ -50,7 +58,10 @@ final class Mailbox {
     }
   }
 
-  /** Registers its consumer on the calling context. It also gets what others send there. */
+  /**
+   * Registers the consumer on the calling context. It also receives messages that are sent to the
+   * address without this mailbox.
+   */
   synchronized <T> MessageConsumer<T> consume(Vertx vertx, Handler<T> handler) {
     consumer = vertx.getOrCreateContext();
     return QuietConsumer.<T>of(
@@ -73,7 +84,7 @@ final class Mailbox {
     return !hasGap;
   }
 
-  @SuppressWarnings("ReferenceEquality") // As above.
+  @SuppressWarnings("ReferenceEquality") // Equal inputs are different messages.
   private boolean isInFlight(Object input) {
     for (Sent sent : inFlight) {
       if (sent.input() == input) {
@@ -83,8 +94,11 @@ final class Mailbox {
     return false;
   }
 
-  /** Ask repeatedly, on the watchdog. A consumer that is merely stalled answers no probe. */
-  @SuppressWarnings("ReferenceEquality") // As above.
+  /**
+   * Whether a message was lost. The watchdog thread must call this repeatedly. A consumer that is
+   * merely stalled runs no probe task either, so a stall is not mistaken for a loss.
+   */
+  @SuppressWarnings("ReferenceEquality") // Equal inputs are different messages.
   boolean hasLostMessage() {
     Sent oldest = inFlight.peek();
     if (oldest != suspect) {
@@ -118,7 +132,7 @@ final class Mailbox {
     probeNanos = Watchdog.awakeNanos();
   }
 
-  /** Neither sends nor delivers from now on. */
+  /** Stops sending and delivering messages. */
   void close() {
     isClosed = true;
   }

@@ -1,15 +1,18 @@
 package io.balsa.verticle;
 
 /**
- * Counts the threads that use a store, so that it can be closed without their verticles. Nothing
- * may write once the data directory is given back. Any thread.
+ * Counts the threads that are using a member's on-disk store, so that the store can be closed
+ * safely even if their verticles cannot be undeployed.
+ *
+ * <p>Shutting the gate refuses new users and waits for the current ones. That ensures that nothing
+ * writes after the data directory has been unlocked. This class is thread-safe.
  */
 final class StoreGate {
   private int users;
   private boolean isShut;
   private boolean isClaimed;
 
-  /** False if the store must not be used any more. Otherwise {@link #leave} must follow. */
+  /** Registers a user, who must call {@link #leave} later, or returns false if the gate is shut. */
   synchronized boolean enter() {
     if (!isShut) {
       users++;
@@ -24,7 +27,10 @@ final class StoreGate {
     }
   }
 
-  /** True for one caller, who must close the store: a second close would unlock its successor. */
+  /**
+   * Returns true only to the first caller, which must close the store. A second close would release
+   * the lock of the next store in the same directory.
+   */
   synchronized boolean claimClose() {
     boolean isFirst = !isClaimed;
     isClaimed = true;
@@ -35,7 +41,7 @@ final class StoreGate {
     return isClaimed;
   }
 
-  /** Admits nobody, and waits until all have left. */
+  /** Refuses new users, and waits until the current users have left. */
   synchronized void shut() throws InterruptedException {
     isShut = true;
     while (users > 0) {

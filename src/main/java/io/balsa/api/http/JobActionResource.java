@@ -24,8 +24,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Serves the routes that run, pause and resume a job. It reads the job's keys and writes the key
- * {@code control}, as the request's user.
+ * Serves the HTTP routes with which an operator runs, pauses or resumes a scheduled job.
+ *
+ * <p>A job's state is stored in ordinary keys. Each request reads those keys and then updates the
+ * job's {@code control} key with a compare-and-set, retrying after a conflict. Both steps run with
+ * the permissions of the request's user.
  */
 final class JobActionResource {
   private static final List<String> PARAMETERS = List.of("name", "timeoutMs");

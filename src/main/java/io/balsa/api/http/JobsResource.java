@@ -18,17 +18,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One page of {@code /v1/jobs}: reads the keys of jobs as the request's user, and answers with
- * their {@link JobReport}. A page never ends within the keys of a job.
+ * Serves {@code /v1/jobs}, which lists the scheduled jobs and their state one page at a time.
+ *
+ * <p>A job's state is stored in several ordinary keys. This class reads them with the permissions
+ * of the request's user, and responds with a {@link JobReport} for each job. The keys of one job
+ * are never split between two pages.
  */
 final class JobsResource {
   private static final List<String> PARAMETERS = List.of("after", "timeoutMs");
   private static final Bytes JOBS = Bytes.utf8(RecipeKeys.JOBS);
-  // These three bound the JSON that one turn of the event loop parses. No record is that long.
+  // These three limits bound the JSON that one event loop task parses. No valid job record is long
+  // enough to be truncated.
   private static final int READ_KEYS_MAX = 1_000;
   private static final int READ_BYTES_MAX = 128 << 10;
   private static final int VALUE_BYTES_MAX = 16 << 10;
-  // The heap of a key beside its bytes, and the copies of those: as read, as parsed, as a warning.
+  // These estimate heap use: the overhead of each key, and how many copies of its bytes exist (as
+  // read, as parsed, and quoted in a warning).
   private static final int KEY_HEAP_BYTES = 400;
   private static final int COPIES = 4;
 
@@ -95,7 +100,7 @@ final class JobsResource {
     while (slash < last.length() && last.at(slash) != '/') {
       slash++;
     }
-    if (slash == last.length()) { // It belongs to no job.
+    if (slash == last.length()) { // The key belongs to no job.
       return keys.size();
     }
     Bytes job = last.slice(0, slash + 1);

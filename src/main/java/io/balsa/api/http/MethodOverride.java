@@ -11,8 +11,10 @@ import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.util.List;
 
 /**
- * A POST with {@link RequestKind#METHOD_HEADER}, as the PUT or DELETE that it stands for. Routes,
- * refusals and metrics see only that method.
+ * Presents a POST request as the PUT or DELETE that its {@link RequestKind#METHOD_HEADER} names.
+ *
+ * <p>Balsa's client sends writes as POST, because a proxy may retry a PUT or DELETE on its own.
+ * Routing, error responses and metrics see only the method in the header.
  */
 final class MethodOverride extends HttpServerRequestWrapper {
   private static final CharSequence HEADER = HttpHeaders.createOptimized(RequestKind.METHOD_HEADER);
@@ -25,9 +27,10 @@ final class MethodOverride extends HttpServerRequestWrapper {
   }
 
   /**
-   * The request as its sender means it.
+   * Returns the request with its method overridden, or unchanged unless it is a POST with the
+   * header.
    *
-   * @throws ProblemException if a POST names another method, or several
+   * @throws ProblemException if the header names anything but a single PUT or DELETE
    */
   static HttpServerRequest apply(HttpServerRequest request) {
     if (!HttpMethod.POST.equals(request.method()) || !request.headers().contains(HEADER)) {

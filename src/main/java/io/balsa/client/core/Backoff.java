@@ -3,8 +3,11 @@ package io.balsa.client.core;
 import java.util.random.RandomGenerator;
 
 /**
- * The delay before the next attempt: between half of a limit and that limit, which doubles. It is
- * random so that clients that failed together do not retry together.
+ * Computes retry delays by exponential backoff with jitter.
+ *
+ * <p>Each delay is a random value between half of a limit and the full limit. The limit doubles
+ * with each attempt, up to a maximum. The jitter keeps clients that failed together from retrying
+ * together.
  */
 public final class Backoff {
   private final long firstMillis;
@@ -16,27 +19,27 @@ public final class Backoff {
     this.doublingsMax = doublingsMax;
   }
 
-  /** Between the rounds of one call over all members: up to 400 ms. */
+  /** Returns the backoff for a call that has tried every member: up to 400 ms. */
   public static Backoff ofRounds() {
     return new Backoff(25, 4);
   }
 
-  /** Between calls that have failed: up to 1.28 s. */
+  /** Returns the backoff for retrying a failed call: up to 1.28 s. */
   public static Backoff ofFailures() {
     return new Backoff(10, 7);
   }
 
-  /** Between runs of the application's work that have failed: from 1 to 32 s. */
+  /** Returns the backoff for retrying the application's work. Its limit grows from 1 to 32 s. */
   public static Backoff ofWork() {
     return new Backoff(1_000, 5);
   }
 
-  /** After conflicts with other writers: up to 64 ms. */
+  /** Returns the backoff for retrying after a conflict with another writer: up to 64 ms. */
   public static Backoff ofConflicts() {
     return new Backoff(1, 6);
   }
 
-  /** In milliseconds, 1 or more. */
+  /** Returns the next delay, which is at least 1 ms. */
   public long nextMillis(RandomGenerator random) {
     long most = firstMillis << attempts;
     attempts = Math.min(attempts + 1, doublingsMax);

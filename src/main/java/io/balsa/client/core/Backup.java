@@ -3,18 +3,21 @@ package io.balsa.client.core;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** A snapshot file that is read from a member part by part. */
+/** Downloads a snapshot file from a member, one part at a time. */
 public interface Backup {
   /**
-   * Bytes of the file.
+   * One chunk of the file.
    *
-   * @param remainingBytes an estimate of what follows
+   * @param remainingBytes an estimate of how many bytes follow this chunk
    */
   record Part(Buffer bytes, long remainingBytes) {}
 
-  /** The next part, which may be empty; null after the last. One call at a time. */
+  /**
+   * Reads the next part, which may be empty, or completes with null after the last part. Only one
+   * read may be pending at a time.
+   */
   Future<Part> next();
 
-  /** Releases it. Not while a part is awaited. */
+  /** Releases the download's resources. Do not call this while a read is pending. */
   void close();
 }

@@ -11,15 +11,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The scheduler to which the state of one client is confined, and whether that client is closed.
+ * Runs one client's work on that client's {@link Scheduler}, and refuses new calls once the client
+ * is closed.
+ *
+ * <p>The client's state is confined to the scheduler, but applications call from any thread. This
+ * class moves their calls onto the scheduler, and delivers the results on the caller's Vert.x
+ * context.
  */
 public final class ClientContext {
   private final Scheduler scheduler;
   private final List<Object> retained = new ArrayList<>(1);
   private volatile boolean closed; // Written on the scheduler, read by any thread.
-  private volatile RefusedException failure; // Likewise.
+  private volatile RefusedException failure; // Written on the scheduler, read by any thread.
 
-  /** Of an open client. Several clients may share a scheduler. */
+  /** Creates the context of an open client. Several clients may share a scheduler. */
   public ClientContext(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
@@ -41,7 +46,7 @@ public final class ClientContext {
     closed = true;
   }
 
-  /** Closes the client because it cannot go on. */
+  /** Closes the client because of a fatal error. */
   public void fail(RefusedException why) {
     failure = why;
     closed = true;
@@ -52,12 +57,12 @@ public final class ClientContext {
     return failure;
   }
 
-  /** The refusal of a client that is closed. */
+  /** Returns the exception with which the closed client refuses calls. */
   public RefusedException closedError() {
     return failure == null ? ClientErrors.closed() : failure;
   }
 
-  /** Begins a call of the application on its own thread, if the client is open. */
+  /** Starts an application's call on the calling thread, unless the client is closed. */
   public <T> Future<T> admit(Supplier<Future<T>> call) {
     return guardCall(() -> closed ? onCaller(Future.failedFuture(closedError())) : call.get());
   }
@@ -67,7 +72,7 @@ public final class ClientContext {
     return release(() -> closed ? Future.failedFuture(closedError()) : work.get());
   }
 
-  /** As {@link #call}, for work that releases something and so also runs in a closed client. */
+  /** Works like {@link #call}, but also in a closed client. Use it to release resources. */
   public <T> Future<T> release(Supplier<Future<T>> work) {
     return guardCall(
         () -> {
@@ -85,7 +90,10 @@ public final class ClientContext {
         });
   }
 
-  /** Every call of the application passes here. */
+  /**
+   * Wraps every application call: refuses it inside a state machine, and otherwise records the
+   * caller's stack trace for failures.
+   */
   private <T> Future<T> guardCall(Supplier<Future<T>> call) {
     return MachineThreads.isCurrent()
         ? Future.failedFuture(MachineThreads.callRefused())
@@ -97,7 +105,7 @@ public final class ClientContext {
     return VertxScheduler.promiseOfCaller();
   }
 
-  /** The same outcome on the caller's context, and with the caller's stack trace. */
+  /** Delivers a future's outcome on the caller's context, with the caller's stack trace. */
   public <T> Future<T> toCaller(Future<T> future) {
     return CallSite.mark(scheduler.forApplication(onCaller(future)));
   }
@@ -109,9 +117,10 @@ public final class ClientContext {
   }
 
   /**
-   * The scheduler on which streams deliver to the caller: its own, if it has one.
+   * Returns the scheduler on which streams deliver items to the caller. That is the caller's own
+   * scheduler, if it has one.
    *
-   * @throws IllegalStateException inside a machine's command or query, which may open no stream
+   * @throws IllegalStateException inside a machine's command or query, which must not open streams
    */
   public Scheduler schedulerOfCaller() {
     MachineThreads.refuseCall();
@@ -119,7 +128,8 @@ public final class ClientContext {
   }
 
   /**
-   * As {@link Retry#until}, on the scheduler, while the client is open and the result is wanted.
+   * Retries a request with {@link Retry#until} while the client is open and the result is still
+   * wanted. Call this on the scheduler.
    */
   public <T> Future<T> retry(Supplier<Future<T>> request, BooleanSupplier isWanted) {
     return Retry.until(

@@ -6,7 +6,13 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.data.Text;
 
-/** Makes every exception of the client and its adapters, and classifies them. */
+/**
+ * Creates all exceptions that the client and the APIs built on it report, and classifies failures,
+ * for example as temporary or permanent.
+ *
+ * <p>A {@link RefusedException} means that the request had no effect. An {@link
+ * OutcomeUnknownException} means that it may have been applied.
+ */
 public final class ClientErrors {
   private static final int INVALID = 400;
   private static final int UNAUTHENTICATED = 401;
@@ -25,12 +31,12 @@ public final class ClientErrors {
 
   private ClientErrors() {}
 
-  // ---- With a status and kind that are given
+  // ---- Errors with a given status and kind
 
   /**
-   * A refusal.
+   * Creates the exception for a request that had no effect.
    *
-   * @param code a machine's code for its refusal; null for none
+   * @param code the error code from an application's state machine; null for none
    */
   public static RefusedException refused(int status, String kind, String detail, String code) {
     return new RefusedException(status, kind, detail, code);
@@ -44,21 +50,24 @@ public final class ClientErrors {
     return new OutcomeUnknownException(status, kind, detail);
   }
 
-  /** The same failure with another text. */
+  /** Copies a failure with a different message. */
   public static BalsaException copy(BalsaException failure, String detail) {
     return failure instanceof RefusedException refused
         ? refused(failure.status(), failure.kind(), detail, refused.code().orElse(null))
         : unknown(failure.status(), failure.kind(), detail);
   }
 
-  /** The failure of a request that only prepared the caller's, which was never sent. */
+  /**
+   * Converts the failure of a preparatory request. An unknown outcome becomes a refusal, because
+   * the caller's own request was never sent.
+   */
   public static Throwable beforeSending(Throwable failure, String prefix) {
     return failure instanceof OutcomeUnknownException unknown
         ? refused(unknown.status(), unknown.kind(), prefix + unknown.getMessage())
         : failure;
   }
 
-  // ---- The client's own
+  // ---- Errors that the client detects itself
 
   public static RefusedException timeout(String detail) {
     return refused(TIMEOUT, ErrorKinds.TIMEOUT, detail);
@@ -98,17 +107,20 @@ public final class ClientErrors {
     return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the client is closed: " + reason);
   }
 
-  /** Refuses a scoped call of a verticle that is being undeployed. */
+  /** Refuses a scoped call, such as {@code withLock}, from a verticle that is being undeployed. */
   public static RefusedException undeployed() {
     return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the calling verticle is undeployed");
   }
 
-  /** Cancels the run of a routine. */
+  /** Returns the reason for cancelling the current run of a routine that was closed. */
   public static RefusedException routineClosed() {
     return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the routine is closed");
   }
 
-  /** With a stack trace: it is a mistake of the caller, and often thrown. */
+  /**
+   * Reports an invalid argument. The exception has a stack trace, because it points to a mistake by
+   * the caller and is often thrown directly.
+   */
   public static RefusedException invalid(String detail) {
     RefusedException invalid = refused(INVALID, ErrorKinds.INVALID, detail);
     invalid.setStackTrace(new Throwable().getStackTrace());
@@ -128,7 +140,10 @@ public final class ClientErrors {
             from, compactRevision));
   }
 
-  /** Same kind as compacted: the changes since then are lost, but the keys can be read. */
+  /**
+   * Reports a revision that the cluster has not reached. The kind is that of {@link #compacted},
+   * because in both cases the changes are lost but the keys can be read again.
+   */
   public static RefusedException restored(long from, long revision) {
     return refused(
         GONE,
@@ -153,7 +168,10 @@ public final class ClientErrors {
     return timeout("waited too long behind other calls to be sent");
   }
 
-  /** Not a refusal: its caller would submit the command again. */
+  /**
+   * Reports an undecodable result as an unknown outcome. After a refusal, the caller would submit
+   * the applied command again.
+   */
   public static OutcomeUnknownException badResultOfCommand(String reason) {
     return unknown(
         BAD_GATEWAY,
@@ -185,17 +203,20 @@ public final class ClientErrors {
     return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, "not acquired: another holder is ahead");
   }
 
-  /** A denial that names the keys for which a lock needs permission. */
+  /** Extends a permission error with the key prefix that a lock needs access to. */
   public static BalsaException deniedOn(Throwable denial, String prefix) {
     String advice = ": the user must be allowed to read and write the prefix ";
     String message = denial.getMessage();
-    int earlier = message.indexOf(advice); // That of a job's lock names too little.
+    // Replace earlier advice: the prefix of a job's lock covers only some of the job's keys.
+    int earlier = message.indexOf(advice);
     return copy(
         (BalsaException) denial,
         (earlier < 0 ? message : message.substring(0, earlier)) + advice + prefix);
   }
 
-  /** Not a refusal: the work has run. */
+  /**
+   * Reports a lock that was lost during the work. It is not a refusal, because the work has run.
+   */
   public static OutcomeUnknownException lostDuringWork(BalsaException loss) {
     return unknown(
         loss.status(),
@@ -204,7 +225,7 @@ public final class ClientErrors {
             + loss.getMessage());
   }
 
-  /** The same for work that knew of its cancellation. */
+  /** Reports work that noticed its cancellation, and so may have run only in part. */
   public static OutcomeUnknownException cancelledWork(BalsaException why) {
     return unknown(
         why.status(),
@@ -212,7 +233,7 @@ public final class ClientErrors {
         "the work was cancelled, and may be incomplete: " + why.getMessage());
   }
 
-  /** The same for a job whose period stays open. */
+  /** Reports a job that has run, but whose period could not be recorded as done. */
   public static OutcomeUnknownException notRecorded(String job, BalsaException why) {
     return unknown(
         why.status(),
@@ -260,7 +281,7 @@ public final class ClientErrors {
 
   // ---- Classification
 
-  /** Whether it is a refusal of this kind. */
+  /** Whether the failure is a refusal of the given kind. */
   public static boolean is(Throwable failure, String kind) {
     return failure instanceof RefusedException refused && refused.kind().equals(kind);
   }
@@ -287,13 +308,16 @@ public final class ClientErrors {
         && (isResultGone(known.kind()) || known.kind().equals(ErrorKinds.IDEMPOTENCY_KEY_REUSED));
   }
 
-  /** Whether newer writes of its session have overtaken a write. */
+  /** Whether a write's result is gone because newer writes of its session have overtaken it. */
   public static boolean isForgotten(Throwable failure) {
     return failure instanceof BalsaException known
         && known.kind().equals(ErrorKinds.ANSWER_FORGOTTEN);
   }
 
-  /** Whether the cluster refuses so before it looks for an outcome that a session remembers. */
+  /**
+   * Whether the cluster raises this refusal before it looks up the session's stored result. Such a
+   * refusal does not tell whether an earlier attempt was applied.
+   */
   public static boolean precedesSession(Throwable failure) {
     return failure instanceof RefusedException refused
         && (isDenied(refused)
@@ -322,8 +346,9 @@ public final class ClientErrors {
   }
 
   /**
-   * Whether a page may be too large: the event bus and the HTTP link say so, and a member whose
-   * heap is too small for the answer calls the request invalid.
+   * Whether a read may have failed because its page was too large. The event bus and HTTP links
+   * report that directly. A member whose heap is too small for the response reports an invalid
+   * request instead.
    */
   public static boolean isTooLarge(Throwable failure) {
     return failure instanceof RefusedException refused
@@ -346,7 +371,7 @@ public final class ClientErrors {
                 || is(refused, ErrorKinds.TOKEN_STALE));
   }
 
-  /** The present state does not allow the request. */
+  /** Refuses a request that the current state does not allow. */
   public static RefusedException conflict(String detail) {
     return refused(409, ErrorKinds.CONFLICT, detail);
   }

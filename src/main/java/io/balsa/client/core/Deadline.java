@@ -2,15 +2,18 @@ package io.balsa.client.core;
 
 import java.util.concurrent.TimeUnit;
 
-/** The time by which a call ends, with all its waits and attempts. Immutable. */
+/**
+ * Marks the time by which a client call must finish, including all its waits and retries. This
+ * class is immutable.
+ */
 public final class Deadline {
-  /** Of a call that waits for as long as its caller wants. */
+  /** The deadline of a call without a time limit. */
   public static final Deadline NEVER = new Deadline(null, 0);
 
-  // Differences of the clock's values must not overflow.
+  // This cap keeps differences between nanosecond times from overflowing.
   private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(100 * 365);
 
-  private final Scheduler clock; // Null for never.
+  private final Scheduler clock; // Null in NEVER.
   private final long nanos;
 
   private Deadline(Scheduler clock, long nanos) {
@@ -18,7 +21,7 @@ public final class Deadline {
     this.nanos = nanos;
   }
 
-  /** So many milliseconds from now. */
+  /** Returns the deadline that is the given number of milliseconds from now. */
   public static Deadline in(long millis, Scheduler clock) {
     return millis >= MILLIS_MAX
         ? NEVER
@@ -30,7 +33,7 @@ public final class Deadline {
     return clock == null ? MILLIS_MAX : TimeUnit.NANOSECONDS.toMillis(nanos - clock.nanos());
   }
 
-  /** The same in nanoseconds. */
+  /** The nanoseconds that are left; 0 or less once the deadline has passed. */
   public long remainingNanos() {
     return clock == null ? TimeUnit.MILLISECONDS.toNanos(MILLIS_MAX) : nanos - clock.nanos();
   }
@@ -39,13 +42,13 @@ public final class Deadline {
     return remainingMillis() <= 0;
   }
 
-  /** Whether this one comes more than so many milliseconds after the other. */
+  /** Whether this deadline is more than {@code millis} milliseconds after {@code other}. */
   public boolean isLaterThan(Deadline other, long millis) {
     return other.clock != null
         && (clock == null || nanos - other.nanos > TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
-  /** The earlier of the two. */
+  /** Returns the earlier of the two deadlines. */
   public Deadline min(Deadline other) {
     return isLaterThan(other, 0) ? other : this;
   }

@@ -3,13 +3,18 @@ package io.balsa.client.core;
 import io.balsa.client.BalsaException;
 
 /**
- * A lease, or a hold on one, whose end any thread can read from the clock. Every lease, lock,
- * leadership and scope that Balsa makes has this interface.
+ * Tells how long a lease, or something that depends on a lease, remains valid. Any thread can check
+ * this, because the answer comes from the local clock.
+ *
+ * <p>Every lease, lock, leadership and scope that Balsa creates implements this interface.
  */
 public interface Expiring {
-  /** Until it is given up, unless it is renewed; 0 or less if it is overdue. */
+  /**
+   * Returns the time until the client gives the lease up, unless a renewal succeeds first. The
+   * result is 0 or less if that time has passed.
+   */
   long remainingMillis();
 
-  /** The reason of an overdue one. */
+  /** Returns the exception to report when no time remains. */
   BalsaException expiry();
 }

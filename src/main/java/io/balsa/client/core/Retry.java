@@ -5,7 +5,10 @@ import io.vertx.core.Promise;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Repeats a request that is safe to repeat, with backoff, while it fails temporarily. */
+/**
+ * Retries a request with backoff until it succeeds, fails permanently or reaches its deadline. The
+ * request must be safe to send more than once.
+ */
 public final class Retry<T> {
   private final Scheduler scheduler;
   private final Deadline deadline;
@@ -26,10 +29,11 @@ public final class Retry<T> {
   }
 
   /**
-   * Must be called on the scheduler. Fails as the last attempt did.
+   * Sends the request and retries it after temporary failures. If no attempt succeeds, the result
+   * has the last failure. Call this on the scheduler.
    *
-   * @param deadline no attempt begins after it
-   * @param isWanted whether another attempt should follow this temporary failure
+   * @param deadline the time after which no retry starts
+   * @param isWanted decides whether to retry after a given temporary failure
    */
   public static <T> Future<T> until(
       Scheduler scheduler,

@@ -6,27 +6,32 @@ import io.vertx.core.Promise;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Runs actions one at a time, and is the client's only source of time and randomness. */
+/**
+ * Runs a client's actions one at a time, and provides its clocks, timers and random numbers.
+ *
+ * <p>The client uses no other source of time or randomness. The same code can therefore run on a
+ * Vert.x context in production, and deterministically in the simulator.
+ */
 public interface Scheduler {
   /** A timer or a hook that has not run yet. */
   interface Pending {
-    /** Stands for none. */
+    /** A placeholder with nothing to cancel. */
     Pending NONE = () -> {};
 
-    /** Has no effect once the action has run. */
+    /** Cancels the action, unless it has already run. */
     void cancel();
   }
 
-  /** The monotonic clock. Any thread. */
+  /** Reads the monotonic clock. Any thread may call this. */
   long nanos();
 
-  /** The time of day, in milliseconds since the epoch. It may jump. Any thread. */
+  /** Reads the wall clock, which may jump, in epoch milliseconds. Any thread may call this. */
   long wallMillis();
 
-  /** For use on the calling thread, and not to be kept. */
+  /** Returns a random generator for the calling thread. Do not store it. */
   RandomGenerator random();
 
-  /** The name of this process, for people. Completes on this scheduler. */
+  /** Looks up a human-readable name for this process. The future completes on this scheduler. */
   default Future<String> processName() {
     return ProcessName.get(this);
   }
@@ -34,36 +39,39 @@ public interface Scheduler {
   /** Whether the caller runs on this scheduler. */
   boolean isCurrent();
 
-  /** Runs an action in a later turn. Any thread. */
+  /** Queues an action to run later on this scheduler. Any thread may call this. */
   void later(Runnable action);
 
-  /** Runs an action after at least 1 ms. Cancel it on this scheduler. */
+  /** Runs an action after a delay, which is at least 1 ms. Cancel it only on this scheduler. */
   Pending after(long millis, Runnable action);
 
-  /** The scheduler of the calling verticle, or else the one for handlers outside of verticles. */
+  /**
+   * Returns the calling verticle's scheduler. Outside of verticles, returns the scheduler that runs
+   * the application's handlers.
+   */
   Scheduler ofCaller();
 
   /**
-   * The same outcome, whose handlers do not run as a part of this scheduler: what they throw is the
-   * application's.
+   * Wraps a future so that its handlers do not run as part of this scheduler. Exceptions that they
+   * throw are then attributed to the application.
    */
   default <T> Future<T> forApplication(Future<T> outcome) {
     return outcome;
   }
 
-  /** Calls a handler of the application. What it throws is reported, and not thrown. */
+  /** Calls an application's handler. Its exceptions are reported instead of propagated. */
   <T> void dispatch(T item, Handler<T> handler);
 
   /** Whether this is the scheduler of a verticle that was undeployed. */
   boolean hasEnded();
 
   /**
-   * Runs an action when {@link #hasEnded} becomes true; at once if it is. The undeployment waits
-   * for its result.
+   * Runs an action when {@link #hasEnded} becomes true, or at once if it already is. The
+   * undeployment waits for the action's future.
    */
   Pending onEnd(Supplier<Future<?>> action);
 
-  /** Runs an action now if the caller is on this scheduler, and else in a later turn. */
+  /** Runs an action now if the caller is on this scheduler, and otherwise queues it. */
   default void run(Runnable action) {
     if (isCurrent()) {
       action.run();
@@ -77,7 +85,7 @@ public interface Scheduler {
     return delay(backoff.nextMillis(random()));
   }
 
-  /** Completes on this scheduler, after this time. */
+  /** Returns a future that completes on this scheduler after the given delay. */
   default Future<Void> delay(long millis) {
     Promise<Void> over = Promise.promise();
     after(millis, over::complete);

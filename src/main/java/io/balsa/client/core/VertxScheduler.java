@@ -14,18 +14,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** A Vert.x context as a scheduler. */
+/**
+ * Runs a client's actions and timers on a Vert.x context, using the system clocks. This is the
+ * {@link Scheduler} used in production.
+ */
 public final class VertxScheduler implements Scheduler {
   private final ContextInternal context;
   private final ContextInternal handlers;
 
-  /** Of an existing context. */
+  /** Creates a scheduler on an existing context. */
   public VertxScheduler(Context context) {
     this(context, context);
   }
 
   /**
-   * Of a client's own context.
+   * Creates a scheduler on a client's own context.
    *
    * @param handlers runs the application's code for callers that have no context
    */
@@ -34,12 +37,12 @@ public final class VertxScheduler implements Scheduler {
     this.handlers = (ContextInternal) handlers;
   }
 
-  /** Of a new context: that of the calling verticle would end with the verticle. */
+  /** Creates a scheduler on a new context, so that it outlives the calling verticle. */
   public static VertxScheduler create(Vertx vertx) {
     return new VertxScheduler(((VertxInternal) vertx).createEventLoopContext());
   }
 
-  /** Of the caller's context, which is created if there is none. */
+  /** Returns a scheduler on the caller's context, which is created if there is none. */
   public static VertxScheduler current(Vertx vertx) {
     return new VertxScheduler(vertx.getOrCreateContext());
   }
@@ -88,8 +91,9 @@ public final class VertxScheduler implements Scheduler {
   }
 
   /**
-   * The thread stays the same, so that a caller who blocks for the outcome depends on no further
-   * event loop. Calls and streams that the handlers begin belong to the other context.
+   * Switches to the handler context without switching threads, so that a caller that blocks for the
+   * outcome does not depend on a second event loop. Calls and streams that the handlers start
+   * belong to the handler context.
    */
   @Override
   public <T> Future<T> forApplication(Future<T> outcome) {
@@ -131,8 +135,9 @@ public final class VertxScheduler implements Scheduler {
   }
 
   /**
-   * Vert.x cancels its own timers when their verticle is undeployed. A call of that verticle would
-   * never end, and would keep its place in flight in a client that lives on.
+   * Schedules an action directly on the Netty event loop. Vert.x cancels its own timers when their
+   * verticle is undeployed. A call from that verticle would then never time out, and would keep its
+   * in-flight slot in a client that is still open.
    */
   private final class Timer implements Pending {
     private final ScheduledFuture<?> task;

@@ -6,9 +6,11 @@ import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 
 /**
- * A link as one client uses it. Any thread.
+ * Sends one client's calls over a {@link Link}, the transport to the cluster, and refuses them once
+ * the client is closed. If the client has an exactly-once session, its writes go through that
+ * session. This class is thread-safe.
  *
- * @param writer the link, or the client's session
+ * @param writer sends the writes: the client's session, or the link itself if there is no session
  */
 public record Channel(ClientContext context, Link link, Sender writer) {
   /** The scheduler of the client. */
@@ -23,12 +25,12 @@ public record Channel(ClientContext context, Link link, Sender writer) {
     return context.admit(() -> (call.effect() == Effect.WRITE ? writer : link).send(call));
   }
 
-  /** The same outside of any session. */
+  /** Sends a call unless the client is closed, bypassing any session. */
   public <T> Future<T> sendPlain(LinkCall<T> call) {
     return context.admit(() -> link.send(call));
   }
 
-  /** The deadline of a write that is requested now, and may take several calls. */
+  /** Returns the deadline for a write that starts now and may need several calls. */
   public Deadline writeDeadline() {
     return Deadline.in(writer.timeoutMillis(), scheduler());
   }

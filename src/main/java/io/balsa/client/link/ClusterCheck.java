@@ -13,40 +13,45 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether the endpoints of a client belong to different live clusters, when to find that
- * out, and how long a call waits for it. Has no clock: times are those of {@link System#nanoTime}.
- * Not thread-safe.
+ * Detects that a client's endpoints belong to different live clusters, so that a failover does not
+ * silently switch clusters. This class decides when to check and how long calls wait for the
+ * result. {@link ClusterGate} sends the requests.
  *
- * <p>A round asks all endpoints at once for their cluster ID, which a member tells only with a
- * quorum. Only the answers of one round are compared, because a restore changes the ID. Calls start
- * the rounds, so an idle client sends nothing.
+ * <p>A check is one round of probes, which requests the cluster ID from all endpoints at once. A
+ * member responds only if it has a quorum. IDs are compared only within a round, because a restore
+ * changes the ID. Rounds are triggered by calls, so an idle client sends nothing.
  *
- * <p>If the endpoints are seeds, the first round asks every address of their names. That costs a
- * TLS handshake for each address. So once such a round has found exactly one cluster, it is
- * repeated only when a connection shows another cluster ID, and not after each failover.
+ * <p>If the endpoints are seeds (host names that may resolve to many members), the first round
+ * probes every address of each name. That costs a TLS handshake per address. Once such a round has
+ * found exactly one cluster, it is therefore repeated only when a connection reports a different
+ * ID, not after each failover.
+ *
+ * <p>The caller passes in the time, as from {@link System#nanoTime}. This class is not thread-safe.
  */
 final class ClusterCheck {
-  /** The longest wait for an endpoint after another one has told its cluster. */
+  /** How long calls wait for the remaining endpoints after the first cluster ID has arrived. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  // From the end of a round to the next one.
+  // These bound the pause between the end of a round and the start of the next.
   private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final List<Endpoint> endpoints;
-  private final Set<Endpoint> targets = new LinkedHashSet<>(); // The present round asks these.
-  private final Map<Endpoint, String> answers = new HashMap<>(); // Null for no live cluster.
+  private final Set<Endpoint> targets = new LinkedHashSet<>(); // Probed in the current round.
+  // The cluster ID from each endpoint; null if the endpoint reported no live cluster.
+  private final Map<Endpoint, String> answers = new HashMap<>();
   private boolean isRoundRunning;
-  private boolean delaysCalls; // The present round does not only look for missing endpoints.
-  private Long firstIdNanos; // Of the present round; null before.
+  // False if the current round only retries missing endpoints, or if waiting for it is pointless.
+  private boolean delaysCalls;
+  private Long firstIdNanos; // When the round's first ID arrived; null until then.
   private Long endedNanos; // Null until a round has ended.
-  private long pauseNanos = PAUSE_NANOS_MIN; // Until missing endpoints are asked again.
+  private long pauseNanos = PAUSE_NANOS_MIN; // The pause before missing endpoints are probed again.
   private boolean isCheckRequested = true;
   private String clusterId;
   private String mismatch;
-  private boolean comparesAddresses; // The present round does so, or else the next round will.
-  private String idOfAddresses; // The last successful comparison of addresses has found this ID.
-  private String seenId; // A connection has shown this ID last.
+  private boolean comparesAddresses; // Applies to the running round, or else to the next round.
+  private String idOfAddresses; // The ID found by the last successful comparison of addresses.
+  private String seenId; // The ID most recently reported on a connection.
   private boolean isSeenIdNew;
 
   ClusterCheck(List<Endpoint> endpoints, boolean areSeeds) {
@@ -54,27 +59,27 @@ final class ClusterCheck {
     this.endpoints = endpoints;
   }
 
-  /** The next call may reach another member than the last one did. */
+  /** Requests a new round, because the next call may reach a different member. */
   void requestCheck() {
-    // A single seed is in doubt only until the client has reached a member.
+    // A single seed needs this check only until the client has reached a member.
     isCheckRequested |= endpoints.size() > 1 || seenId == null;
   }
 
-  /** Takes the cluster ID that a connection of a client with seeds has shown. */
+  /** Records the cluster ID reported on a connection. Only clients with seeds call this. */
   void recordClusterId(String id) {
     isSeenIdNew |= !Objects.equals(id, seenId);
     seenId = id;
   }
 
-  /** Whether each endpoint of the present round must be {@link #resolved} before it is asked. */
+  /** Whether each endpoint of the current round must be {@link #resolved} before it is probed. */
   boolean comparesAddresses() {
     return comparesAddresses;
   }
 
   /**
-   * Replaces a seed by its addresses for the present round.
+   * Replaces a seed by its addresses for the current round.
    *
-   * @return the addresses to ask, without those that another seed has led to
+   * @return the addresses to probe, except those already found through another seed
    */
   List<Endpoint> resolved(Endpoint seed, List<Endpoint> addresses, long nowNanos) {
     targets.remove(seed);
@@ -89,9 +94,10 @@ final class ClusterCheck {
   }
 
   /**
-   * A call is about to be sent.
+   * Starts a round if one is due. Call this before sending each call.
    *
-   * @return whether a round begins: each endpoint must then be asked, and be {@link #answered} once
+   * @return whether a round has started. If so, the caller must probe each endpoint, and report
+   *     each outcome once to {@link #answered}
    */
   boolean beginRound(long nowNanos) {
     if (isRoundRunning) {
@@ -128,9 +134,9 @@ final class ClusterCheck {
   }
 
   /**
-   * Takes the outcome of the present round at one endpoint.
+   * Records one endpoint's outcome in the current round.
    *
-   * @param id null if it has not answered for a live cluster
+   * @param id the cluster ID; null if the endpoint did not report a live cluster
    */
   void answered(Endpoint endpoint, String id, long nowNanos) {
     answers.put(endpoint, id);
@@ -149,7 +155,7 @@ final class ClusterCheck {
     if (answers.size() == targets.size()) {
       isRoundRunning = false;
       endedNanos = nowNanos;
-      // Not before the end: the other cluster may only be slow.
+      // Clear a mismatch only at the end of a round, because the other cluster may just be slow.
       if (clusters.size() == 1) {
         mismatch = null;
         clusterId = clusters.keySet().iterator().next();
@@ -160,8 +166,8 @@ final class ClusterCheck {
   }
 
   /**
-   * How long a call to this endpoint waits for further answers: 0 for not at all, and {@link
-   * Long#MAX_VALUE} while no endpoint has told its cluster.
+   * Returns how long a call to this endpoint must wait for more responses. The result is 0 if it
+   * need not wait, and {@link Long#MAX_VALUE} until some endpoint has reported a cluster ID.
    */
   long delayNanos(Endpoint target, long nowNanos) {
     if (!isRoundRunning || !delaysCalls || cannotChangeCluster(target)) {
@@ -172,18 +178,21 @@ final class ClusterCheck {
         : Math.max(0, GRACE_NANOS - (nowNanos - firstIdNanos));
   }
 
-  /** Whether the endpoint is of the cluster in use, or has failed, as the call most likely will. */
+  /**
+   * Whether the endpoint belongs to the cluster in use, or its probe has failed. In the second
+   * case, the call will most likely fail too.
+   */
   private boolean cannotChangeCluster(Endpoint target) {
     String id = answers.get(target);
     return mismatch == null && answers.containsKey(target) && (id == null || id.equals(clusterId));
   }
 
-  /** The live clusters with their endpoints, for people; null unless there are several. */
+  /** Describes the live clusters and their endpoints, or returns null unless there are several. */
   String mismatch() {
     return mismatch;
   }
 
-  /** The ID of the last round that found exactly one cluster; null before. */
+  /** Returns the ID from the last round that found exactly one cluster; null if none has. */
   String clusterId() {
     return clusterId;
   }

@@ -14,7 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the endpoints, and holds or refuses calls, as a {@link ClusterCheck} decides. Any thread.
+ * Stops a client from sending calls while its endpoints belong to different clusters.
+ *
+ * <p>The gate probes the endpoints for their cluster IDs, delays calls until enough responses have
+ * arrived, and refuses calls if the IDs differ. {@link ClusterCheck} makes these decisions. This
+ * class is thread-safe.
  */
 final class ClusterGate {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterGate.class);
@@ -22,7 +26,7 @@ final class ClusterGate {
   private final List<Endpoint> endpoints;
   private final Function<Endpoint, Future<List<Endpoint>>> addressesOf;
   private final Function<Endpoint, Future<String>> fetchClusterId;
-  private final ClusterCheck check; // Guarded by this, as is the next.
+  private final ClusterCheck check; // This field and the next are guarded by this object's lock.
   private Promise<Void> nextAnswer = Promise.promise();
 
   ClusterGate(
@@ -35,12 +39,12 @@ final class ClusterGate {
     this.check = new ClusterCheck(endpoints, given.areSeeds());
   }
 
-  /** The next call may reach another member than the last one did. */
+  /** Requests a new check, because the next call may reach a different member. */
   synchronized void requestCheck() {
     check.requestCheck();
   }
 
-  /** Takes the cluster ID that a connection has shown. */
+  /** Records the cluster ID that a member has reported on a connection. */
   synchronized void recordClusterId(String id) {
     check.recordClusterId(id);
   }

@@ -1,12 +1,15 @@
 package io.balsa.client.link;
 
 /**
- * An attempt that travels on a connection. Confined to the context of its call.
+ * Represents one attempt to send a call over a network connection. It exposes that connection, so
+ * that the client can abort the affected attempts when the connection stops responding.
+ *
+ * <p>It must be used only on the context of its call.
  *
  * @param <C> the transport's type of connection
  */
 public interface ConnectedAttempt<T, C> extends RepeatedCall.Attempted<T> {
-  /** The connection on which it was sent; null as long as nothing was sent. */
+  /** Returns the connection that carried the request, or null if nothing was sent yet. */
   C connection();
 
   /** Ends the attempt with this fault, if it has not ended. */

@@ -3,15 +3,19 @@ package io.balsa.client.link;
 import io.balsa.client.core.Scheduler;
 
 /**
- * Finds out that the peer of a connection has gone silent. Ending an attempt is not enough then:
- * behind a load balancer, or with one name for several addresses, only a new connection reaches
- * another member. Confined to its scheduler.
+ * Pings the other end of a connection, and reports when it has stopped responding so that the
+ * client can reconnect.
  *
- * <p>Every received byte is a sign of life, because the answer to a ping queues behind other data.
- * During a long upload, the signs are the peer's flow control messages.
+ * <p>Retrying on the same connection is not enough. Behind a load balancer, or with one name for
+ * several addresses, only a new connection can reach another member.
+ *
+ * <p>Any received byte counts as a response, because the reply to a ping can queue behind other
+ * data. During a long upload, the peer's flow control messages serve that purpose. This class must
+ * be used only on its scheduler.
  */
 public final class ConnectionCheck {
-  // Not one long interval: after a pause of this process, bytes may be waiting to be read.
+  // Two short intervals are safer than one long interval: after this process has paused, received
+  // bytes may still be waiting to be read.
   private static final int QUIET_INTERVALS_MAX = 2;
 
   private final Scheduler scheduler;
@@ -19,7 +23,7 @@ public final class ConnectionCheck {
   private final Runnable ping;
   private final Runnable onSilence;
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
-  private boolean hasReceived = true; // In this interval.
+  private boolean hasReceived = true; // Whether bytes arrived in the current interval.
   private int quietIntervals;
 
   private ConnectionCheck(
@@ -43,12 +47,12 @@ public final class ConnectionCheck {
     return check;
   }
 
-  /** Bytes have arrived. */
+  /** Records that bytes have arrived. */
   public void received() {
     hasReceived = true;
   }
 
-  /** The connection is closed. */
+  /** Stops checking. Call this when the connection closes. */
   public void stop() {
     timer.cancel();
   }

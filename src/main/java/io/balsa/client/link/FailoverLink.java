@@ -12,17 +12,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A link with connections to several endpoints. It decides which endpoint is asked, when that is
- * left, and when a connection is replaced. It refuses calls while the endpoints belong to different
- * clusters. A subclass only transports: it starts attempts, runs a {@link ConnectionCheck} on each
- * connection, and reports what members say about their leadership and their cluster.
+ * Implements failover for client transports that connect to several endpoints.
+ *
+ * <p>This base class chooses the endpoint for each attempt, and decides when to switch endpoints or
+ * replace a connection. It refuses calls while the endpoints belong to different clusters.
+ *
+ * <p>A subclass only does the I/O. It starts attempts, runs a {@link ConnectionCheck} on each
+ * connection, and passes on the leadership and cluster ID that members report.
  *
  * @param <C> the transport's type of connection
  */
 public abstract class FailoverLink<C> extends RemoteLink {
-  private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
+  // The shortest interval between two connection replacements.
+  private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   private static final int CHECK_WAIT_DIVISOR =
-      4; // Most of a call's time is left for its attempts.
+      // A call waits for the cluster check for at most a quarter of its time, leaving the rest for
+      // attempts.
+      4;
 
   protected final Endpoints endpoints;
   private final boolean renewsToken;
@@ -36,12 +42,12 @@ public abstract class FailoverLink<C> extends RemoteLink {
   }
 
   /**
-   * Begins with the first endpoint.
+   * Creates a link that starts with the first endpoint.
    *
-   * @param callers gives the scheduler of the present caller, on which its call then runs
-   * @param renewsToken whether another token can be had for one that is refused
+   * @param callers supplies the current caller's scheduler, on which the call then runs
+   * @param renewsToken whether the link can get a new token when its token is refused
    */
-  @SuppressWarnings("this-escape") // The gate asks nothing before the first call.
+  @SuppressWarnings("this-escape") // The gate sends no probe before the first call.
   protected FailoverLink(
       Supplier<Scheduler> callers,
       long requestTimeoutMillis,
@@ -58,8 +64,8 @@ public abstract class FailoverLink<C> extends RemoteLink {
   }
 
   /**
-   * Gives later attempts a new connection, which may lead to another member. This one is closed
-   * when its attempts have ended.
+   * Makes later attempts use a new connection, which may reach another member. The old connection
+   * is closed when its attempts have ended.
    */
   protected abstract void retire(C connection);
 
@@ -67,12 +73,13 @@ public abstract class FailoverLink<C> extends RemoteLink {
   protected abstract void probeLeader(Endpoint endpoint, Runnable ifLeader);
 
   /**
-   * Asks the member at an endpoint for its cluster ID by a linearizable read, so that the answer
-   * proves a quorum and is not from before a restore. Completes or fails within a few seconds.
+   * Fetches an endpoint's cluster ID with a linearizable read, which proves that the member has a
+   * quorum and that the ID does not predate a restore. The future must complete or fail within a
+   * few seconds.
    */
   protected abstract Future<String> fetchClusterId(Endpoint endpoint);
 
-  /** Resolves a seed to the endpoints whose cluster IDs are compared. It must have a deadline. */
+  /** Resolves a seed to the endpoints whose cluster IDs are compared. The lookup must time out. */
   protected Future<List<Endpoint>> addressesOf(Endpoint seed) {
     return Future.succeededFuture(List.of(seed));
   }
@@ -84,15 +91,16 @@ public abstract class FailoverLink<C> extends RemoteLink {
 
   // ---- Calls
 
-  /** Makes attempts at a call. */
+  /** Sends a call with retries and failover. */
   protected final <T> Future<T> repeat(LinkCall<?> call, AttemptStarter<T, C> starter) {
     Supplier<Endpoint> choice = prefersLeader(call.kind()) ? this::preferred : endpoints::current;
-    // A late renewal loses its lease, and one that reaches another cluster renews nothing.
+    // Renewals do not wait for the cluster check. A late renewal loses its lease, while a renewal
+    // sent to the wrong cluster has no effect.
     BooleanSupplier mayWait = () -> call.effect() != Effect.RENEWAL && call.needsQuorum();
     return repeat(call.effect(), call.machine(), call.deadline(), choice, mayWait, starter);
   }
 
-  /** Makes attempts at a request that gains nothing from the leader. */
+  /** Sends a request with retries and failover, without preferring the leader. */
   protected final <T> Future<T> repeat(
       Effect effect, boolean needsQuorum, AttemptStarter<T, C> starter) {
     return repeat(effect, null, Deadline.NEVER, endpoints::current, () -> needsQuorum, starter);
@@ -118,25 +126,27 @@ public abstract class FailoverLink<C> extends RemoteLink {
           ConnectedAttempt<T, C> attempt = starter.start(endpoint, limitMillis);
           attempt
               .outcome()
-              .onFailure( // Before the call decides what follows.
+              .onFailure( // This runs before the call decides whether to retry.
                   cause ->
                       failed(endpoint, attempt.connection(), ((FaultException) cause).fault()));
           if (effect == Effect.RENEWAL) {
-            // It was only slow, as during an election: a failover may have led to a silent one.
+            // Return to this endpoint. It was only slow, for example during an election, and a
+            // failover may meanwhile have chosen an unresponsive endpoint.
             attempt.outcome().onSuccess(renewed -> endpoints.use(endpoint));
           }
           return attempt;
         });
   }
 
-  /** Makes attempts at opening a watch. */
+  /** Opens a watch with retries and failover. */
   protected final Future<OpenWatch> repeatWatch(AttemptStarter<OpenWatch, C> starter) {
     return repeat(Effect.READ, null, Deadline.NEVER, this::preferred, () -> true, starter);
   }
 
   /**
-   * Completes when a request that is not repeated may be sent to an endpoint. Is refused if the
-   * endpoints belong to different clusters. Must be called on the caller's scheduler.
+   * Runs the cluster check for a request that is sent without retries. The future completes when
+   * the request may be sent, and fails if the endpoints belong to different clusters. Call this on
+   * the caller's scheduler.
    */
   protected final Future<Void> checkCluster(Endpoint endpoint, boolean needsQuorum) {
     return clusters
@@ -145,7 +155,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
         .recover(cause -> Future.failedFuture(((FaultException) cause).fault().asRefused()));
   }
 
-  /** Whether calls of this kind go to the leader while that is preferred. */
+  /** Whether calls of this kind go directly to the leader while the link prefers the leader. */
   protected static boolean prefersLeader(RequestKind kind) {
     return kind.writesKeys()
         || kind == RequestKind.GET
@@ -157,14 +167,17 @@ public abstract class FailoverLink<C> extends RemoteLink {
   // ---- The leader
 
   /**
-   * Reads, waits and watches go where the writes go: a follower may not have applied the last one
-   * yet.
+   * Returns the endpoint for writes. Reads, lock waits and watches use it too, because a follower
+   * may not have applied the latest write yet.
    */
   private Endpoint preferred() {
     return leader.choose(endpoints.current(), nanos());
   }
 
-  /** A member has answered a write, and has said whether it is the leader. */
+  /**
+   * Records whether the member that answered a write is the leader, and starts a search for the
+   * leader if one is due.
+   */
   protected final void answeredWrite(Endpoint endpoint, boolean isLeader) {
     if (leader.answered(endpoint, isLeader, nanos())) {
       for (Endpoint other : endpoints.all()) {
@@ -176,7 +189,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
   }
 
   private void foundLeader(Endpoint endpoint) {
-    clusters.requestCheck(); // It may lead another cluster.
+    clusters.requestCheck(); // That member may be the leader of another cluster.
     leader.found(endpoint, nanos());
   }
 
@@ -188,16 +201,17 @@ public abstract class FailoverLink<C> extends RemoteLink {
     return () -> leave(asked);
   }
 
-  /** Sends later attempts to another endpoint, unless they go there already. */
+  /** Fails over to another endpoint, unless that has already happened. */
   protected final void leave(Endpoint endpoint) {
     disconnected(endpoint);
     leader.left(endpoint, nanos());
     endpoints.leave(endpoint);
   }
 
-  /** A connection to an endpoint has ended. The next one may lead to another cluster. */
+  /** Records that a connection has ended. The next connection may reach another cluster. */
   protected final void disconnected(Endpoint endpoint) {
-    // Not for the others: checks open connections to them, whose end would cause the next check.
+    // Ignore the other endpoints. Checks open connections to them, and the end of such a connection
+    // would trigger yet another check.
     if (endpoint.equals(endpoints.current())) {
       clusters.requestCheck();
     }
@@ -222,9 +236,9 @@ public abstract class FailoverLink<C> extends RemoteLink {
   }
 
   /**
-   * A {@link ConnectionCheck} has found a connection silent. Later attempts go elsewhere, and so do
-   * the calls on it that may be repeated. Other writes wait until their deadline: the member may
-   * only have paused, and giving up would make their outcome unknown.
+   * Fails over after a {@link ConnectionCheck} has found a connection unresponsive. Calls in flight
+   * that are safe to retry move to another connection. Other writes wait until their deadline: the
+   * member may only have paused, and giving up would make their outcome unknown.
    */
   protected final void handleSilence(Endpoint endpoint, C connection) {
     leave(endpoint);

@@ -1,45 +1,51 @@
 package io.balsa.client.link;
 
 /**
- * How many calls may be in flight, so that they queue in the client and not in the network or the
- * member. In the client they can still be refused, and are in the way of no lease renewal.
+ * Adapts the limit on a client's in-flight calls to the measured latency, much like a TCP
+ * congestion window.
  *
- * <p>What a call takes beyond the shortest latency counts as time spent behind the calls that were
- * in flight when it started. That gives the number of calls whose queue takes the target time.
+ * <p>Excess calls should queue in the client rather than in the network or the member. In the
+ * client they can still be refused safely, and do not delay lease renewals.
+ *
+ * <p>Latency above the lowest measured latency counts as queueing delay, caused by the calls that
+ * were in flight when the call started. The limit is scaled so that this delay meets a target. For
+ * example, if 100 calls in flight cause twice the target delay, the limit becomes 50.
  */
 final class InFlightWindow {
-  // A shorter delay than this part of the target says nothing about the capacity.
+  // A delay below this fraction of the target is noise, and says nothing about the capacity.
   private static final int NOISE_PER_TARGET = 32;
 
   private final int sizeMax;
   private final long targetNanos;
   private int size;
   private long baseNanos = Long.MAX_VALUE; // The latency without a queue.
-  // The call with the most others in flight, since the delay has exceeded the target.
+  // These describe the call that had the most calls in flight since the delay exceeded the target.
   private int peakInFlight;
   private long peakNanos;
 
-  /** Fully open. */
+  /** Creates a window of the maximum size. */
   InFlightWindow(int sizeMax, long targetNanos) {
     this.sizeMax = sizeMax;
     this.targetNanos = targetNanos;
     this.size = sizeMax;
   }
 
-  /** 1 or more. */
+  /** Returns how many calls may be in flight, which is at least 1. */
   int size() {
     return size;
   }
 
-  /** Nothing is in flight or waits: the next calls may be of another kind. */
+  /**
+   * Restores the maximum size when the client is idle, because the next calls may differ in cost.
+   */
   void open() {
     size = sizeMax;
   }
 
   /**
-   * A call was answered at its first attempt.
+   * Adjusts the size after a call was answered at its first attempt.
    *
-   * @param inFlight the calls in flight when it started, with itself
+   * @param inFlight the number of calls in flight when the call started, including itself
    */
   void answered(int inFlight, long latencyNanos) {
     if (inFlight == 1 || latencyNanos < baseNanos || isSlowWithoutQueue(inFlight, latencyNanos)) {
@@ -59,7 +65,10 @@ final class InFlightWindow {
     size = (int) Math.max(1, Math.min(fitting, sizeMax));
   }
 
-  /** Half as many calls are hardly faster: the round trip or the member's disk has slowed down. */
+  /**
+   * Whether halving the calls in flight has hardly reduced the latency. The cause is then a slower
+   * network or disk, not a queue.
+   */
   private boolean isSlowWithoutQueue(int inFlight, long latencyNanos) {
     return inFlight <= peakInFlight / 2 && latencyNanos > peakNanos / 4 * 3;
   }

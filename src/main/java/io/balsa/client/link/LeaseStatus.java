@@ -4,9 +4,11 @@ import io.balsa.client.LeaseInfo;
 import java.util.Set;
 
 /**
- * A member's answer about a lease.
+ * Holds a member's response to granting, renewing or reading a lease.
  *
- * @param clusterId changes with each restore; null from members before 0.4.0
- * @param keys those that are text; only the answer to a read has any
+ * @param clusterId the cluster's ID, which changes with each restore; null from members before
+ *     0.4.0
+ * @param keys the keys attached to the lease, except binary keys; filled only when the lease is
+ *     read
  */
 public record LeaseStatus(LeaseInfo info, String clusterId, Set<String> keys) {}

@@ -9,12 +9,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One typed call. It is not encoded yet: each link asks for the one form that it needs. {@link
- * LinkCalls} makes them.
+ * Describes one client request, and how to decode its result, independently of the transport.
  *
- * @param local null for administration, which a member in this process gets as a document too
- * @param machine null unless it is a machine's command or query
- * @param once null for a write that must not be repeated
+ * <p>The request is encoded on demand: as JSON for another process, or as plain fields for a member
+ * in this process. {@link LinkCalls} has the factory methods.
+ *
+ * @param local the in-process encoding; null for administrative calls, which always use JSON
+ * @param machine the name of the state machine; null unless the call is a command or query
+ * @param once the idempotency key; null for a write that must not be retried
  */
 public record LinkCall<T>(
     RequestKind kind,
@@ -24,13 +26,15 @@ public record LinkCall<T>(
     String machine,
     OnceKey once,
     Deadline deadline) {
-  /** The form for another process: documents as {@link io.balsa.protocol.Requests} reads them. */
+  /**
+   * Encodes a call for another process, as the JSON that {@link io.balsa.protocol.Requests} reads.
+   */
   public record Remote<T>(Supplier<JsonObject> document, Function<JsonObject, T> result) {}
 
-  /** The form for a member in this process, which is never JSON or base64. */
+  /** Encodes a call for a member in this process, without JSON or base64. */
   public record Local<T>(Supplier<Fields> fields, Function<Reply, T> result) {}
 
-  /** Whether a member without a leader cannot answer it. May encode the call. */
+  /** Whether only a member with a leader can answer this call. Finding out may encode the call. */
   boolean needsQuorum() {
     if (kind == RequestKind.GET || kind == RequestKind.RANGE) {
       return !"serializable".equals(remote.document().get().getString("consistency"));
@@ -38,19 +42,22 @@ public record LinkCall<T>(
     return kind != RequestKind.STATUS && kind != RequestKind.MEMBERS;
   }
 
-  /** The same write with an idempotency key, so that a link may repeat it; null changes nothing. */
+  /**
+   * Returns this write with an idempotency key, so that a link may retry it. A null key changes
+   * nothing.
+   */
   public LinkCall<T> once(OnceKey key) {
     return key == null || effect == Effect.READ
         ? this
         : new LinkCall<>(kind, Effect.WRITE_ONCE, remote, local, machine, key, deadline);
   }
 
-  /** The same call, which a link repeats by another rule. */
+  /** Returns a copy with a different effect, which determines whether a link may retry it. */
   public LinkCall<T> as(Effect other) {
     return new LinkCall<>(kind, other, remote, local, machine, once, deadline);
   }
 
-  /** The same call, which ends by this deadline too. */
+  /** Returns a copy whose deadline is no later than the given deadline. */
   public LinkCall<T> until(Deadline other) {
     return new LinkCall<>(kind, effect, remote, local, machine, once, deadline.min(other));
   }

@@ -31,7 +31,11 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The calls that a client makes. */
+/**
+ * Creates the {@link LinkCall} for each client operation, such as a put or a lease renewal. Each
+ * factory method defines how the request is encoded, how the result is decoded, and whether a retry
+ * is safe.
+ */
 public final class LinkCalls {
   private LinkCalls() {}
 
@@ -45,7 +49,7 @@ public final class LinkCalls {
         new Local<>(() -> LocalFields.put(key, value, options), LocalResults::put));
   }
 
-  /** The result is null if the key does not exist. */
+  /** Reads one key. The result is null if the key does not exist. */
   public static LinkCall<KeyValue> get(Buffer key, GetOptions options) {
     return of(
         RequestKind.GET,
@@ -77,12 +81,14 @@ public final class LinkCalls {
   }
 
   /**
-   * A page whose keys and values take at most so many bytes, unless it has one item.
+   * Reads one page with a size limit. A page with a single item may exceed the limit.
    *
-   * @param maxBytes null for no bound. Members before 0.6.0 refuse any other
+   * @param maxBytes the limit for keys and values, or null for none. Members before 0.6.0 refuse a
+   *     limit
    */
   public static LinkCall<RangeResult> range(RangeOptions page, Long maxBytes) {
-    RangeOptions options = new RangeOptions(page); // The result is read with them.
+    // Copy the options, because they are needed again to decode the result.
+    RangeOptions options = new RangeOptions(page);
     Bytes prefix = Bytes.wrap(options.getPrefix().getBytes());
     return of(
         RequestKind.RANGE,
@@ -111,7 +117,8 @@ public final class LinkCalls {
   }
 
   /**
-   * A transaction whose only condition is that no key has a prefix. Members before 0.4.0 refuse it.
+   * Runs a transaction on the sole condition that no key has the prefix. Members before 0.4.0
+   * refuse this call.
    */
   public static LinkCall<TxnResult> txnIfNone(String prefix, Txn writes) {
     return of(
@@ -122,7 +129,8 @@ public final class LinkCalls {
   }
 
   /**
-   * Adds to the number in a key. The result is the number before. Refused before cluster version 4.
+   * Adds to the number stored in a key. The result is the previous number. This call needs cluster
+   * version 4 or later.
    *
    * @param stopsAtZero whether a sum of 0 or less deletes the key
    */
@@ -140,7 +148,7 @@ public final class LinkCalls {
 
   // ---- Leases and locks
 
-  /** A lease that nobody learns of expires, so a link repeats this. */
+  /** Grants a lease. A retry is safe, because a lease whose response was lost simply expires. */
   public static LinkCall<LeaseStatus> grantLease(long ttlSeconds) {
     return lease(RequestKind.LEASE_GRANT, Effect.LEASE, "ttlSeconds", ttlSeconds);
   }
@@ -172,7 +180,9 @@ public final class LinkCalls {
             .collect(Collectors.toSet()));
   }
 
-  /** Refused as {@code lease-not-found} also if an earlier attempt has ended the lease. */
+  /**
+   * Revokes a lease. A retry fails with {@code lease-not-found} if an earlier attempt succeeded.
+   */
   public static LinkCall<Void> revokeLease(String leaseId) {
     return of(
         RequestKind.LEASE_REVOKE,
@@ -182,8 +192,8 @@ public final class LinkCalls {
   }
 
   /**
-   * Waits for some seconds until a key is the oldest of its lock. The caller repeats the call if
-   * its outcome is unknown. Members before 0.3.0 refuse it.
+   * Waits up to a few seconds for a key to become the oldest in its lock's queue. The caller
+   * retries if the outcome is unknown. Members before 0.3.0 refuse this call.
    */
   public static LinkCall<Reply.LockPlace.State> waitForLock(String key, long createRevision) {
     return of(
@@ -200,17 +210,17 @@ public final class LinkCalls {
 
   // ---- Machines
 
-  /** A machine's encoded command. The result is encoded too. */
+  /** Submits an encoded command to a state machine. The result is encoded too. */
   public static LinkCall<Buffer> submit(String machine, byte[] command) {
     return machineCall(RequestKind.COMMAND, Effect.WRITE, machine, command);
   }
 
-  /** The same for a query. */
+  /** Sends an encoded query to a state machine. The result is encoded too. */
   public static LinkCall<Buffer> query(String machine, byte[] query) {
     return machineCall(RequestKind.QUERY, Effect.READ, machine, query);
   }
 
-  /** In base64 between processes, so that input and result keep their exact bytes. */
+  /** Uses base64 between processes, so that the input and the result keep their exact bytes. */
   private static LinkCall<Buffer> machineCall(
       RequestKind kind, Effect effect, String machine, byte[] input) {
     String field = kind.busName();
@@ -239,15 +249,15 @@ public final class LinkCalls {
     return document(RequestKind.WHO_AM_I, new JsonObject(), Effect.READ, Identity::new);
   }
 
-  /** The members, as known to the one that answers. */
+  /** Lists the members that the responding member knows. */
   public static LinkCall<Membership> members() {
     return document(RequestKind.MEMBERS, new JsonObject(), Effect.READ, Membership::new);
   }
 
   /**
-   * Any request as a document.
+   * Creates a call of any kind from its JSON form.
    *
-   * @param document its bytes are text or buffers, see {@link JsonField}
+   * @param document the request, with byte fields as text or buffers; see {@link JsonField}
    */
   public static LinkCall<JsonObject> document(
       RequestKind kind, JsonObject document, Effect effect) {

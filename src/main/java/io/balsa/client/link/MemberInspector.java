@@ -6,14 +6,16 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * Asks chosen members about themselves, without failover and without a quorum. Must be used on a
- * context. Each call has a deadline, and fails with a reason that an operator can read.
+ * Reads the status, member list and readiness of individual members, for diagnosing a cluster.
+ *
+ * <p>Each request goes to one chosen member, never fails over, and needs no quorum. It has a
+ * deadline, and fails with a message meant for operators. Call the methods on a Vert.x context.
  */
 public interface MemberInspector {
-  /** Stands for the member in this process. */
+  /** The placeholder URL of the member in this process. */
   String LOCAL = "";
 
-  /** The failure for an answer in another format. */
+  /** Returns the exception for a response that is not in Balsa's format. */
   static RefusedException notBalsa(String url) {
     return Fault.badAnswer(url + " does not respond like a Balsa member").asRefused();
   }
@@ -21,18 +23,21 @@ public interface MemberInspector {
   /** The client URLs of the members that the link was given, or {@link #LOCAL}. */
   List<String> urls();
 
-  /** The wall clock here, to compare those of the members with. */
+  /** Reads the local wall clock, for comparison with the members' clocks. */
   long clockMillis();
 
-  /** The document of {@code /v1/status}. */
+  /** Fetches the JSON of {@code /v1/status}. */
   Future<JsonObject> status(String url);
 
-  /** The status of the member with this id, which the one at the URL gets from its peer port. */
+  /**
+   * Fetches the status of member {@code id} indirectly: the member at {@code url} requests it over
+   * the peer port.
+   */
   Future<JsonObject> statusOfPeer(String url, String id);
 
-  /** The document of {@code /v1/members}. */
+  /** Fetches the JSON of {@code /v1/members}. */
   Future<JsonObject> members(String url);
 
-  /** The reasons of {@code /readyz}. Needs no user. */
+  /** Fetches from {@code /readyz} why the member is not ready. This needs no authentication. */
   Future<List<String>> notReadyReasons(String url);
 }

@@ -2,7 +2,10 @@ package io.balsa.client.link;
 
 import io.vertx.core.Future;
 
-/** Sends calls: a link, or a session on top of one. Any thread. */
+/**
+ * Sends a client's calls to the cluster. A sender is either the transport itself ({@link Link}), or
+ * a session that adds exactly-once writes on top of the transport. Implementations are thread-safe.
+ */
 public interface Sender {
   /**
    * Sends a call. It ends by its deadline, and at the latest after {@link #timeoutMillis}. The

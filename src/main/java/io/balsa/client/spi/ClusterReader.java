@@ -24,12 +24,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gathers the facts of a cluster once, on one context. It asks the endpoints, and then the members
- * that they know: at their client URLs if it may, and otherwise through their peers.
+ * Collects the status of every member into {@link ClusterFacts}, from which the cluster's health is
+ * diagnosed.
+ *
+ * <p>It first probes the client's endpoints, and then the other members that those endpoints list.
+ * It reaches them at their client URLs if the caller allows that, and otherwise through a member
+ * that has responded. Each instance is used once, on one Vert.x context.
  */
 final class ClusterReader {
   private static final int UNAUTHORIZED = 401;
-  // A member looks at its links once a second.
+  // A member refreshes the status of its peer connections once a second.
   private static final long LINKS_REFRESHED_MILLIS = 1_200;
 
   private final MemberInspector inspector;
@@ -44,10 +48,10 @@ final class ClusterReader {
     this.followsClientUrls = followsClientUrls;
   }
 
-  /** What a URL answered. */
+  /** The status and member list that one URL returned. */
   private record Answer(Report report, List<Member> members) {}
 
-  /** As {@link InternalClient#examine}. */
+  /** Implements {@link InternalClient#examine}. */
   static Future<ClusterFacts> read(
       MemberInspector inspector, boolean followsClientUrls, Scheduler scheduler) {
     return new ClusterReader(inspector, followsClientUrls)
@@ -57,7 +61,7 @@ final class ClusterReader {
               if (!facts.hasConnectedMemberWithoutAnswer()) {
                 return Future.succeededFuture(facts);
               }
-              // Otherwise a member that has just stopped would seem to hang.
+              // Read again, or a member that has just stopped would seem to hang.
               return Future.<Void>future(
                       later -> scheduler.after(LINKS_REFRESHED_MILLIS, later::complete))
                   .compose(none -> new ClusterReader(inspector, followsClientUrls).read());
@@ -74,8 +78,8 @@ final class ClusterReader {
   private ClusterFacts facts() {
     List<Member> members =
         members(answers.values()).stream().sorted(Comparator.comparing(Member::name)).toList();
-    // One process may answer at several URLs. Two may have started in the same hundredth of a
-    // second.
+    // One process may respond at several URLs. The start time alone does not identify it, because
+    // two processes may start in the same hundredth of a second.
     Map<List<Object>, Report> processes = new LinkedHashMap<>();
     for (Answer answer : answers.values()) {
       Report report = answer.report();
@@ -131,7 +135,7 @@ final class ClusterReader {
         .toList();
   }
 
-  /** As the member knows them that has applied most. */
+  /** Returns the member list from the member with the highest applied index. */
   private static List<Member> members(Collection<Answer> answers) {
     return answers.stream()
         .max(Comparator.comparingLong(answer -> answer.report().appliedIndex()))
@@ -139,7 +143,9 @@ final class ClusterReader {
         .orElse(List.of());
   }
 
-  /** Takes the answers in the order of the URLs, so that the findings keep theirs. */
+  /**
+   * Probes new URLs in parallel, but records the results in URL order to keep the findings stable.
+   */
   private Future<Void> probeAll(Collection<String> urls) {
     Map<String, Future<Runnable>> probes = new LinkedHashMap<>();
     for (String url : urls) {
@@ -152,7 +158,10 @@ final class ClusterReader {
         .mapEmpty();
   }
 
-  /** Gives the action that notes the outcome. Fails if no other member would do better. */
+  /**
+   * Probes a URL, and returns an action that records the outcome. The future fails only if probing
+   * other members would not help, for example because the password is wrong.
+   */
   private Future<Runnable> probe(String url) {
     return inspector
         .status(url)
@@ -166,7 +175,7 @@ final class ClusterReader {
 
   private Future<Runnable> answered(String url, JsonObject status) {
     long receivedMillis = inspector.clockMillis();
-    // It has neither an ID nor a cluster to compare with the others.
+    // A process that waits to join has no member ID or cluster ID to compare.
     Optional<String> waitingFor = StatusFacts.waitingFor(status);
     if (waitingFor.isPresent()) {
       Waiting process = new Waiting(url, new MemberStatus(status).name(), waitingFor.get());
@@ -183,12 +192,15 @@ final class ClusterReader {
         .map(answer -> () -> answers.put(url, answer));
   }
 
-  /** Whether the member answers, and wants another user or password. */
+  /** Whether the member responded, but refused the credentials. */
   private static boolean isUnauthorized(Throwable failure) {
     return failure instanceof BalsaException refusal && refusal.status() == UNAUTHORIZED;
   }
 
-  /** A stuck command or a lost quorum blocks logins. The readiness probe tells without a user. */
+  /**
+   * Finds out why a status request failed. A stuck command or a lost quorum blocks logins, so this
+   * uses the readiness probe, which needs no login.
+   */
   private Future<String> whySilent(String url, Throwable failure) {
     if (!(failure instanceof BalsaException)) {
       return Future.succeededFuture(withoutUrl(url, MemberInspector.notBalsa(url)));
@@ -234,13 +246,16 @@ final class ClusterReader {
         .mapEmpty();
   }
 
-  /** Not if its client URL was asked in vain: that is a finding, whatever its peers say. */
+  /**
+   * Whether to fetch a member's status through a peer. That is skipped if its client URL did not
+   * respond, which must be reported whatever the peers say.
+   */
   private boolean needsPeer(List<Answer> cluster, Member member) {
     if (member.isGone()
         || cluster.stream().anyMatch(each -> each.report().id().equals(member.id()))) {
       return false;
     }
-    if (member.clientUrls().isEmpty()) { // Nobody can reach one that has never started.
+    if (member.clientUrls().isEmpty()) { // A member that has never started is unreachable.
       return member.lacksClientPort() || member.isManaged();
     }
     return !followsClientUrls && member.clientUrls().stream().noneMatch(silences::containsKey);

@@ -17,11 +17,11 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The client of the command line: what applications have, and requests to one chosen member. Must
- * be called on a context.
+ * Connects Balsa's command line tool to a cluster. It wraps the ordinary client, and adds raw API
+ * requests and requests to one chosen member. Call the methods on a Vert.x context.
  */
 public final class CommandClient {
-  /** A whole response of any status. */
+  /** A complete HTTP response, which may have any status. */
   public record Answer(int status, Buffer body) {
     /** Whether it has status 200. */
     public boolean isOk() {
@@ -33,10 +33,10 @@ public final class CommandClient {
   private final InternalClient client;
 
   /**
-   * Connects when it is used.
+   * Creates a client that connects on first use.
    *
    * @param keys the client certificate; null for none
-   * @param trust checks the certificates of members; null for the authorities of Java
+   * @param trust verifies the members' certificates; null for the JVM's default CAs
    */
   public CommandClient(
       Vertx vertx, BalsaClientOptions options, KeyManagerFactory keys, TrustManagerFactory trust) {
@@ -48,20 +48,22 @@ public final class CommandClient {
     return client;
   }
 
-  /** Sends further requests to this endpoint of the options, until it fails. */
+  /** Sends later requests to the given configured endpoint, until it fails. */
   public void prefer(Endpoint member) {
     link.prefer(member);
   }
 
-  /** The user's token, after a login at this member if there is none; null if none is needed. */
+  /**
+   * Returns the user's token, logging in at this member if necessary; null if no token is needed.
+   */
   public Future<String> token(Endpoint member) {
     return link.httpInspector().token(member);
   }
 
   /**
-   * Sends a GET request once, to any member. Any status is a success.
+   * Sends one GET request to the given member. The future succeeds for any HTTP status.
    *
-   * @param token null for none
+   * @param token the authentication token; null for none
    */
   public Future<Answer> get(Endpoint member, String path, String token) {
     return link.httpInspector()
@@ -69,12 +71,12 @@ public final class CommandClient {
         .map(answer -> new Answer(answer.status(), answer.body()));
   }
 
-  /** Sends a request of {@code /v1} that changes nothing. */
+  /** Sends a read-only request to the {@code /v1} API. */
   public Future<JsonObject> read(RequestKind kind, JsonObject document) {
     return link.send(LinkCalls.document(kind, document, Effect.READ));
   }
 
-  /** Sends a request of {@code /v1}, and does not repeat it if its outcome is unknown. */
+  /** Sends a write to the {@code /v1} API. It is not retried if its outcome is unknown. */
   public Future<JsonObject> write(RequestKind kind, JsonObject document) {
     return link.send(LinkCalls.document(kind, document, Effect.WRITE));
   }
@@ -84,22 +86,22 @@ public final class CommandClient {
     return link.send(LinkCalls.submit(machine, command));
   }
 
-  /** The same for a query. */
+  /** Sends a machine's encoded query, and returns the encoded result. */
   public Future<Buffer> query(String machine, byte[] query) {
     return link.send(LinkCalls.query(machine, query));
   }
 
-  /** As {@link LinkCalls#range(RangeOptions, Long)}. */
+  /** Reads one page with a size limit; see {@link LinkCalls#range(RangeOptions, Long)}. */
   public Future<RangeResult> page(RangeOptions page, Long maxBytes) {
     return link.send(LinkCalls.range(page, maxBytes));
   }
 
-  /** As {@link CommandLink#range}. */
+  /** Reads one page of a key range; see {@link CommandLink#range}. */
   public Future<RangeResult> range(Buffer key, Buffer end, RangeOptions page) {
     return link.range(key, end, page);
   }
 
-  /** As {@link CommandLink#backup(Endpoint, boolean, long)}. */
+  /** Starts downloading a backup; see {@link CommandLink#backup(Endpoint, boolean, long)}. */
   public Future<Backup> backup(Endpoint member, boolean needsLeader, long idleMillis) {
     return link.backup(member, needsLeader, idleMillis);
   }

@@ -33,42 +33,46 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What Balsa's own adapters need beyond the public client. Any thread. */
+/**
+ * Extends the public {@link BalsaClient} with operations that only Balsa's own adapters use, such
+ * as the JDK API and the Vert.x cluster manager. Implementations are thread-safe.
+ */
 public interface InternalClient extends BalsaClient {
-  /** Every client that Balsa makes has this interface. */
+  /** Casts a client. Every client that Balsa creates implements this interface. */
   static InternalClient of(BalsaClient client) {
     return (InternalClient) client;
   }
 
-  /** A client that closes this link when it is closed. */
+  /** Creates a client that owns the link, and closes it when the client is closed. */
   static InternalClient over(Vertx vertx, Link link) {
     return over(VertxScheduler.create(vertx), link);
   }
 
-  /** The same with its state on a scheduler of the caller's choice. */
+  /** Creates a client that owns the link, and runs on the given scheduler. */
   static InternalClient over(Scheduler scheduler, Link link) {
     return StandardClient.create(scheduler, link, link::close);
   }
 
   /**
-   * A client that is closed with the calling verticle, or else with the Vert.x.
+   * Creates a client that is closed with the calling verticle, or with Vert.x if there is no
+   * verticle.
    *
-   * @param link opens the link, before this method returns
+   * @param link opens the link; called before this method returns
    */
   static InternalClient ofCaller(Vertx vertx, Supplier<Link> link) {
     return Ownership.create(vertx, link);
   }
 
-  /** A transaction that may be applied any number of times: it fails over as a read does. */
+  /** Runs a transaction that is safe to apply more than once, so it is retried like a read. */
   Future<TxnResult> idempotentTxn(Txn txn);
 
   /** The request timeout. */
   long timeoutMillis();
 
-  /** The deadline of a write, which in a session may be later than the request timeout. */
+  /** The timeout of a write. In a session, it may be longer than the request timeout. */
   long writeMillis();
 
-  /** The scoped calls that are under way, to which an adapter adds its own. */
+  /** Returns the running scoped calls, such as {@code withLock}. Adapters register theirs here. */
   ScopedCalls calls();
 
   /**
@@ -77,19 +81,25 @@ public interface InternalClient extends BalsaClient {
    */
   Future<Void> drain();
 
-  /** Calls of this client that share a deadline. */
+  /** Returns key-value operations that all share the given deadline. */
   TimedKeys until(Deadline deadline);
 
   @Override
   <C, R> TypedMachine<C, R> machine(MachineType<C, R> type);
 
-  /** As the other; {@code onLoss} gets the reason once for each outage, on the stream's context. */
+  /**
+   * Opens a watch that also reports outages. {@code onLoss} receives the reason once for each
+   * outage, on the stream's context.
+   */
   Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss);
 
-  /** As {@link Lease#ended} of one of this client's leases, but before a revocation is sent. */
+  /**
+   * Completes like {@link Lease#ended}, but before any revocation is sent. The lease must belong to
+   * this client.
+   */
   Future<Void> givenUp(Lease lease);
 
-  /** Grants a lease that nobody renews or revokes: it ends after its time to live. */
+  /** Grants a lease that is never renewed or revoked, and so expires after its time to live. */
   Future<LeaseInfo> expiringLease(long ttlSeconds);
 
   /** Grants a lease, and keeps it alive through outages of any length. */
@@ -105,42 +115,44 @@ public interface InternalClient extends BalsaClient {
   ReadStream<LeaseInfo> keepAlive(String leaseId);
 
   /**
-   * As {@link #exactlyOnce}, but opens a session at its first write, and another whenever that has
-   * ended. It is closed together with this client.
+   * Returns a client like that of {@link #exactlyOnce}, which opens a session at its first write
+   * and replaces the session whenever it ends. It is closed together with this client.
    */
   InternalClient inSessions(long ttlSeconds);
 
   /**
-   * As the other, but refused as {@code lock-timeout} if it would have to wait after {@code stop}
-   * has completed. If that has completed already, the request leaves no key behind another.
+   * Acquires a lock, but stops waiting when {@code stop} completes, and then fails with {@code
+   * lock-timeout}. If {@code stop} is already complete, the request never queues a key behind
+   * another holder.
    */
   Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop);
 
-  /** As the other, with the {@code stop} of a lock. */
+  /** Acquires a read lock, but stops waiting when {@code stop} completes. */
   Future<BalsaLock> readLock(String name, LockOptions options, Future<?> stop);
 
-  /** As the other, with the {@code stop} of a lock. */
+  /** Acquires a semaphore permit, but stops waiting when {@code stop} completes. */
   Future<BalsaLock> permit(String semaphore, int permits, LockOptions options, Future<?> stop);
 
   @Override
   KeyLatch latch(String name);
 
-  /** As {@link Election#campaign}, with the {@code stop} of a lock. */
+  /** Works like {@link Election#campaign}, but stops waiting when {@code stop} completes. */
   Future<Leadership> campaign(String name, Buffer value, LockOptions options, Future<?> stop);
 
-  /** As {@link Election#observe}, but outlasts any outage. */
+  /** Works like {@link Election#observe}, but survives outages of any length. */
   ReadStream<KeyValue> leaders(String name);
 
   /**
-   * Asks all members how they are. Needs no quorum. Fails only if the members want another user, or
-   * if the member in this process does not answer.
+   * Collects the status of all members, which needs no quorum. The future fails only if the members
+   * refuse the credentials, or if the member in this process does not respond.
    *
-   * @param followsClientUrls whether to ask at the URLs that members advertise, which tests those
-   *     too. Otherwise it connects only to its endpoints, and they ask their peers
+   * @param followsClientUrls whether to connect to the URLs that members advertise, which also
+   *     tests those URLs. Otherwise the client connects only to its endpoints, which query their
+   *     peers
    */
   Future<ClusterFacts> examine(boolean followsClientUrls);
 
-  /** As {@link #jobs}, with the operators' commands. */
+  /** Lists the jobs like {@link #jobs}, and includes operators' commands such as a pause. */
   Future<List<JobReport>> jobReports();
 
   /** Reads one job, and needs no permission on other jobs. */
@@ -149,7 +161,7 @@ public interface InternalClient extends BalsaClient {
   /** Applies an operator's command to a job whose schedule the caller does not know. */
   Future<Void> controlJob(String name, JobAction action);
 
-  /** A counter in a key of the caller's choice. */
+  /** Returns a counter that is stored in the given key. */
   Counter counterAt(String key);
 
   /**

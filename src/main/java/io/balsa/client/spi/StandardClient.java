@@ -76,7 +76,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Puts the parts of a client together, passes calls on to them, and closes them in order. */
+/**
+ * Implements {@link BalsaClient} by delegating to the components for keys, leases, watches, locks
+ * and jobs. It creates those components, and shuts them down in the right order when the client is
+ * closed.
+ */
 final class StandardClient implements InternalClient {
   private static final long COMMAND_TTL_SECONDS = 30;
 
@@ -95,7 +99,7 @@ final class StandardClient implements InternalClient {
 
   // Used on the scheduler only.
   private final Set<StandardClient> sessions = new LinkedHashSet<>();
-  private Future<Void> closed; // Null until it begins to close.
+  private Future<Void> closed; // Null until closing starts.
 
   private StandardClient(
       Channel channel,
@@ -124,7 +128,8 @@ final class StandardClient implements InternalClient {
             new ScopedCalls(context),
             new ScheduledJobs(scheduler),
             release);
-    // Its leases and watches refer to the context. While it has any, its owner can close it.
+    // Leases and watches refer only to the context. Keep the client reachable while any of them
+    // exists, so that its owner can still close it.
     context.retain(client);
     return client;
   }
@@ -444,7 +449,8 @@ final class StandardClient implements InternalClient {
           Future<Void> drained = drainOnScheduler();
           if (closed == null) {
             Promise<Void> ended = Promise.promise();
-            closed = ended.future(); // A holder that is told may close the client too.
+            // Set this first: a holder that is notified during the close may call close() again.
+            closed = ended.future();
             drained.compose(none -> end()).onComplete(ended);
           }
           return isCalledByWork ? Future.succeededFuture() : closed;
@@ -463,7 +469,7 @@ final class StandardClient implements InternalClient {
         };
     try {
       clientContext.scheduler().run(abort);
-    } catch (RejectedExecutionException loopHasDied) { // So no other thread uses the state.
+    } catch (RejectedExecutionException loopHasDied) { // No other thread uses the state now.
       abort.run();
       watches.cut();
       return release();
@@ -486,7 +492,7 @@ final class StandardClient implements InternalClient {
     }
   }
 
-  /** Closes the link now, so that a close which waits for the cluster ends. */
+  /** Closes the link at once, which ends a {@link #close} that is waiting for the cluster. */
   Future<Void> release() {
     return release.get();
   }
@@ -494,7 +500,9 @@ final class StandardClient implements InternalClient {
   private Future<Void> end() {
     clientContext.close();
     scopes.end();
-    if (calls.isAtWork()) { // It may rely on any lease, so they all expire.
+    // Work that is still running may rely on any lease, so let the leases expire instead of
+    // revoking them.
+    if (calls.isAtWork()) {
       lose(clientContext.closedError());
     }
     commands.end();

@@ -22,13 +22,16 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads the documents of {@code /v1/status} and {@code /v1/members}, of any release. A document of
- * another server causes a {@link ClassCastException} or a {@link NullPointerException}.
+ * Parses the JSON of {@code /v1/status} and {@code /v1/members} into the records used to diagnose a
+ * cluster.
+ *
+ * <p>It accepts responses from every Balsa release. JSON from a server that is not Balsa causes a
+ * {@link ClassCastException} or a {@link NullPointerException}.
  */
 public final class StatusFacts {
   private StatusFacts() {}
 
-  /** Why the managed process with this status is no member yet; empty if it is one. */
+  /** Returns why a process in managed mode is still waiting to join, or empty if it is a member. */
   public static Optional<String> waitingFor(JsonObject status) {
     return warnings(status).stream()
         .filter(warning -> warning.name().equals(Waiting.NAME))
@@ -87,7 +90,7 @@ public final class StatusFacts {
   }
 
   private static Hashes hashes(JsonObject hashes) {
-    if (hashes == null) { // Of a release that does not compare them.
+    if (hashes == null) { // The member's release does not compare hashes.
       return Hashes.EQUAL;
     }
     Map<String, Long> diverged = new LinkedHashMap<>();
@@ -102,8 +105,8 @@ public final class StatusFacts {
   }
 
   /**
-   * Whether a member in {@code /v1/members} has started without a client port. A member of an
-   * earlier release lists a placeholder for it, which is no URL.
+   * Whether a member in {@code /v1/members} has started without a client port. Earlier releases
+   * indicate that with a placeholder that is not a valid URL.
    */
   public static boolean lacksClientPort(JsonObject member) {
     JsonArray urls = member.getJsonArray("clientUrls", new JsonArray());
@@ -130,7 +133,7 @@ public final class StatusFacts {
     return object.getJsonArray(field).stream().map(String.class::cast).toList();
   }
 
-  /** Empty where a member of an earlier release has no such field. */
+  /** Parses an array field. The result is empty if an earlier release does not send the field. */
   private static <T> List<T> list(JsonObject object, String field, Function<JsonObject, T> read) {
     List<T> list = new ArrayList<>();
     for (Object item : object.getJsonArray(field, new JsonArray())) {

@@ -13,7 +13,10 @@ import io.balsa.client.link.LinkCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** Calls about keys that all end by one deadline. Any thread. */
+/**
+ * Gets, puts and deletes keys under one shared deadline, so that an operation made of several calls
+ * has a single time limit. This class is thread-safe.
+ */
 public final class TimedKeys {
   private final Channel channel;
   private final Deadline deadline;

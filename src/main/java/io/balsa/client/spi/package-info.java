@@ -1,10 +1,11 @@
 /**
- * Assembles a client, and declares what Balsa's own adapters may use of it: {@link
- * io.balsa.client.spi.InternalClient} for the JDK API and the cluster manager, {@link
- * io.balsa.client.spi.CommandClient} for the command line. Neither is public API. {@link
+ * Assembles a client, and declares the internal interfaces for Balsa's own adapters.
+ *
+ * <p>{@link io.balsa.client.spi.InternalClient} serves the JDK API and the cluster manager, and
+ * {@link io.balsa.client.spi.CommandClient} serves the command line. Neither is public API. {@link
  * io.balsa.client.spi.DiscoveryBackend} serves {@code vertx-service-discovery}.
  *
- * <p>A client and its connections belong to one {@code Ownership}, which closes them in this order
- * when their verticle or Vert.x ends.
+ * <p>When a client's verticle or Vert.x instance ends, its {@code Ownership} closes first the
+ * client and then its connections.
  */
 package io.balsa.client.spi;

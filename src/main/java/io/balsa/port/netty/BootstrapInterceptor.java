@@ -10,7 +10,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
 
-/** A view of Vert.x that shows the Netty bootstraps of the servers and clients built on it. */
+/**
+ * Wraps a Vert.x instance so that Balsa can configure the Netty bootstrap of each server or client
+ * created through the wrapper, for example to set a buffer allocator.
+ */
 final class BootstrapInterceptor extends VertxWrapper {
   private final Transport transport;
 
@@ -20,7 +23,9 @@ final class BootstrapInterceptor extends VertxWrapper {
   }
 
   /**
-   * @param hasPorts false for servers that listen on {@link PortlessServerChannel}
+   * Creates a wrapper that can also keep its servers from opening a socket.
+   *
+   * @param hasPorts false to make servers listen on a {@link PortlessServerChannel}
    */
   BootstrapInterceptor(
       VertxInternal vertx, Consumer<AbstractBootstrap<?, ?>> configure, boolean hasPorts) {

@@ -10,7 +10,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Bounds the heap of a port's connections, without their calls. Any thread. */
+/**
+ * Limits the heap that a port's open connections use, and rejects new connections at the limit.
+ *
+ * <p>It counts an estimate for each connection's socket, TLS and HTTP state. The memory of the
+ * requests on those connections is not included. This class is thread-safe.
+ */
 public final class ConnectionMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
   private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf("balsa.memory");
@@ -18,13 +23,13 @@ public final class ConnectionMemory {
 
   private static final int SOCKET_BYTES = 4 << 10;
   private static final int TLS_BYTES = 16 << 10;
-  private static final int HTTP2_BYTES = 12 << 10; // With full HPACK tables.
+  private static final int HTTP2_BYTES = 12 << 10; // This assumes full HPACK tables.
 
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
   private long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
-  /** Of one connection. After it is accepted, only its event loop uses it. */
+  /** Tracks one connection's memory. Once it is accepted, only its event loop uses the account. */
   private final class Account {
     private long own;
     private long headBytes;
@@ -57,7 +62,7 @@ public final class ConnectionMemory {
     return bytes.get();
   }
 
-  /** Counts a new connection until it is closed; false if there is no room. */
+  /** Reserves memory for a new connection until it closes, or returns false if there is no room. */
   boolean tryAccept(Channel channel, boolean secure) {
     Account account = new Account();
     if (!account.tryAdd(SOCKET_BYTES + (secure ? TLS_BYTES : 0))) {
@@ -68,19 +73,21 @@ public final class ConnectionMemory {
     return true;
   }
 
-  /** Counts the state of HTTP/2; false if there is no room. */
+  /** Reserves memory for a connection's HTTP/2 state, or returns false if there is no room. */
   static boolean tryUpgrade(Channel channel) {
     return channel.attr(ACCOUNT).get().tryAdd(HTTP2_BYTES);
   }
 
   /**
-   * Counts a long head of HTTP/1.1, because Netty's decoder keeps its buffer.
+   * Reserves memory for a long HTTP/1.1 request line and headers, because Netty's decoder keeps its
+   * enlarged buffer.
    *
-   * @return false if there is no room, so that the connection must end with this request
+   * @return false if there is no room, in which case the connection must close after this request
    */
   public static boolean tryKeepHead(HttpServerRequest request, int headBytes) {
     Account account = ((ConnectionBase) request.connection()).channel().attr(ACCOUNT).get();
-    if (account == null // The metrics port must answer however many clients there are.
+    // The metrics port has no accounts, because it must respond however many clients there are.
+    if (account == null
         || request.version() == HttpVersion.HTTP_2
         || headBytes <= account.headBytes) {
       return true;

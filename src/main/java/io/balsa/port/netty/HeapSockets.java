@@ -21,19 +21,20 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.impl.ConnectionBase;
 
 /**
- * Keeps the buffers of Balsa's connections on the heap if direct memory is scarce.
+ * Makes Balsa's connections use heap buffers when the JVM has little direct memory.
  *
- * <p>Netty's pool takes several MiB of direct memory for each event loop, and holds there all that
- * slow sockets have not taken. On the heap those bytes are covered by the memory budget. What
- * remains is the JDK's buffer for each event loop, which is as large as the largest read or write:
- * 64 KiB, given {@link PiecewiseWrites}. It costs a copy, so it is not done otherwise.
+ * <p>Netty's pool takes several MiB of direct memory for each event loop, and also keeps the data
+ * queued for slow sockets there. On the heap, Balsa's memory budget covers those bytes. The only
+ * direct memory still needed is the JDK's buffer for each event loop. That buffer grows to the
+ * largest read or write, which {@link PiecewiseWrites} keeps within 64 KiB.
  *
- * <p>The application's connections are not changed, nor those of a native transport, which needs
- * direct buffers.
+ * <p>Heap buffers cost an extra copy, so they are not used when direct memory is ample. The
+ * application's own connections are not affected. Neither are native transports, which need direct
+ * buffers.
  */
 public final class HeapSockets {
   private static final long LIMIT_BYTES = PlatformDependent.estimateMaxDirectMemory();
-  // The buffers of the files, and those of a few event loops.
+  // This covers the buffers for file I/O and for a few event loops.
   private static final long LIMIT_BYTES_MIN = 1 << 20;
   private static final long AMPLE_BYTES = 256 << 20;
   // By default the limit is the size of the heap.
@@ -44,12 +45,15 @@ public final class HeapSockets {
 
   private HeapSockets() {}
 
-  /** In place of {@link Vertx#createHttpServer(HttpServerOptions)}. */
+  /** Creates a server. Use this instead of {@link Vertx#createHttpServer(HttpServerOptions)}. */
   public static HttpServer server(Vertx vertx, HttpServerOptions options) {
     return AcceptedConnections.server(vertx, options, accepted -> true);
   }
 
-  /** In place of {@link Vertx#httpClientBuilder}. Pass each connection to {@link #connected}. */
+  /**
+   * Creates a client builder. Use this instead of {@link Vertx#httpClientBuilder}, and pass each
+   * new connection to {@link #connected}.
+   */
   public static HttpClientBuilder clientBuilder(Vertx vertx) {
     return appliesTo(vertx)
         ? new HttpClientBuilderInternal(
@@ -58,7 +62,7 @@ public final class HeapSockets {
         : vertx.httpClientBuilder();
   }
 
-  /** Call this before the connection's first request. */
+  /** Prepares a client connection for heap buffers. Call this before its first request. */
   public static void connected(HttpConnection connection) {
     if (!VertxExports.HEAP_BUFFERS) {
       return;
@@ -81,12 +85,12 @@ public final class HeapSockets {
     return IS_SCARCE && VertxExports.HEAP_BUFFERS && !vertx.isNativeTransportEnabled();
   }
 
-  /** Each accepted connection also needs {@link PiecewiseWrites}. */
+  /** Makes accepted connections use heap buffers. Each also needs {@link PiecewiseWrites}. */
   static void configure(ServerBootstrap server) {
     server.childOption(ChannelOption.ALLOCATOR, HEAP);
   }
 
-  /** Throws if the JVM's limit is too low for a member with a port. */
+  /** Throws if the JVM's direct memory limit is too low for a member that opens a port. */
   static void checkLimit() {
     if (LIMIT_BYTES < LIMIT_BYTES_MIN) {
       throw new IllegalStateException(
@@ -97,7 +101,7 @@ public final class HeapSockets {
     }
   }
 
-  /** Serves from the heap side of Vert.x's pool, whose buffers Vert.x knows to copy and release. */
+  /** Allocates heap buffers from Vert.x's pool, because Vert.x knows to copy and release those. */
   private static final class HeapAllocator extends AbstractByteBufAllocator {
     @Override
     public ByteBuf ioBuffer() {
@@ -124,7 +128,7 @@ public final class HeapSockets {
       return Unpooled.directBuffer(initialCapacity, maxCapacity);
     }
 
-    /** So that a channel does not copy what it queues into direct buffers. */
+    /** Returns false, so that a channel does not copy its queued data into direct buffers. */
     @Override
     public boolean isDirectBufferPooled() {
       return false;

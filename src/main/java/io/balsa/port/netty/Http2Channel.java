@@ -13,7 +13,11 @@ import io.vertx.core.http.impl.UnpooledHttpClientConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 
-/** The channel beneath a client's HTTP/2 connection. */
+/**
+ * Gives access to the Netty channel beneath an outgoing Vert.x HTTP/2 connection. It offers
+ * operations that Vert.x lacks, such as observing every read, or closing without waiting for open
+ * streams.
+ */
 public final class Http2Channel {
   private final ChannelHandlerContext http2;
 
@@ -21,7 +25,9 @@ public final class Http2Channel {
     this.http2 = http2;
   }
 
-  /** The result is empty for HTTP/1.1, and if Vert.x does not export its channels. */
+  /**
+   * Returns a connection's channel, or empty for HTTP/1.1 or if Vert.x does not export channels.
+   */
   public static Optional<Http2Channel> of(HttpConnection connection) {
     return VertxExports.CHANNELS && connection instanceof ConnectionBase base
         ? Optional.ofNullable(
@@ -30,13 +36,13 @@ public final class Http2Channel {
         : Optional.empty();
   }
 
-  /** For a connection from {@code HttpClientAgent.connect}, with HTTP/2. */
+  /** Returns the channel of an HTTP/2 connection from {@code HttpClientAgent.connect}. */
   public static Http2Channel ofDialled(HttpClientConnection connection) {
     return new Http2Channel(
         ((UnpooledHttpClientConnection) connection).unwrap().channelHandlerContext());
   }
 
-  /** Whether a connection of either HTTP version is open. Any thread. */
+  /** Whether a connection of either HTTP version is open. Any thread may call this. */
   public static boolean isOpen(HttpConnection connection) {
     return VertxExports.CHANNELS
         && connection instanceof ConnectionBase base
@@ -44,12 +50,14 @@ public final class Http2Channel {
   }
 
   /**
-   * Whether the peer has said with a GOAWAY that it does not process a request (RFC 9113 §8.7).
-   * Call this after the request has failed. Vert.x reports only the first GOAWAY of a connection,
-   * be it its own, and a graceful shutdown names the last stream in the second.
+   * Whether the server's GOAWAY frame guarantees that a request was not processed (RFC 9113 §8.7).
+   * Call this after the request has failed.
+   *
+   * <p>Vert.x cannot tell: it reports only a connection's first GOAWAY, even if that is its own. A
+   * graceful shutdown names the last processed stream in the second GOAWAY.
    */
   public static boolean isAboveLastStream(HttpClientRequest request) {
-    // Not by the pipeline, which is empty once the connection is closed.
+    // Get the handler from its context, because the pipeline of a closed connection is empty.
     if (!(VertxExports.CHANNELS
         && request.connection() instanceof ConnectionBase base
         && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler handler
@@ -60,7 +68,7 @@ public final class Http2Channel {
     return stream <= 0 || stream > handler.connection().local().lastStreamKnownByPeer();
   }
 
-  /** By reflection, because it is an int in Vert.x 5.0 and a long later. */
+  /** Reads the stream ID by reflection, because it is an int in Vert.x 5.0 and a long later. */
   private static long streamId(HttpClientRequest request) {
     try {
       return ((Number) HttpClientRequest.class.getMethod("streamId").invoke(request)).longValue();
@@ -69,7 +77,7 @@ public final class Http2Channel {
     }
   }
 
-  /** Runs an action on the event loop whenever bytes arrive, be it part of a frame. */
+  /** Runs an action on the event loop whenever bytes arrive, even if only part of a frame. */
   public void onBytes(Runnable action) {
     http2
         .pipeline()
@@ -83,7 +91,7 @@ public final class Http2Channel {
             });
   }
 
-  /** Completes when it is closed, and leaves the connection's close handler to its owner. */
+  /** Completes when the channel closes, without replacing the connection's close handler. */
   public Future<Void> closed() {
     return closed(http2.channel());
   }
@@ -94,8 +102,11 @@ public final class Http2Channel {
     return closed.future();
   }
 
-  /** Closes it at once. Vert.x would first wait for the streams, which a silent peer never ends. */
-  @SuppressWarnings("FutureReturnValueIgnored") // The connection's close handler is told.
+  /**
+   * Closes the channel at once. Vert.x would first wait for the open streams, which an unresponsive
+   * peer never ends.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The close handler learns the outcome.
   public void abort() {
     http2.close();
   }

@@ -22,45 +22,51 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 
 /**
- * An HTTP server that tells TLS from plain text by the first byte of each connection. It passes
- * connections that ask for {@link SecretCertificates#CLIENT_SERVER_NAME} to {@link SecretClients}.
+ * Creates an HTTP server that accepts both TLS and plain text on one port, telling them apart by
+ * the first byte of each connection.
+ *
+ * <p>The peer port needs this while a running cluster switches from plain text to TLS with a
+ * cluster secret. TLS connections that request the server name {@link
+ * SecretCertificates#CLIENT_SERVER_NAME} come from clients, and are handed to {@link
+ * SecretClients}.
  */
 public final class OptionalTlsServer {
-  private static final byte HANDSHAKE_RECORD = 22; // RFC 8446 §5.1. No HTTP request begins so.
+  // The first byte of a TLS handshake (RFC 8446 §5.1). No HTTP request starts with it.
+  private static final byte HANDSHAKE_RECORD = 22;
   private static final byte MAJOR_VERSION = 3;
   private static final int RECORD_HEAD_BYTES = 5;
   private static final int RECORD_BYTES_MAX = 1 << 14;
   private static final byte[] CLIENT_NAME =
       SecretCertificates.CLIENT_SERVER_NAME.getBytes(StandardCharsets.US_ASCII);
 
-  /** The owner's decisions. Called on event loops. */
+  /** Decides which connections the server accepts. Its methods are called on event loops. */
   public interface Policy {
-    /** A server's engine for one connection. */
+    /** Creates a server-side TLS engine for one connection. */
     SSLEngine engine();
 
     /** Whether an established session has proved the secret. */
     boolean accepts(SSLSession session);
 
-    /** Takes the connections of clients. */
+    /** Returns the object that takes over client connections. */
     SecretClients clients();
 
     /**
-     * Whether a connection in plain text may stay.
+     * Whether a plain text connection may stay open.
      *
-     * @param close closes it later; any thread
+     * @param close lets the policy close the connection later, from any thread
      */
     boolean admitsPlainText(String host, Runnable close, Future<Void> closed);
 
-    /** A TLS handshake has failed. The server's exception handler does not get the failure. */
+    /** Reports a failed TLS handshake. The server's exception handler does not get the failure. */
     void handshakeFailed(String host, Throwable failure);
   }
 
   private OptionalTlsServer() {}
 
   /**
-   * A server that does not listen yet.
+   * Creates a server that is not listening yet.
    *
-   * @param options without TLS
+   * @param options the server's options, which must not enable TLS
    */
   public static HttpServer create(Vertx vertx, HttpServerOptions options, Policy policy) {
     return AcceptedConnections.server(
@@ -88,7 +94,8 @@ public final class OptionalTlsServer {
         decodeTls(context, bytes, host);
         return;
       }
-      // This context lies below the HTTP/2 handler, which would wait for the open streams.
+      // Closing through this context bypasses the HTTP/2 handler, which would wait for open
+      // streams.
       if (policy.admitsPlainText(host, context::close, Http2Channel.closed(channel))) {
         context.pipeline().remove(this);
       } else {
@@ -101,7 +108,7 @@ public final class OptionalTlsServer {
       if (isRecordIncomplete(bytes)) {
         return;
       }
-      // The name only routes the connection, so it needs no parser.
+      // A byte search is enough, because the server name only routes the connection.
       if (ByteBufUtil.indexOf(Unpooled.wrappedBuffer(CLIENT_NAME), bytes) >= 0) {
         ByteBuf hello = bytes.readRetainedSlice(bytes.readableBytes());
         policy.clients().take(context.channel(), hello, pipeline -> secureClient(pipeline, host));
@@ -112,7 +119,10 @@ public final class OptionalTlsServer {
       context.pipeline().replace(this, null, tls);
     }
 
-    /** False also for what is no record, which the handshake then refuses. */
+    /**
+     * Whether more bytes of the first TLS record are needed. The result is false for an invalid
+     * record, which the handshake then rejects.
+     */
     private static boolean isRecordIncomplete(ByteBuf bytes) {
       if (bytes.readableBytes() < RECORD_HEAD_BYTES) {
         return true;

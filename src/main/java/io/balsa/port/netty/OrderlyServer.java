@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An HTTP server that accepts connections only while it has an event loop for them. Vert.x adds the
- * loop after it begins to bind the port, and removes it before it closes the port. A connection
- * that arrived in between would be dropped, and Netty would log a stack trace.
+ * Extends Vert.x's HTTP server to avoid dropping connections that arrive while it starts or stops.
+ *
+ * <p>Vert.x registers the server's event loop only after it starts binding the port, and removes
+ * the loop before it closes the port. A connection that arrived in either gap would be dropped, and
+ * Netty would log a stack trace. This server accepts connections only while the loop is registered.
  */
 final class OrderlyServer extends TcpHttpServer {
   private final VertxInternal vertx;
@@ -26,8 +28,11 @@ final class OrderlyServer extends TcpHttpServer {
   private final Runnable accept;
 
   /**
-   * @param listening gets the port, which does not accept yet, if this is the server that binds it
-   * @param accept begins to accept connections
+   * Creates a server that is not listening yet.
+   *
+   * @param listening receives the listening channel, not yet accepting, if this server binds the
+   *     port
+   * @param accept starts accepting connections
    */
   OrderlyServer(
       VertxInternal vertx, HttpServerOptions options, List<Channel> listening, Runnable accept) {
@@ -53,7 +58,7 @@ final class OrderlyServer extends TcpHttpServer {
     return closePort().transform(closed -> super.shutdown(timeout));
   }
 
-  /** Closes the port, if this is the server that bound it. Any thread. */
+  /** Closes the port, if this is the server that bound it. Any thread may call this. */
   Future<?> closePort() {
     return Future.join(listening.stream().filter(Channel::isOpen).map(this::close).toList());
   }

@@ -8,8 +8,11 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs costly tasks in their order, one in each iteration of an event loop, so that the loop serves
- * its connections between any two. The caller bounds their number. Confined to that loop.
+ * Runs expensive tasks, such as TLS handshakes, one per event loop iteration, so that the loop
+ * keeps serving its connections between them.
+ *
+ * <p>Tasks run in the order in which they were added. The caller must limit their number. This
+ * class must be used only on its event loop.
  */
 public final class PacedTasks {
   private final EventLoop loop;
@@ -20,7 +23,7 @@ public final class PacedTasks {
     this.loop = loop;
   }
 
-  /** For the event loop of a context. The tasks do not run in that context. */
+  /** Creates a queue on a context's event loop. The tasks do not run in the context itself. */
   public static PacedTasks onLoopOf(Context context) {
     return new PacedTasks(((ContextInternal) context).nettyEventLoop());
   }
@@ -40,7 +43,7 @@ public final class PacedTasks {
     tasks.remove(task);
   }
 
-  // With execute, the loop would run the task before it polls its sockets again.
+  // This uses schedule(). With execute(), the loop would run the task before polling its sockets.
   @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for it.
   private void runLater() {
     if (!isScheduled && !tasks.isEmpty()) {

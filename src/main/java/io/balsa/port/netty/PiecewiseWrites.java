@@ -13,14 +13,17 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Gives a socket one piece of the heap at a time. Netty would pass all that is queued to one system
- * call, for which the JDK copies it into direct memory that the thread then keeps.
+ * Writes outgoing heap buffers to a socket in pieces of at most 60 KiB, one at a time, to limit the
+ * use of direct memory.
  *
- * <p>A write completes with the piece that holds its last byte. The channel is not writable while
- * more than one piece waits here.
+ * <p>Netty would pass all queued data to one system call. The JDK would copy that data into direct
+ * memory, which the thread then keeps.
+ *
+ * <p>A write completes when the piece with its last byte has been written. The channel reports
+ * itself as not writable while more than one piece is waiting.
  */
 final class PiecewiseWrites extends ChannelDuplexHandler {
-  // Below Netty's high water mark, which each piece would otherwise cross twice.
+  // This is below Netty's high water mark, so that writability does not flip twice for each piece.
   static final int PIECE_BYTES = 60 << 10;
   private static final int WRITABILITY_INDEX = 31; // Netty's traffic shapers use 1 to 3.
 
@@ -29,7 +32,10 @@ final class PiecewiseWrites extends ChannelDuplexHandler {
   private final Deque<Piece> waiting = new ArrayDeque<>(2);
   private boolean isSending;
 
-  /** Call this after all other handlers that are added first and write, such as that of TLS. */
+  /**
+   * Adds this handler next to the socket. Call this after every other outbound handler that uses
+   * {@code addFirst}, such as the TLS handler.
+   */
   static void install(Channel channel) {
     channel.pipeline().addFirst(new PiecewiseWrites());
   }
@@ -100,8 +106,9 @@ final class PiecewiseWrites extends ChannelDuplexHandler {
   }
 
   /**
-   * Netty reports this change only in a later task, when it may have been undone. HTTP/2's flow
-   * control would see none then, and never wake a stream whose window opened in between.
+   * Updates the channel's writability, and reports its loss at once. Netty would report it in a
+   * later task, when the channel may be writable again. HTTP/2 flow control would then see no
+   * change, and never wake a stream whose window opened in between.
    */
   private void updateWritability(ChannelHandlerContext context) {
     ChannelOutboundBuffer queue = context.channel().unsafe().outboundBuffer(); // Null once closed.

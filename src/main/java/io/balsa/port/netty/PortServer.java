@@ -3,7 +3,10 @@ package io.balsa.port.netty;
 import io.vertx.core.http.impl.CleanableHttpServer;
 import io.vertx.core.internal.VertxInternal;
 
-/** An HTTP server that can close its port and keep its connections. */
+/**
+ * Extends Vert.x's HTTP server so that it can stop listening while its existing connections stay
+ * open. A stopping member uses this to refuse new connections while requests in flight finish.
+ */
 public final class PortServer extends CleanableHttpServer {
   private final OrderlyServer server;
 
@@ -13,8 +16,9 @@ public final class PortServer extends CleanableHttpServer {
   }
 
   /**
-   * Begins to close the port, if this is the server that bound it. Vert.x does that only after the
-   * last server of a shared port has stopped, and drops what it accepts meanwhile. Any thread.
+   * Starts closing the port, if this is the server that bound it. Vert.x would close a shared port
+   * only after its last server has stopped, and would drop the connections accepted meanwhile. Any
+   * thread may call this.
    */
   public void closePort() {
     server.closePort();

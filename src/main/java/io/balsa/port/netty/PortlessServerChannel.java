@@ -7,13 +7,16 @@ import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 
-/** Stands for the listening socket of a server that gets its connections from another port. */
+/**
+ * Acts as a Netty server channel without opening a socket. It lets a Vert.x HTTP server start
+ * without a port of its own, and serve connections that are handed over from another port.
+ */
 final class PortlessServerChannel extends AbstractServerChannel {
   private final ChannelConfig config =
       new DefaultChannelConfig(this) {
         @Override
         public <T> boolean setOption(ChannelOption<T> option, T value) {
-          return true; // Netty would warn of each option for sockets.
+          return true; // Netty would otherwise log a warning for each socket option.
         }
       };
   private volatile SocketAddress address; // Null until it is bound.
@@ -56,6 +59,6 @@ final class PortlessServerChannel extends AbstractServerChannel {
 
   @Override
   protected void doBeginRead() {
-    // It accepts nothing.
+    // There is no socket to accept connections from.
   }
 }

@@ -6,7 +6,11 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 
-/** Stops reading a connection of HTTP/2 while any pause lasts. Confined to its event loop. */
+/**
+ * Pauses reading from an HTTP/2 connection to apply backpressure. Pauses are counted, so reading
+ * continues only when every caller that paused has resumed. This class must be used only on the
+ * connection's event loop.
+ */
 public final class ReadPauses extends ChannelOutboundHandlerAdapter {
   private final Channel channel;
   private int pauses;
@@ -15,7 +19,7 @@ public final class ReadPauses extends ChannelOutboundHandlerAdapter {
     this.channel = channel;
   }
 
-  /** The pauses of a connection. */
+  /** Returns a connection's instance, and installs it on first use. */
   public static ReadPauses of(HttpConnection connection) {
     ChannelHandlerContext http2 = ((ConnectionBase) connection).channelHandlerContext();
     ReadPauses known = http2.pipeline().get(ReadPauses.class);
@@ -40,7 +44,10 @@ public final class ReadPauses extends ChannelOutboundHandlerAdapter {
     channel.config().setAutoRead(pauses == 0);
   }
 
-  /** Netty's handler of HTTP/2 asks for the next bytes after each read, whatever the setting. */
+  /**
+   * Drops read requests during a pause. Netty's HTTP/2 handler requests more bytes after each read,
+   * even if auto-read is off.
+   */
   @Override
   public void read(ChannelHandlerContext context) {
     if (pauses == 0) {

@@ -18,17 +18,24 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Moves the connections of clients from a member's peer port to the event loops of its client port,
- * before their TLS handshake. So they fall under that port's limits, and the raft loop spends only
- * one read on each. Any thread.
+ * Moves client connections that arrive on a member's peer port to the event loops of its client
+ * port.
  *
- * <p>When a member stops, all its clients come at once. Their handshakes take turns with the calls
- * of the connected ones, which would otherwise fail over too. Connections beyond a short queue are
- * closed, so that they go to another member.
+ * <p>Clients that authenticate with the cluster secret connect to the peer port, which runs on the
+ * Raft event loop. Their connections are moved before the TLS handshake. The Raft loop thus spends
+ * only one read on each, and the client port's limits apply to them.
+ *
+ * <p>When another member stops, all its clients reconnect at once. Their handshakes are interleaved
+ * with the calls of connected clients, which would otherwise time out and fail over too. If the
+ * short handshake queue is full, new connections are closed so that those clients try another
+ * member.
+ *
+ * <p>This class is thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for a close.
 public final class SecretClients {
-  // On each event loop. At 10 ms each, the last ends long before its client would try elsewhere.
+  // This limit is per event loop. At 10 ms per handshake, the last one finishes long before its
+  // client would try another member.
   private static final int HANDSHAKES_WAITING_MAX = 16;
   private static final AttributeKey<Boolean> PROVED = AttributeKey.valueOf("balsa.secret");
 
@@ -36,11 +43,11 @@ public final class SecretClients {
   private final AtomicInteger nextIndex = new AtomicInteger();
 
   /**
-   * A server without a port, on one event loop.
+   * A server without a port of its own, which serves the moved connections on one event loop.
    *
-   * @param handshakes those that have yet to begin
-   * @param accept whether a connection may stay
-   * @param initializer gives a connection to Vert.x
+   * @param handshakes the TLS handshakes that are waiting to start
+   * @param accept decides whether a connection may stay open
+   * @param initializer hands a connection to Vert.x
    */
   record TargetServer(
       EventLoop loop,
@@ -68,9 +75,10 @@ public final class SecretClients {
   }
 
   /**
-   * Takes a connection from its server, or closes it while no client is served. On its event loop.
+   * Moves a connection away from the peer server, or closes it if the member is not serving
+   * clients. Call this on the connection's event loop.
    *
-   * @param hello the bytes that were read, which this releases
+   * @param hello the bytes read so far; this method takes ownership of the buffer
    * @param secure adds the {@link SslHandler} to the new pipeline
    */
   void take(Channel channel, ByteBuf hello, Consumer<ChannelPipeline> secure) {

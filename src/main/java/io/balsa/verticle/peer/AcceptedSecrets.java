@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The cluster secrets of one member. Release 0.5.0 took quotes and comments for a part of them, and
- * so may read other secrets from the same text. Those count until the cluster version rules that
- * release out. Any thread.
+ * Decides which cluster secrets a member accepts, including during a rolling upgrade from release
+ * 0.5.0.
+ *
+ * <p>Release 0.5.0 treated quotes and comments as part of a secret, so it may parse different
+ * secrets from the same configuration. These "former" secrets are accepted too, until the cluster
+ * version shows that no member can still run that release. This class is thread-safe.
  */
 public final class AcceptedSecrets implements SecretCertificates.Secrets {
   private final List<String> current;
@@ -16,25 +19,32 @@ public final class AcceptedSecrets implements SecretCertificates.Secrets {
   private final AtomicInteger clusterVersion = new AtomicInteger(ClusterVersion.FIRST);
 
   /**
-   * @param current the first is presented, and all are accepted
-   * @param former as release 0.5.0 reads them; empty if it reads no others
+   * Creates the set of secrets for one member.
+   *
+   * @param current the accepted secrets, of which the member presents the first
+   * @param former the secrets as release 0.5.0 parses them; empty if they are the same
    */
   public AcceptedSecrets(List<String> current, List<String> former) {
     this.current = List.copyOf(current);
     this.former = List.copyOf(former);
   }
 
-  /** Takes note of the cluster's version. A member that catches up may report an old one. */
+  /**
+   * Records the highest cluster version seen. A member that is catching up may report an old one.
+   */
   public void clusterVersion(int version) {
     clusterVersion.accumulateAndGet(version, Math::max);
   }
 
-  /** Whether it has former secrets, and the cluster may still have members that need them. */
+  /** Whether there are former secrets, and the cluster may still have members that need them. */
   public boolean mayNeedFormer() {
     return !former.isEmpty() && clusterVersion.get() < ClusterVersion.LINEAGE;
   }
 
-  /** The same, if the cluster is known to be of an earlier release, and so is not a new one. */
+  /**
+   * Whether {@link #mayNeedFormer} holds and the cluster is known to come from an earlier release,
+   * rather than being new.
+   */
   public boolean needsFormer() {
     return mayNeedFormer() && clusterVersion.get() > ClusterVersion.FIRST;
   }
@@ -49,7 +59,10 @@ public final class AcceptedSecrets implements SecretCertificates.Secrets {
     return (former.isEmpty() ? current : former).get(0);
   }
 
-  /** Members of a new cluster must not meet by those: they would lose each other once founded. */
+  /**
+   * Returns the former secrets while they are needed. Members of a new cluster must not connect by
+   * them, because they would reject each other once the cluster is bootstrapped.
+   */
   @Override
   public List<String> former(boolean provesBoth) {
     return (provesBoth ? needsFormer() : mayNeedFormer()) ? former : List.of();

@@ -18,7 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The wire form of a {@link ClusterDescription} and a {@link Candidate}. */
+/**
+ * Converts the response to a peer's discovery probe to and from its protobuf message. A member
+ * responds with a {@link ClusterDescription}, and a process that has not joined a cluster yet
+ * responds with a {@link Candidate}.
+ */
 final class ClusterDescriptionCodec {
   private ClusterDescriptionCodec() {}
 

@@ -12,7 +12,11 @@ import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import java.net.InetAddress;
 
-/** Writes this member's hellos, and shows those of others to its {@link PeerGate}. */
+/**
+ * Builds and checks the hello frames with which members identify themselves when they open a peer
+ * stream. It passes each received hello to the {@link PeerGate}, which decides whether to accept
+ * the peer.
+ */
 final class Handshakes {
   private final PeerOptions options;
   private final PeerGate gate;
@@ -20,7 +24,9 @@ final class Handshakes {
   private final String listenAddress;
 
   /**
-   * @param changed called when this member's hello is another than before
+   * Creates the handshake logic for one member.
+   *
+   * @param changed called when the content of this member's hello has changed
    */
   Handshakes(PeerOptions options, PeerGate gate, Runnable changed) {
     this.options = options;
@@ -30,7 +36,7 @@ final class Handshakes {
     this.listenAddress = literal == null || literal.isAnyLocalAddress() ? "" : options.host();
   }
 
-  /** This member's hello, as of now. */
+  /** Builds this member's current hello for the given peer. */
   Frame.Hello helloTo(long member) {
     return new Frame.Hello(
         Wire.VERSION,
@@ -51,8 +57,8 @@ final class Handshakes {
   }
 
   /**
-   * Whether a member of this managed cluster looks for another member at this address, or is found
-   * at the address of another. That is usual after an instance was replaced.
+   * Whether a connection within this managed cluster has reached a different member than intended,
+   * in either direction. That is normal after an instance was replaced and its address reused.
    */
   boolean isAddressReused(Frame.Hello other, long expected) {
     return options.isManaged()
@@ -62,16 +68,19 @@ final class Handshakes {
         && (other.to() != options.memberId() || other.from() != expected);
   }
 
-  /** Whether a caller is judged even if its hello does not match. */
+  /**
+   * Whether the caller belongs to another cluster or was removed. The gate checks such a caller
+   * even if its hello does not match this member.
+   */
   boolean isOutsider(Frame.Hello caller) {
     return caller.version() == Wire.VERSION && gate.isOutsider(caller.peerIdentity());
   }
 
   /**
-   * Judges a caller.
+   * Decides whether to accept a peer that has connected to this member.
    *
-   * @param open the member's message stream; null for none
-   * @return complete at once unless that stream is of another process
+   * @param open the existing message stream from the same member ID; null for none
+   * @return the decision, which is immediate unless the existing stream belongs to another process
    */
   Future<Ruling> checkCaller(Frame.Hello caller, InboundStream open) {
     boolean hasRival =
@@ -96,13 +105,13 @@ final class Handshakes {
     }
   }
 
-  /** Whether a process that answers this member's call belongs to the same history. */
+  /** Whether a process that this member has connected to shares its cluster and history. */
   boolean checkCallee(Frame.Hello callee) {
     return callee.version() != Wire.VERSION
         || gate.checkCallee(callee.peerIdentity(), System.nanoTime());
   }
 
-  /** A peer has refused this member for good. */
+  /** Records that a peer has permanently rejected this member. */
   void disqualified(String reason) {
     gate.disqualify(ForeignText.of(reason));
   }

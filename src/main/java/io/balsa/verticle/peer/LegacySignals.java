@@ -10,10 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Translates signals for peers of releases up to 0.3.0, which end a stream at a {@link
- * Message.Signal}. Release 0.3.0 sends and reads a signal as a {@link Message.ProposeRefused}
- * without proposals, which 0.1.0 and 0.2.0 ignore. Nothing else knows that form, so this class can
- * be deleted when those releases need no longer share a cluster with this one.
+ * Translates signals, which are notices between members such as "disk full", to and from the format
+ * of releases up to 0.3.0.
+ *
+ * <p>Those releases close the stream when they receive a {@link Message.Signal}. Release 0.3.0
+ * instead encodes a signal as a {@link Message.ProposeRefused} without proposals, which 0.1.0 and
+ * 0.2.0 ignore. No other class knows that format, so this class can be deleted once clusters no
+ * longer need to include those releases.
  */
 final class LegacySignals {
   private static final String PRIORITY = "LEADER_PRIORITY";
@@ -28,7 +31,7 @@ final class LegacySignals {
 
   private LegacySignals() {}
 
-  /** The batch in the form that the peer reads. */
+  /** Converts an outgoing batch to the format that the peer understands. */
   static Frame.Batch to(Frame.Hello peer, Frame.Batch batch) {
     if (peer.readsSignals()) {
       return batch;
@@ -38,7 +41,7 @@ final class LegacySignals {
         batch.traces());
   }
 
-  /** The peer's batch with typed signals. */
+  /** Converts the legacy signals in an incoming batch to {@link Message.Signal}. */
   static Frame.Batch from(Frame.Hello peer, Frame.Batch batch) {
     if (peer.readsSignals()) {
       return batch;
@@ -47,7 +50,7 @@ final class LegacySignals {
         batch.messages().stream().map(LegacySignals::fromLegacy).toList(), batch.traces());
   }
 
-  /** Empty for a signal that release 0.3.0 does not have. */
+  /** Converts one message, or returns empty for a signal that release 0.3.0 does not know. */
   private static Optional<Message> toLegacy(Message message) {
     if (!(message instanceof Message.Signal signal)) {
       return Optional.of(message);

@@ -10,16 +10,20 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Compares the other members' clocks with this one's. The pings that keep each stream alive carry
- * their sender's time. Releases up to 0.5.0 send zeros there, and are asked for their status once a
- * minute instead. Written by the thread of the transport, read by any.
+ * Estimates the clock skew between this member and each of its peers.
+ *
+ * <p>The keep-alive pings on each peer stream carry the sender's wall clock time. Releases up to
+ * 0.5.0 send zeros instead, so their status is polled once a minute. The transport's thread updates
+ * the estimates, and any thread may read them.
  */
 final class PeerClocks {
   private static final long POLL_MILLIS = 60_000;
 
   /**
-   * @param lastMillis by how much the newest ping was ahead
-   * @param aheadMillis the estimate
+   * The measured skew of one peer's clock.
+   *
+   * @param lastMillis how far the time in the latest ping was ahead of the local clock
+   * @param aheadMillis the estimated skew
    */
   private record Reading(long lastMillis, long aheadMillis) {}
 
@@ -29,19 +33,21 @@ final class PeerClocks {
   private final Map<Long, Long> polledMillis = new ConcurrentHashMap<>();
 
   /**
-   * @param status asks a member for its status document
+   * Creates an instance without any measurements.
+   *
+   * @param status fetches a member's status JSON
    */
   PeerClocks(LongSupplier clockMillis, LongFunction<Future<Buffer>> status) {
     this.clockMillis = clockMillis;
     this.status = status;
   }
 
-  /** The payload of a ping from this process, now. */
+  /** Returns a ping payload that carries the current time. */
   static Buffer ping() {
     return Buffer.buffer(Long.BYTES).appendLong(System.currentTimeMillis());
   }
 
-  /** A member has sent a ping. */
+  /** Updates a member's estimate from a ping that it has sent. */
   void pinged(long member, Buffer payload) {
     long sentMillis = payload.getLong(0);
     if (sentMillis == 0) {
@@ -50,7 +56,8 @@ final class PeerClocks {
     }
     long ahead = sentMillis - clockMillis.getAsLong();
     Reading before = readings.get(member);
-    // A ping that was delayed, or read after a pause, seems to come from a clock that is behind.
+    // Use the larger of the last two values. A ping that was delayed, or read after a pause, makes
+    // the sender's clock seem behind.
     readings.put(
         member, new Reading(ahead, Math.max(ahead, before == null ? 0 : before.lastMillis())));
   }
@@ -70,19 +77,19 @@ final class PeerClocks {
               if (reported.succeeded() && reported.result() > 0) {
                 long ahead = reported.result() - clockMillis.getAsLong();
                 readings.put(member, new Reading(ahead, ahead));
-              } else { // It is down, or of a release that does not tell its clock.
+              } else { // The member is down, or its release does not report its clock.
                 readings.remove(member);
               }
             });
   }
 
-  /** By how much the member's clock is ahead of this one; 0 if that is unknown. */
+  /** Returns how far a member's clock is ahead of the local clock, or 0 if that is unknown. */
   long aheadMillis(long member) {
     Reading reading = readings.get(member);
     return reading == null ? 0 : reading.aheadMillis();
   }
 
-  /** Forgets all other members. */
+  /** Forgets the members that are not in the set. */
   void retain(Set<Long> members) {
     readings.keySet().retainAll(members);
     polledMillis.keySet().retainAll(members);

@@ -21,33 +21,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces the cluster secret on all connections of one member, accepted or dialled, from its start
- * to its stop. It knows the connections in plain text, and closes them when the member is sealed.
- * Any thread.
+ * Requires a member's incoming and outgoing peer connections to prove the cluster secret over TLS.
+ *
+ * <p>While a running cluster is adopting a secret, plain text connections are still allowed, and
+ * this class tracks them. Once all members have the secret, the member is <em>sealed</em>: it
+ * closes those connections and refuses plain text permanently.
+ *
+ * <p>One instance serves a member from its start to its stop. This class is thread-safe.
  */
 public final class SecretGuard implements OptionalTlsServer.Policy {
   private static final Logger LOG = LoggerFactory.getLogger(SecretGuard.class);
 
-  /** On the calls and answers of a sealed member. It counts only over TLS. */
+  /** Marks the requests and responses of a sealed member. It is trusted only over TLS. */
   private static final String SEALED_HEADER = "balsa-sealed";
 
   private static final String NO_SECRET = "it speaks plain text, without the cluster secret";
 
   private final SecretCertificates certificates;
   private final SecretClients clients = new SecretClients();
-  private final Warnings warnings = new Warnings(LOG); // Guarded by this, as the next three.
+  // This field and the next three are guarded by this object's lock.
+  private final Warnings warnings = new Warnings(LOG);
   private final Set<Runnable> plainConnections = new HashSet<>();
   private Supplier<Future<?>> storeSeal = Future::succeededFuture;
   private Future<?> sealStored = Future.succeededFuture();
   private volatile Stage stage = Stage.STRICT;
   private volatile List<String> missing = List.of();
 
-  /** Refuses plain text unless {@link #begin} allows it. Too slow for an event loop. */
+  /**
+   * Creates a guard that refuses plain text unless {@link #begin} allows it. This generates a key,
+   * which is too slow for an event loop.
+   */
   public SecretGuard(AcceptedSecrets secrets) throws GeneralSecurityException {
     this.certificates = new SecretCertificates(secrets);
   }
 
-  /** The options for all connections of the member. */
+  /** Returns the TLS options for all peer connections of the member. */
   public PeerOptions.Tls tls() {
     return new PeerOptions.Tls(
         certificates.key(),
@@ -60,9 +68,9 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   }
 
   /**
-   * Sets the stage of the data directory, before the port opens.
+   * Sets the initial stage, as derived from the data directory. Call this before the port opens.
    *
-   * @param store stores the seal in that directory
+   * @param store records in the data directory that the member is sealed
    */
   public synchronized void begin(Stage start, Supplier<Future<?>> store) {
     stage = stage == Stage.SEALED ? stage : start;
@@ -73,7 +81,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
     return stage;
   }
 
-  /** The names of the members that hold the transition back. */
+  /** Returns the names of the members that are delaying the switch to TLS. */
   public List<String> missing() {
     return missing;
   }
@@ -82,7 +90,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
     missing = names;
   }
 
-  /** Ends plain text for good. */
+  /** Closes all plain text connections, and refuses plain text permanently. */
   void seal() {
     List<Runnable> open;
     synchronized (this) {
@@ -99,12 +107,12 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
     open.forEach(Runnable::run);
   }
 
-  /** Completes when no write to the data directory is under way. */
+  /** Completes when any pending write of the seal to the data directory has finished. */
   synchronized Future<?> sealStored() {
     return sealStored;
   }
 
-  /** Adds this member's seal to the headers of a call or an answer. */
+  /** Adds the seal header to a request or response, if this member is sealed. */
   void addSealHeader(MultiMap headers) {
     if (stage == Stage.SEALED) {
       headers.set(SEALED_HEADER, "true");
@@ -112,9 +120,9 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   }
 
   /**
-   * Follows the seal of a peer.
+   * Seals this member too if a peer reports over TLS that it is sealed.
    *
-   * @param session has passed {@link #refusal}; null for plain text
+   * @param session a session that has passed {@link #refusal}; null for plain text
    */
   void readSealHeader(SSLSession session, MultiMap headers) {
     if (session != null && headers.contains(SEALED_HEADER)) {
@@ -136,7 +144,10 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
         : Optional.of(SecretCertificates.OTHER_SECRET);
   }
 
-  /** Whether plain text is allowed. If so, the seal will {@code close} the connection. */
+  /**
+   * Registers a plain text connection, which is closed when the member is sealed. Returns false if
+   * plain text is not allowed.
+   */
   synchronized boolean trackPlainText(Runnable close, Future<Void> closed) {
     if (stage != Stage.MIXED) {
       return false;
@@ -189,7 +200,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
         || (failure.getCause() != null && isPlainText(failure.getCause()));
   }
 
-  /** Why a handshake has failed, in terms of the secret; empty if TLS is not the cause. */
+  /** Explains a failed handshake as a problem with the secret; empty if TLS is not the cause. */
   static Optional<String> explain(Throwable failure) {
     if (isPlainText(failure)) {
       return Optional.of(

@@ -7,7 +7,11 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Shows a transport's streams to a {@link TlsTransition}, until the member is sealed. */
+/**
+ * Checks periodically whether all members now connect over TLS with the cluster secret, and then
+ * seals this member, which means that it refuses plain text permanently. {@link TlsTransition}
+ * makes the decision from the open peer streams.
+ */
 final class TlsTransitionMonitor {
   private static final long CHECK_MILLIS = 200;
 
@@ -20,7 +24,10 @@ final class TlsTransitionMonitor {
   private PeerInput.Members members; // Null until the log is read.
 
   /**
-   * @param notifyPeers called once the member is sealed: open streams do not carry the news
+   * Starts the periodic check.
+   *
+   * @param notifyPeers called once the member is sealed, because streams that are already open do
+   *     not report the seal
    */
   TlsTransitionMonitor(
       Vertx vertx,

@@ -18,39 +18,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out once whether an endpoint without TLS, and so without ALPN, speaks HTTP/2. Any thread.
+ * Detects whether an endpoint without TLS supports HTTP/2, and caches the result. Without TLS,
+ * there is no ALPN to negotiate the version.
  *
- * <p>It sends the preface on a connection of its own. Vert.x would find out too, but it logs the
- * answer of an HTTP/1.1 server as an error before a handler can be set.
+ * <p>The probe sends the HTTP/2 preface on a separate connection and looks at the first response
+ * byte. Vert.x would detect the version too, but it logs an HTTP/1.1 server's response as an error
+ * before a handler can be set. This class is thread-safe.
  */
 final class CleartextVersions {
   private static final Logger LOG = LoggerFactory.getLogger(CleartextVersions.class);
-  // With empty settings (RFC 9113 §3.4).
+  // The connection preface, followed by an empty SETTINGS frame (RFC 9113 §3.4).
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
   private final Vertx vertx;
-  private final ContextInternal ownContext; // Of its own: that of a caller may end.
+  private final ContextInternal ownContext; // A caller's context could end during a probe.
   private final int limitMillis;
-  private final Map<Endpoint, Future<Boolean>> known = new ConcurrentHashMap<>(); // Or being asked.
+  // The result for each endpoint, including probes that are still running.
+  private final Map<Endpoint, Future<Boolean>> known = new ConcurrentHashMap<>();
   private final NetClient client;
 
   /**
-   * Knows no endpoint yet.
+   * Creates an instance with an empty cache.
    *
-   * @param limitMillis for connecting and the first byte
+   * @param limitMillis the timeout for connecting and receiving the first byte
    */
   CleartextVersions(Vertx vertx, int limitMillis) {
     this.vertx = vertx;
     this.ownContext = ((VertxInternal) vertx).createEventLoopContext();
     this.limitMillis = limitMillis;
-    // Only to free the socket: the timer decides, so that the request does not wait once more.
+    // This timeout only frees the socket. The probe's timer must fire first, so that the request
+    // fails instead of waiting for a connection a second time.
     this.client = vertx.createNetClient(new NetClientOptions().setConnectTimeout(2 * limitMillis));
   }
 
   /**
-   * Whether to use HTTP/2; completes on the caller's context. Fails if the endpoint is silent. If
-   * it refuses or closes the connection, the result is true for this once: the request finds out
-   * why.
+   * Determines whether to use HTTP/2. The future completes on the caller's context, and fails if
+   * the endpoint does not respond. If the endpoint refuses or closes the connection, the result is
+   * true but is not cached, so that the actual request reports the error.
    */
   Future<Boolean> speaksHttp2(Endpoint endpoint, SocketAddress address) {
     Future<Boolean> answer = known.get(endpoint);
@@ -70,7 +74,7 @@ final class CleartextVersions {
     return here.future();
   }
 
-  /** The endpoint has answered the preface in HTTP/1.1. */
+  /** Records that the endpoint has responded to the HTTP/2 preface in HTTP/1.1. */
   void useHttp1(Endpoint endpoint) {
     Future<Boolean> before = known.put(endpoint, Future.succeededFuture(false));
     if (before == null || !Boolean.FALSE.equals(before.result())) {
@@ -82,7 +86,7 @@ final class CleartextVersions {
     firstByte(address)
         .onComplete(
             first -> {
-              // That of a settings frame is 0; an HTTP/1.1 server begins a status line or a page.
+              // A SETTINGS frame starts with 0. An HTTP/1.1 server sends a status line or HTML.
               boolean isHttp1 =
                   first.succeeded() && (first.result() == 'H' || first.result() == '<');
               if (isHttp1) {
@@ -123,7 +127,7 @@ final class CleartextVersions {
                 vertx.cancelTimer(timer);
                 connected.onSuccess(NetSocket::close);
               });
-    } catch (IllegalStateException e) { // Closed.
+    } catch (IllegalStateException e) { // The client is closed.
       return Future.failedFuture(e);
     }
   }

@@ -14,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/** The certificate and the CAs that a client's options name, kept up to date. Any thread. */
+/**
+ * Loads the TLS certificate and trusted CAs configured in a client's options, and reloads them when
+ * they change. This class is thread-safe.
+ */
 final class ClientCertificates {
   private final ContextInternal owner;
   private final TlsSources sources;
@@ -23,10 +26,10 @@ final class ClientCertificates {
   private boolean isClosed;
 
   /**
-   * Reads nothing yet.
+   * Validates the options, but does not load the certificates yet.
    *
-   * @param renewed takes the first material and each later one
-   * @throws IllegalArgumentException naming the option that breaks a rule
+   * @param renewed receives the certificates when they are first loaded and after each change
+   * @throws IllegalArgumentException if an option is invalid; the message names it
    */
   ClientCertificates(
       ContextInternal owner, BalsaClientOptions options, Function<TlsMaterial, Future<?>> renewed) {
@@ -75,9 +78,10 @@ final class ClientCertificates {
   }
 
   /**
-   * Begins to use them. A thread that may block reads them at once, to report a mistake early.
+   * Loads the certificates. On an event loop, this happens in the background. Other threads load
+   * them synchronously, so that a mistake is reported early.
    *
-   * @throws IllegalArgumentException if that thread finds them unusable
+   * @throws IllegalArgumentException if synchronous loading finds them unusable
    */
   void start() {
     if (Context.isOnEventLoopThread()) {
@@ -99,13 +103,15 @@ final class ClientCertificates {
 
   private synchronized Future<Certificates> openAgain() {
     if (opened == null || (opened.failed() && !isClosed)) {
-      // The application's workers may all be waiting for this client.
+      // Use the internal pool: the application's workers may all be waiting for this client.
       opened = owner.executeBlockingInternal(this::open);
     }
     return opened;
   }
 
-  /** Completes on the caller's context when they are in use, or fails with the reason. */
+  /**
+   * Completes on the caller's context once the certificates are in use, or fails with the reason.
+   */
   Future<?> ready() {
     if (opened.succeeded()) {
       return Future.succeededFuture();

@@ -47,10 +47,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections to all endpoints, HTTP/2. Watches have their own: what they deliver must not
- * stand in the way of answers. An endpoint that answers in HTTP/1.1, as many proxies do, gets a
- * connection for each request instead. So does a backup, which the small window of a stream would
- * slow down. Any thread.
+ * Opens and pools a client's HTTP connections to all its endpoints.
+ *
+ * <p>Requests normally share an HTTP/2 connection. Watches use separate connections, so that their
+ * events do not delay responses. If an endpoint supports only HTTP/1.1, as many proxies do, each
+ * request in flight needs its own connection. Backups also use HTTP/1.1, because the small flow
+ * control window of an HTTP/2 stream would slow them down.
+ *
+ * <p>This class is thread-safe.
  */
 final class Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
@@ -59,15 +63,16 @@ final class Connections {
   private static final int CONNECTIONS_PER_ENDPOINT = 1;
   private static final int WATCH_CONNECTIONS_PER_ENDPOINT = 16;
   private static final int HTTP1_CONNECTIONS_PER_ENDPOINT = 2_048; // Each watch takes one.
-  // A member closes what was silent for 60 s: a write must not meet that.
+  // A member closes connections that are idle for 60 s. Close them sooner, so that no write races
+  // with that close.
   private static final int IDLE_SECONDS_MAX = 30;
-  private static final int CLEANER_MILLIS = 5_000; // How often each pool looks for those.
+  private static final int CLEANER_MILLIS = 5_000; // How often pools look for idle connections.
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
-  // More than all streams of a connection together may hold: none that is paused stops another.
+  // This exceeds the sum of all stream windows, so that a paused stream cannot block the others.
   private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
-  /** Each kind has its own connections. */
+  /** The kinds of traffic, each of which uses its own connections. */
   enum Traffic {
     REQUEST,
     RENEWAL,
@@ -99,15 +104,15 @@ final class Connections {
   private volatile boolean isClosed;
 
   /**
-   * Connects when it is used.
+   * Creates an instance that connects on first use.
    *
-   * @param seeds null unless the options have them
-   * @param base the version of HTTP, the longest wait for a connection, and certificates that are
-   *     no files
-   * @param onSilence takes a connection whose peer is silent, and must {@link #retire} it
-   * @param onOpen takes the endpoint of a new HTTP/2 connection
-   * @param onClose takes the endpoint of an HTTP/2 connection that has ended
-   * @throws IllegalArgumentException naming the option that breaks a rule
+   * @param seeds null unless the options have seeds
+   * @param base sets the HTTP version, the connect timeout, and certificates that do not come from
+   *     files
+   * @param onSilence receives a connection that has stopped responding, and must {@link #retire} it
+   * @param onOpen receives the endpoint of a new HTTP/2 connection
+   * @param onClose receives the endpoint of an HTTP/2 connection that has ended
+   * @throws IllegalArgumentException if an option is invalid; the message names it
    */
   Connections(
       Vertx vertx,
@@ -122,7 +127,8 @@ final class Connections {
     this.onClose = onClose;
     this.vertx = vertx;
     owner = (ContextInternal) vertx.getOrCreateContext();
-    // A connection lives on the event loop of its first call, which the application may block.
+    // A connection runs on the event loop of its first call. If the application may block that
+    // loop, lease renewals need a connection of their own.
     renewals = EventLoopPlacement.isShared(vertx) ? Traffic.RENEWAL : Traffic.REQUEST;
     requestTimeoutMillis = options.getRequestTimeoutMillis();
     connectMillis = ClientLimits.connectMillis(requestTimeoutMillis, base.getConnectTimeout());
@@ -169,7 +175,7 @@ final class Connections {
     };
   }
 
-  /** Synchronized with {@link #close} and {@link #use}, so that they miss no pool. */
+  /** Creates a pool under the lock, so that {@link #close} and {@link #use} cannot miss it. */
   private synchronized EndpointPool newPool(PoolKey key) {
     long openingMillis = connectMillis + ClientLimits.quietMillis(requestTimeoutMillis);
     return pools.computeIfAbsent(
@@ -238,7 +244,10 @@ final class Connections {
         });
   }
 
-  /** Writes in flight may take their time. Watches resume elsewhere at once. */
+  /**
+   * Closes an unresponsive connection. Writes in flight get the request timeout to finish. A watch
+   * connection closes at once, so that its watches resume elsewhere.
+   */
   private void closeSilent(
       PoolKey key, HttpConnection connection, Http2Channel channel, Scheduler scheduler) {
     long millis = key.traffic == Traffic.WATCH ? 0 : requestTimeoutMillis;
@@ -247,7 +256,10 @@ final class Connections {
     onSilence.accept(key.endpoint, connection);
   }
 
-  /** Attempts learn of a failure from their response. Vert.x would log an error without a text. */
+  /**
+   * Replaces the default handler of Vert.x, which would log an error without a message. Attempts
+   * learn of the failure through their response.
+   */
   private static void logFailure(Throwable failure) {
     LOG.debug("connection or stream failed reason=\"{}\"", Fault.reason(failure));
   }
@@ -267,7 +279,7 @@ final class Connections {
         http1.updateSSLOptions(tls.copy().setUseAlpn(false)));
   }
 
-  /** Lets requests run as the user of a certificate that the base options present. */
+  /** Lets requests authenticate as the user named by a certificate in the base options. */
   void proveKey(KeyManagerFactory keys) {
     if (proofs != null) {
       proofs.add(keys);
@@ -275,10 +287,10 @@ final class Connections {
   }
 
   /**
-   * A request that can be sent; fails if there is no connection, and then nothing was sent.
+   * Opens a request that is ready to send. If connecting fails, nothing has been sent.
    *
-   * @param target path and query
-   * @param limitMillis how long to wait for a connection at most
+   * @param target the path and query
+   * @param limitMillis the longest wait for a connection
    */
   Future<HttpClientRequest> request(
       Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
@@ -302,7 +314,7 @@ final class Connections {
           .map(connected -> endpoint.tls() && proofs != null ? proofs.addTo(connected) : connected)
           .recover(failure -> Future.failedFuture(explained(endpoint, failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure));
-    } catch (IllegalStateException e) { // Closed.
+    } catch (IllegalStateException e) { // The client is closed.
       return Future.failedFuture(e);
     }
   }
@@ -316,7 +328,7 @@ final class Connections {
     }
   }
 
-  /** The peer port has TLS, though its URLs are http. */
+  /** Whether to connect with TLS. A peer port with a secret uses TLS despite its http URL. */
   boolean hasTls(Endpoint endpoint) {
     return secret != null || endpoint.tls();
   }
@@ -327,7 +339,9 @@ final class Connections {
         : SecretTls.explained(failure);
   }
 
-  /** The address to connect to, once the certificates for it are in use. */
+  /**
+   * Waits until any certificates needed are loaded, and then resolves the address to connect to.
+   */
   private Future<SocketAddress> find(Endpoint endpoint, long timeoutMillis) {
     if (secret != null) {
       return secret.ready().compose(none -> addresses.find(endpoint, timeoutMillis));
@@ -355,7 +369,9 @@ final class Connections {
   }
 
   /**
-   * Not for client URLs, where a second connection may get past a load balancer's silent member.
+   * Opens a request on a peer port, sharing one handshake among all waiting requests. Client URLs
+   * do not share it, because behind a load balancer a second connection may avoid an unresponsive
+   * member.
    */
   private Future<HttpClientRequest> connectToMember(EndpointPool pool, RequestOptions request) {
     Future<Void> opened = pool.open(request);
@@ -373,7 +389,7 @@ final class Connections {
     return here.future().andThen(done -> timer.cancel()).compose(none -> pool.request(request));
   }
 
-  /** A proxy may have taken the place of a member since the endpoint was asked. */
+  /** Falls back to HTTP/1.1 if needed: a proxy may have replaced the member since the probe. */
   private Future<HttpClientRequest> tryHttp2(PoolKey key, RequestOptions request) {
     return pool(key)
         .request(request)
@@ -399,8 +415,8 @@ final class Connections {
   }
 
   /**
-   * Lets later requests take a new connection, which may lead to another member. Those in flight
-   * end as they would have.
+   * Makes later requests use a new connection, which may reach another member. Requests in flight
+   * continue on the old connection.
    */
   void retire(HttpConnection connection) {
     addresses.avoid(connection.remoteAddress());
@@ -408,7 +424,7 @@ final class Connections {
     connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
   }
 
-  /** Gives up the connections to all other endpoints, once their requests have ended. */
+  /** Closes the connections to endpoints outside the list, once their requests have ended. */
   synchronized void retain(List<Endpoint> endpoints) {
     addresses.retain(endpoints);
     for (PoolKey key : List.copyOf(pools.keySet())) {
@@ -427,7 +443,8 @@ final class Connections {
     if (certificates != null) {
       certificates.close();
     }
-    // Vert.x 5.2.3 closes the sockets, but never says so if a pool is just opening a connection.
+    // The timeout is for Vert.x 5.2.3. If a pool is opening a connection, it closes the sockets but
+    // never completes the future.
     return Future.join(
             Future.join(pools.values().stream().map(EndpointPool::close).toList()),
             Future.join(draining.stream().map(EndpointPool::close).toList()),

@@ -13,9 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Where the endpoints were last found. A request does not wait for a lookup while an address is
- * known; one that cannot be reached is tried again only after the host's other addresses, and each
- * is looked up again after some seconds of use. Any thread.
+ * Chooses and caches an IP address for each endpoint, so that requests do not wait for DNS lookups.
+ *
+ * <p>After a few seconds of use, the host is resolved again in the background. An unreachable
+ * address is retried only after the host's other addresses. This class is thread-safe.
  */
 final class EndpointAddresses {
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -23,7 +24,7 @@ final class EndpointAddresses {
 
   private record Known(SocketAddress address, long sinceNanos) {}
 
-  /** Finds the IP addresses of a host within so many milliseconds. */
+  /** Resolves a host to its IP addresses, with a timeout. */
   interface Lookup {
     Future<List<String>> find(String host, long timeoutMillis);
   }
@@ -31,7 +32,8 @@ final class EndpointAddresses {
   private final Lookup lookup;
   private final LongSupplier nanoTime;
   private final Map<Endpoint, Known> known = new ConcurrentHashMap<>();
-  private final AtomicInteger nextIndex = new AtomicInteger(); // A host may have several addresses.
+  // Rotates through the addresses of a host that has several.
+  private final AtomicInteger nextIndex = new AtomicInteger();
 
   // These addresses have failed, the most recent one last. The list is guarded by this.
   private final List<SocketAddress> avoided = new ArrayList<>();
@@ -41,7 +43,7 @@ final class EndpointAddresses {
     this.nanoTime = nanoTime;
   }
 
-  /** Fails if the host has no address. */
+  /** Returns the cached address, or resolves the host. The future fails if it has no address. */
   Future<SocketAddress> find(Endpoint endpoint, long timeoutMillis) {
     Known last = known.get(endpoint);
     if (last == null) {
@@ -50,7 +52,7 @@ final class EndpointAddresses {
     long now = nanoTime.getAsLong();
     if (now - last.sinceNanos() > KEPT_NANOS
         && known.replace(endpoint, last, new Known(last.address(), now))) {
-      resolve(endpoint, timeoutMillis); // For the requests that follow.
+      resolve(endpoint, timeoutMillis); // Refresh the cache for later requests.
     }
     return Future.succeededFuture(last.address());
   }
@@ -61,7 +63,10 @@ final class EndpointAddresses {
         .map(found -> keep(endpoint, found).address());
   }
 
-  /** Stays with the address in use where the host still has it: its connection is open. */
+  /**
+   * Caches a lookup's result. The address in use is kept if the host still has it, because its
+   * connection is open.
+   */
   private synchronized Known keep(Endpoint endpoint, List<String> found) {
     Known last = known.get(endpoint);
     boolean stays = last != null && found.contains(last.address().host());
@@ -80,7 +85,7 @@ final class EndpointAddresses {
         : untried.get(Math.floorMod(nextIndex.getAndIncrement(), untried.size()));
   }
 
-  /** Makes the endpoints at a failed address look their host up again, and try another address. */
+  /** Marks an address as failed, so that its endpoints resolve their host again and try another. */
   synchronized void avoid(SocketAddress failed) {
     // A connection reports an IPv6 address without the brackets that a lookup adds.
     String host =
@@ -94,13 +99,13 @@ final class EndpointAddresses {
     known.values().removeIf(each -> each.address().equals(address));
   }
 
-  /** Makes the first choice among a host's addresses random, so that clients spread. */
+  /** Randomises the first choice among a host's addresses, so that clients spread over them. */
   EndpointAddresses startingAt(int random) {
     nextIndex.set(random);
     return this;
   }
 
-  /** Forgets all other endpoints. */
+  /** Forgets the endpoints that are not in the list. */
   void retain(List<Endpoint> endpoints) {
     known.keySet().retainAll(endpoints);
   }

@@ -18,11 +18,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The HTTP/2 connections to one endpoint, with a deadline for opening one. Any thread.
+ * Pools the HTTP/2 connections to one endpoint, and recovers when opening a connection hangs.
  *
- * <p>Vert.x waits for the peer's settings as long as any request waits, and meanwhile opens no
- * other connection. They never come if a load balancer has chosen a frozen member, and Vert.x 5.2.3
- * can overlook that the peer has closed the socket. Replacing the client ends such an attempt.
+ * <p>Vert.x waits for the server's SETTINGS frame for as long as any request is waiting, and opens
+ * no other connection meanwhile. The frame never arrives if a load balancer has chosen a frozen
+ * member. Vert.x 5.2.3 can also miss that the server has closed the socket. After a timeout, this
+ * class therefore replaces the whole Vert.x HTTP client, which ends the stuck attempt.
+ *
+ * <p>This class is thread-safe.
  */
 final class EndpointPool {
   private record Opening(Address server, long sinceNanos, Future<Void> outcome) {}
@@ -30,15 +33,17 @@ final class EndpointPool {
   private final Function<Handler<HttpConnection>, HttpClientAgent> clients;
   private final long openingNanosMax;
   private final List<HttpConnection> connections = new ArrayList<>(); // Some may be closed.
-  private final List<HttpConnection> retired = new ArrayList<>(); // Likewise.
-  // Replaced, and closed as soon as that ends no request on a retired connection.
+  private final List<HttpConnection> retired = new ArrayList<>(); // Some may be closed.
+  // Clients that were replaced. They are closed once no retired connection is still serving
+  // requests.
   private final List<HttpClientAgent> stuck = new ArrayList<>();
   private HttpClientAgent client;
-  private Opening opening; // The last that open has begun; null before.
-  private Long waitingSinceNanos; // Since then, requests have only timed out; else null.
+  private Opening opening; // The latest attempt started by open(); null until then.
+  // Since when requests have waited with no outcome but timeouts; null if they are not waiting.
+  private Long waitingSinceNanos;
 
   /**
-   * Connects when it is used.
+   * Creates a pool that connects on first use.
    *
    * @param clients builds a client that passes each new connection to the handler
    */
@@ -71,9 +76,11 @@ final class EndpointPool {
   }
 
   /**
-   * Completes on any thread when there is a connection. All callers for one address share a
-   * handshake, which outlasts their timeouts. Vert.x may begin one for each request, and discards
-   * it when no request waits any longer.
+   * Ensures that a connection is open. The future may complete on any thread.
+   *
+   * <p>All callers for one address share a handshake, which continues after they time out. Vert.x
+   * alone might start a handshake for each request, and would discard it once no request is
+   * waiting.
    */
   Future<Void> open(RequestOptions request) {
     Promise<Void> opened = Promise.promise();
@@ -85,7 +92,8 @@ final class EndpointPool {
       if (opening != null
           && !opening.outcome.isComplete()
           && opening.server.equals(request.getServer())
-          && now - opening.sinceNanos < openingNanosMax) { // Its timer ends with its verticle.
+          // Check the age too: the attempt's timer is cancelled if its verticle is undeployed.
+          && now - opening.sinceNanos < openingNanosMax) {
         return opening.outcome;
       }
       opening = new Opening(request.getServer(), now, opened.future());
@@ -109,7 +117,7 @@ final class EndpointPool {
     waitingSinceNanos = null;
   }
 
-  /** The connection takes no more requests. Does nothing if it is of another pool. */
+  /** Records that a connection takes no more requests. Connections of other pools are ignored. */
   synchronized void retire(HttpConnection connection) {
     retired.removeIf(each -> !Http2Channel.isOpen(each));
     if (connections.remove(connection)) {

@@ -15,13 +15,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A call as an HTTP request of its own, and the response to that. */
+/**
+ * Encodes a client call as a request to the HTTP API, and decodes the response into the call's JSON
+ * result. It is used for calls that are not sent in a batch.
+ */
 final class HttpCallCodec {
   private static final String ANY = "*";
 
   private HttpCallCodec() {}
 
-  /** Puts each field of a request where HTTP has it. */
+  /** Builds the HTTP request, placing each field in the path, query, headers or body. */
   static Ask ask(LinkCall<?> call, JsonObject document) {
     RequestKind kind = call.kind();
     Set<String> rest = new LinkedHashSet<>(document.getMap().keySet());
@@ -63,7 +66,10 @@ final class HttpCallCodec {
     return ask;
   }
 
-  /** Either may be null. A header takes {@code *} only as its one value. */
+  /**
+   * Adds the conditional headers. Either condition may be null. HTTP does not allow {@code *}
+   * together with an entity tag in one header.
+   */
   private static void addConditions(Ask ask, Long revision, Boolean exists) {
     if (revision != null && revision < 0) {
       throw new IllegalArgumentException(
@@ -78,7 +84,7 @@ final class HttpCallCodec {
     }
   }
 
-  /** Makes the result's document of a response. */
+  /** Returns a reader that converts the HTTP response into the call's JSON result. */
   static AnswerAttempt.Reader<JsonObject> reader(RequestKind kind, JsonObject document) {
     if (kind == RequestKind.GET) {
       return reply -> item(JsonField.get(document, "key"), reply.ok());
@@ -93,7 +99,7 @@ final class HttpCallCodec {
     return JsonField.get(document, name);
   }
 
-  /** The answer to a read of one key, whose value is the body as it is. */
+  /** Decodes the response to a read of one key. The body is the raw value. */
   private static JsonObject item(Buffer key, HttpAnswer reply) {
     MultiMap headers = reply.headers();
     String tag = headers.get("etag");
@@ -108,13 +114,16 @@ final class HttpCallCodec {
     return new JsonObject().put("found", true).put("item", item);
   }
 
-  /** The answer of a machine. Without its header, it is some other server's response. */
+  /**
+   * Decodes a state machine's result. A response without the revision header fails, because it
+   * comes from some other server.
+   */
   private static JsonObject result(HttpAnswer reply) {
     long revision = Long.parseLong(reply.headers().get("balsa-revision"));
     return new JsonObject().put("revision", revision).put("result", reply.body());
   }
 
-  /** A missing key is no failure of a read. */
+  /** Converts the error for a missing key into a successful read that found nothing. */
   static Future<JsonObject> notFound(Throwable failure) {
     return failure instanceof RefusedException refused
             && refused.kind().equals(ErrorKinds.KEY_NOT_FOUND)

@@ -43,10 +43,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A cluster over the network: its HTTP API at any of several endpoints. Calls about keys and
- * machines travel in {@link Batches}. Every write is sent as a POST, which proxies do not repeat.
- * With seeds, the endpoints are the members' peer ports, and a {@link MemberListTracker} adds to
- * them.
+ * Sends a client's calls to a cluster's HTTP API, failing over between several endpoints.
+ *
+ * <p>Calls to keys and state machines are combined into {@link Batches}. Every write is sent as a
+ * POST, because proxies do not retry that method.
+ *
+ * <p>A client may be configured with seeds (discovery addresses) instead of client URLs. It then
+ * connects to the members' peer ports, and a {@link MemberListTracker} adds the other members to
+ * its endpoints.
  */
 public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;
@@ -55,15 +59,15 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
 
   final Vertx vertx;
   final Connections connections;
-  final Login login; // Null for nobody in particular.
-  private final Batches batches; // Null if each call goes alone, to the current endpoint.
+  final Login login; // Null if no user is configured.
+  private final Batches batches; // Null if calls are sent singly, to the current endpoint.
   private final SeedAddresses seedAddresses;
-  private final MemberListTracker members; // Null if only the options name endpoints.
+  private final MemberListTracker members; // Null if only the configured endpoints are used.
 
   /**
-   * Connects when it is used.
+   * Creates a link that connects on first use.
    *
-   * @throws IllegalArgumentException naming the option that breaks a rule
+   * @throws IllegalArgumentException if an option is invalid; the message names it
    */
   public HttpLink(Vertx vertx, BalsaClientOptions options) {
     this(vertx, options, ClientLimits.DEFAULT);
@@ -119,7 +123,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
                     request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
                 this::noteLeadership)
             : null;
-    // A command, which uses no batches, ends too soon to follow the members.
+    // The command line, which uses no batches, exits too soon to need member tracking.
     members = seeds == null || !usesBatches ? null : follow(seeds.seeds());
   }
 
@@ -169,7 +173,9 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     }
   }
 
-  /** The request of its own is made only if the endpoint does not take the call in a batch. */
+  /**
+   * Sends a call in a batch, or as its own request if the endpoint does not accept it in a batch.
+   */
   private Future<JsonObject> sendInBatch(
       LinkCall<?> call, Buffer line, Supplier<Ask> ask, AnswerAttempt.Reader<JsonObject> reader) {
     return repeat(
@@ -232,8 +238,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     if (!ask.isRepeatableByProxy()) {
       return attempt.start(timedRequest(traffic, endpoint, ask, limitMillis), ask.body());
     }
-    // Members before 0.6.0 refuse the POST. That is not remembered: behind a load balancer, the
-    // next write may reach a member that takes it.
+    // Members before 0.6.0 refuse the POST, so fall back to the real method. The fallback is not
+    // remembered: behind a load balancer, the next write may reach a newer member.
     long startNanos = System.nanoTime();
     return attempt
         .orElse(
@@ -245,13 +251,13 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
         .start(timedRequest(traffic, endpoint, ask.asPost(), limitMillis), ask.body());
   }
 
-  /** A request that tells the member how long it may wait. */
+  /** Opens a request that tells the member how long it may wait. */
   private Future<HttpClientRequest> timedRequest(
       Traffic traffic, Endpoint endpoint, Ask ask, long limitMillis) {
     return request(traffic, endpoint, ask, ask.target(memberMillis(limitMillis)), limitMillis);
   }
 
-  /** An attempt that is not started yet. */
+  /** Creates an attempt without starting it. */
   <T> Attempt<T> attempt(
       Endpoint endpoint, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
     return new AnswerAttempt<>(vertx, endpoint, limitMillis, isPage, reader);
@@ -288,10 +294,10 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   /**
-   * Begins a backup of any member.
+   * Starts downloading a backup from the given member.
    *
-   * @param needsLeader whether a member without a leader refuses it as {@code no-leader}
-   * @param idleMillis the longest silence of the member
+   * @param needsLeader whether a member without a leader refuses with {@code no-leader}
+   * @param idleMillis how long the member may send nothing before the download fails
    */
   public Future<Backup> backup(Endpoint member, boolean needsLeader, long idleMillis) {
     return checkCluster(member, needsLeader)
@@ -312,7 +318,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     return Optional.of(httpInspector());
   }
 
-  /** For requests to one chosen member. */
+  /** Returns an inspector that sends requests to individual members. */
   public HttpMemberInspector httpInspector() {
     return new HttpMemberInspector(this, endpoints.all());
   }
@@ -354,8 +360,9 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   /**
-   * When many clients fail over at once, handshakes outlast the attempts that began them. A client
-   * returns to the member whose handshake ends first, or it would only ever begin further ones.
+   * Switches to a newly connected endpoint if the current endpoint has no connection. When many
+   * clients fail over at once, handshakes outlast the attempts that started them. Without this
+   * switch, a client would keep starting handshakes and never use one.
    */
   private void onOpen(Endpoint endpoint) {
     if (members != null && !connections.isConnected(endpoints.current())) {
@@ -390,8 +397,9 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   /**
-   * Takes the headers of an answer. Only members since 0.3.0 say there whether they lead. Clients
-   * with seeds stay spread over the members: they may be too many for the leader.
+   * Reads from the response headers whether the member is the leader, which members report since
+   * 0.3.0. Clients with seeds ignore this and stay spread over the members, because they may be too
+   * many for the leader.
    */
   private void noteLeadership(Endpoint endpoint, MultiMap headers) {
     if (batches != null && members == null && headers.contains(BatchJson.LEADER_HEADER)) {
@@ -424,7 +432,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     if (login == null) {
       return fetchClusterId(endpoint, Future.succeededFuture());
     }
-    // The calls' login may wait for a silent endpoint, which must not delay the others' answers.
+    // Log in separately. The shared login may be waiting for an unresponsive endpoint, and must not
+    // delay the probes of the others.
     if (!login.hasToken() && !endpoint.equals(endpoints.current())) {
       return fetchClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS));
     }
@@ -432,7 +441,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     return fetchClusterId(endpoint, login.token(endpoint, loginMillis))
         .recover(
             cause ->
-                ((FaultException) cause).fault().isOfToken() // As in another cluster.
+                ((FaultException) cause).fault().isOfToken() // It may be another cluster.
                     ? fetchClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS))
                     : Future.failedFuture(cause));
   }
@@ -453,7 +462,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
 
   // ---- Tokens
 
-  /** A token that the attempt finds refused is forgotten before the call makes the next one. */
+  /** Arranges for a refused token to be discarded before the call's next attempt. */
   private <T> HttpAttempt<T> notingToken(HttpAttempt<T> attempt) {
     if (login != null) {
       attempt
@@ -463,12 +472,13 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     return attempt;
   }
 
-  /** A request that can be sent, with the token of the user if there is one. */
+  /** Opens a request that is ready to send, with the user's token if there is one. */
   private Future<HttpClientRequest> request(
       Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
     if (members != null) {
       Future<Void> admitted = members.admit(endpoint);
-      // A late renewal loses its lease, and one that reaches another cluster renews nothing.
+      // Renewals do not wait for this check. A late renewal loses its lease, while a renewal sent
+      // to the wrong cluster has no effect.
       if (traffic != Traffic.RENEWAL) {
         return onCaller(admitted)
             .compose(none -> connections.request(traffic, endpoint, ask, target, limitMillis));
@@ -482,7 +492,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
         () -> connections.request(traffic, endpoint, ask, target, limitMillis));
   }
 
-  /** Opens the request when the token is there, which is null if none is needed. */
+  /** Waits for the token, and then opens the request. A null token means that none is needed. */
   private static Future<HttpClientRequest> withToken(
       Future<String> issued, Supplier<Future<HttpClientRequest>> open) {
     return issued.compose(

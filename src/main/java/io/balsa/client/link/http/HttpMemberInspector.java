@@ -17,7 +17,11 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Sends GET requests to one chosen member. Must be called on a context. */
+/**
+ * Reads the status, member list and readiness of individual members over HTTP, for diagnosing a
+ * cluster. Each GET request goes to one chosen member and never fails over. Call the methods on a
+ * Vert.x context.
+ */
 public final class HttpMemberInspector implements MemberInspector {
   private static final int UNAUTHORIZED = 401;
   // A suspended process accepts connections but never answers.
@@ -65,7 +69,10 @@ public final class HttpMemberInspector implements MemberInspector {
         .map(reasons -> reasons.stream().map(String.class::cast).toList());
   }
 
-  /** A token may have expired, or be of another cluster: then it logs in at this member. */
+  /**
+   * Fetches a JSON document. After a 401, it logs in at this member and retries, because the token
+   * may have expired or belong to another cluster.
+   */
   private Future<JsonObject> document(String url, String path) {
     Endpoint member = Endpoint.parse(url).orElseThrow();
     return token(member)
@@ -95,7 +102,7 @@ public final class HttpMemberInspector implements MemberInspector {
   }
 
   /**
-   * The user's token, after a login at this member if there is none yet; null if none is needed.
+   * Returns the user's token, logging in at this member if necessary; null if no token is needed.
    */
   public Future<String> token(Endpoint member) {
     return link.login == null
@@ -104,10 +111,10 @@ public final class HttpMemberInspector implements MemberInspector {
   }
 
   /**
-   * Sends a GET request to any member. Any status is a success. It is repeated only if the
-   * connection was just being retired, and did not take it.
+   * Sends a GET request to the given member. The future succeeds for any HTTP status. The request
+   * is retried only if it was not sent because its connection was being retired.
    *
-   * @param token null for none
+   * @param token the authentication token; null for none
    */
   public Future<HttpAnswer> get(Endpoint member, String path, String token) {
     Ask ask = new Ask(HttpMethod.GET, path);

@@ -9,14 +9,19 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509KeyManager;
 
-/** Adds the {@link KeyProof} that lets a request run as the user of its certificate. Any thread. */
+/**
+ * Adds a {@link KeyProof} header to HTTP requests, which shows that the sender holds the private
+ * key of the TLS client certificate. A member requires this proof to run a request as the
+ * certificate's user. This class is thread-safe.
+ */
 final class KeyProofs {
   private record Proof(Certificate certificate, String text) {}
 
-  // The latest, and the one before: a request that began before a renewal gets an old connection.
+  // The two latest proofs. A request that started before the certificate was renewed still gets a
+  // connection with the old certificate.
   private volatile List<Proof> proofs = List.of();
 
-  /** Signs with a key that connections will use; does nothing for null. */
+  /** Computes the proof for a key that new connections will use. A null argument is ignored. */
   synchronized void add(KeyManagerFactory keys) {
     if (keys == null) {
       return;

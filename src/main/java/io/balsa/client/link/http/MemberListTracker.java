@@ -19,12 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the members' peer URLs to the endpoints of a client that was given seeds, which may name
- * only some of them, or lag behind a rollout. Calls start the questions, so an idle client sends
- * nothing. Any thread.
+ * Keeps a client's endpoints up to date by fetching the cluster's member list.
  *
- * <p>Only the seeds say which cluster is meant. A former member's address may go to another cluster
- * with the same secret, so an address that was learned gets calls only after it has named theirs.
+ * <p>It serves clients configured with seeds, the addresses used for discovery. Seeds may cover
+ * only some members, or lag behind a rollout, so this class adds the members' peer URLs. Refreshes
+ * are triggered by calls, so an idle client sends nothing.
+ *
+ * <p>Only the seeds determine which cluster the client uses. A former member's address may be
+ * reused by another cluster with the same secret. A discovered address therefore receives calls
+ * only after it has reported the same cluster ID as the seeds.
+ *
+ * <p>This class is thread-safe.
  */
 final class MemberListTracker {
   private static final Logger LOG = LoggerFactory.getLogger(MemberListTracker.class);
@@ -36,18 +41,22 @@ final class MemberListTracker {
   private final Consumer<List<Endpoint>> onChange;
   private final LongSupplier nanoTime;
   private final int salt;
-  private final Map<String, Long> firstSeenInList = new HashMap<>(); // Before each member served.
-  private final Map<Endpoint, Future<Void>> checks = new HashMap<>(); // Of learned addresses.
+  // For each member ID, the number of the first list that showed the member as serving.
+  private final Map<String, Long> firstSeenInList = new HashMap<>();
+  // The cluster ID check of each discovered address.
+  private final Map<Endpoint, Future<Void>> checks = new HashMap<>();
   private long listCount;
-  private Endpoint source; // Of the last question; null if it has failed since.
-  private String clusterId; // Of the last list; null before.
+  private Endpoint source; // The endpoint of the last refresh; null after a failure.
+  private String clusterId; // The ID in the last member list; null until then.
   private long refreshedNanos;
   private boolean hasWarned;
 
   /**
-   * @param fetchMembers gets the document of {@code /v1/members}, and completes within seconds
-   * @param onChange takes all endpoints after each answer
-   * @param salt orders the members, so that clients spread over them
+   * Creates a tracker that fetches the list at the first call.
+   *
+   * @param fetchMembers fetches the JSON of {@code /v1/members}, and must complete within seconds
+   * @param onChange receives all endpoints after each refresh
+   * @param salt shuffles the members, so that clients spread over them
    */
   MemberListTracker(
       Endpoints endpoints,
@@ -87,7 +96,10 @@ final class MemberListTracker {
     return admitted;
   }
 
-  /** A connection to the endpoint has ended. The next one may lead to another process. */
+  /**
+   * Forgets an endpoint's check when its connection ends, because the next connection may reach
+   * another process.
+   */
   synchronized void invalidate(Endpoint endpoint) {
     checks.remove(endpoint);
     source = endpoint.equals(source) ? null : source;
@@ -131,8 +143,9 @@ final class MemberListTracker {
   }
 
   /**
-   * The newest come first. A rollout stops the older ones next, and would otherwise drive all
-   * clients from one to the next, and at last away from a single member at once.
+   * Returns the peer URLs of the serving members, newest member first. A rollout stops the older
+   * members next. Preferring those would drive all clients from one stopping member to the next,
+   * until they all had to leave a single member at once.
    */
   private List<Endpoint> peerUrls(JsonObject document) {
     List<JsonObject> serving =
@@ -155,13 +168,16 @@ final class MemberListTracker {
         .toList();
   }
 
-  /** A learner without a state has not caught up, or is not managed and may never have. */
+  /**
+   * Whether a member should receive calls. A learner without a {@code state} field should not: it
+   * has not caught up, or it is unmanaged and may never have caught up.
+   */
   private static boolean serves(JsonObject member) {
     String state = member.getString("state");
     return state == null ? !member.getBoolean("learner") : state.equals("active");
   }
 
-  /** The fault of the calls that have waited, none of which was sent. */
+  /** Returns the fault for the calls that waited for a failed check. None of them was sent. */
   private synchronized FaultException failed(Endpoint endpoint, Throwable failure) {
     source = null;
     Fault fault = Attempt.unreachable(endpoint, failure);

@@ -13,22 +13,26 @@ import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 
-/** The TLS by which a client and a member prove the cluster secret to each other. Any thread. */
+/**
+ * Sets up mutual TLS for a client that authenticates with the shared cluster secret instead of
+ * CA-issued certificates. In the handshake, the client and the member prove to each other that they
+ * know the secret; see {@link SecretCertificates}. This class is thread-safe.
+ */
 final class SecretTls {
   private final ContextInternal owner;
   private final Future<?> inUse;
 
   /**
-   * Begins to draw the client's key.
+   * Starts generating the client's key in the background.
    *
-   * @param use takes the options for all connections
+   * @param use applies the resulting TLS options to all connections
    */
   SecretTls(
       ContextInternal owner,
       SecretCertificates.Secrets secrets,
       Function<ClientSSLOptions, Future<?>> use) {
     this.owner = owner;
-    // The application's workers may all be waiting for this client.
+    // Use the internal pool: the application's workers may all be waiting for this client.
     this.inUse = owner.executeBlockingInternal(() -> options(secrets)).compose(use::apply);
   }
 
@@ -49,7 +53,7 @@ final class SecretTls {
     return here.future();
   }
 
-  /** A failure to connect, in terms of the secret. */
+  /** Rewords a connection failure to name its likely cause, such as a different cluster secret. */
   static Throwable explained(Throwable failure) {
     if (failure instanceof SSLHandshakeException && !isTlsFailure(failure.getCause())) {
       // Vert.x reports a connection that is lost during the handshake as a failure of TLS.

@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Selects the addresses of seed names whose cluster IDs are compared. This class is thread-safe.
+ * Resolves a client's seeds (the host names used for discovery), and selects up to 16 addresses of
+ * each. The client probes those addresses to check that they all belong to the same cluster. This
+ * class is thread-safe.
  */
 final class SeedAddresses {
   // Each address costs a TLS handshake.
@@ -27,7 +29,7 @@ final class SeedAddresses {
     this.salt = salt | 1;
   }
 
-  /** Resolves a seed. A seed with one address stands for itself, which saves a connection. */
+  /** Resolves a seed. A seed with one address is returned unchanged, which saves a connection. */
   Future<List<Endpoint>> find(Endpoint seed) {
     return lookup
         .find(seed.host(), LOOKUP_MILLIS)

@@ -9,12 +9,16 @@ import io.balsa.net.SecretCertificates;
 import java.util.List;
 import java.util.Optional;
 
-/** The options of a client that reaches the members on their peer port. */
+/**
+ * Validates and holds a client's seeds (the addresses used for discovery) and its cluster secret. A
+ * client with these options connects to the members' peer ports, and needs no client URLs,
+ * certificates or user.
+ */
 record SeedOptions(SeedAccess access) implements SecretCertificates.Secrets {
   /**
-   * Null if the client uses endpoints.
+   * Reads the seed options, or returns null if the client uses endpoints instead.
    *
-   * @throws IllegalArgumentException naming the option that breaks a rule
+   * @throws IllegalArgumentException if an option is invalid; the message names it
    */
   static SeedOptions of(BalsaClientOptions options) {
     Optional<Setting> secret = setting("clusterSecret", options.getClusterSecret());

@@ -1,11 +1,11 @@
 /**
- * The transport to a cluster's HTTP API. It must be closed.
+ * Carries a client's calls to a cluster's HTTP API. The link must be closed after use.
  *
  * <p>Start with {@link io.balsa.client.link.http.HttpLink}, which starts the attempts that {@link
- * io.balsa.client.link.FailoverLink} asks for. {@code Connections} opens and checks the
- * connections, {@code Login} gets the token, and {@code Batches} carries the attempts of one turn
- * in one request. {@code HttpWatch} reads watches, and {@code HttpBackup} backups. {@code
- * EtcdGateway} has the few requests that {@code /v1} lacks, and {@link
- * io.balsa.client.link.http.CommandLink} what only the command line needs.
+ * io.balsa.client.link.FailoverLink} decides on. {@code Connections} opens and checks the
+ * connections, and {@code Login} gets the token. {@code Batches} combines the attempts of one event
+ * loop iteration into one request. {@code HttpWatch} reads watches, and {@code HttpBackup} reads
+ * backups. {@code EtcdGateway} builds the few requests that {@code /v1} lacks. {@link
+ * io.balsa.client.link.http.CommandLink} adds the operations that only the command line needs.
  */
 package io.balsa.client.link.http;

@@ -10,7 +10,11 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Asks the member in this process, and through it the others. It needs no client port or user. */
+/**
+ * Reads the status, member list and readiness of the member embedded in this process, for
+ * diagnosing a cluster. That member also fetches the status of its peers, so neither a client port
+ * nor a login is needed.
+ */
 record LocalMemberInspector(LocalLink link) implements MemberInspector {
   @Override
   public List<String> urls() {

@@ -1,5 +1,6 @@
 /**
- * The transport to a member in the same Vert.x. Calls about keys are neither encoded nor repeated.
+ * Carries a client's calls to a member in the same Vert.x instance. Key-value calls are neither
+ * serialized nor retried.
  *
  * <p>Start with {@link io.balsa.client.link.local.LocalLink}. {@code LocalBackup} reads backups.
  */
