@@ -81,22 +81,22 @@ public final class BackupSource implements BackupFiles {
   /** Lists a directory or a bucket prefix. A directory that does not exist is empty. */
   public BackupListing backupListing(String location) {
     try {
-      return new BackupListing(location, listedBackup(stores.open(location, () -> false)), "");
+      return new BackupListing(location, listBackups(stores.open(location, () -> false)), "");
     } catch (IOException e) {
       return BackupListing.unreadable(location, why(location, e));
     }
   }
 
-  private List<BackupListing.ListedBackup> listedBackup(BackupStore store) throws IOException {
+  private List<BackupListing.ListedBackup> listBackups(BackupStore store) throws IOException {
     Set<String> files = Set.copyOf(store.list());
     List<BackupName> names = BackupName.parseAll(files);
     Map<Long, BackupName> newest = new HashMap<>();
     names.forEach(name -> newest.put(name.clusterId(), name));
-    List<BackupListing.ListedBackup> listedBackup = new ArrayList<>();
+    List<BackupListing.ListedBackup> backups = new ArrayList<>();
     for (BackupName name : names) {
       StoredFile file = new StoredFile(store, name.fileName());
       Header header = newest.containsValue(name) ? headerOf(file) : Header.NONE;
-      listedBackup.add(
+      backups.add(
           new BackupListing.ListedBackup(
               file.toString(),
               name.clusterId(),
@@ -106,7 +106,7 @@ public final class BackupSource implements BackupFiles {
               header.label(),
               header.appliedIndex()));
     }
-    return listedBackup;
+    return backups;
   }
 
   /**

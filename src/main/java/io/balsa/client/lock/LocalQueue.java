@@ -144,7 +144,7 @@ final class LocalQueue {
         });
   }
 
-  void isBehind(LockQueueEntry entry) {
+  void onBehind(LockQueueEntry entry) {
     ifPresent(entry, () -> behind.add(entry));
   }
 

@@ -171,7 +171,7 @@ final class LockQueueEntry {
   void onBehind() {
     if (state == State.UNKNOWN) {
       become(State.BEHIND);
-      queue.isBehind(this);
+      queue.onBehind(this);
     }
   }
 
