@@ -163,11 +163,11 @@ final class BackupVerticle extends VerticleBase {
 
   private String whyNoBackup() {
     if (status.leader() == null) {
-      return "there is no leader to write one";
+      return "there is no leader to write a backup";
     }
     String leader = status.leader().name();
     if (leads(status)) {
-      return leader + " has not finished writing one";
+      return leader + " has not finished writing a backup";
     }
     return leaderWithoutReport == leaderOf(status)
         ? Text.format("the leader %s reports none: check that it has backup-dir", leader)

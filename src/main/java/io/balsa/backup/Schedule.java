@@ -191,7 +191,7 @@ final class Schedule {
       overdue =
           (last == null
                   ? "there is no backup yet: "
-                  : "the last backup is from " + last.taken() + ": ")
+                  : "the newest backup is from " + last.taken() + ": ")
               + (keepsFailing ? persistentFailure : reason);
     }
   }

@@ -23,9 +23,9 @@ public interface Scope {
 
   /**
    * Returns a future that succeeds when the work should stop. That is the case if the lock or
-   * leadership may have been lost, if the {@link Routine} or client is being closed, or if the
-   * verticle is being undeployed. The future also succeeds once the work has ended, and never
-   * fails.
+   * leadership may have been lost, if a job has exceeded its timeout, if the {@link Routine} or
+   * client is being closed, or if the verticle is being undeployed. The future also succeeds once
+   * the work has ended, and never fails.
    */
   Future<Void> cancelled();
 

@@ -72,7 +72,7 @@ final class ForeignChecks {
     for (Foreign member : foreign) {
       evidence.add(
           Text.format(
-              "%s of cluster %s was in contact with this one in the last 30 s",
+              "%s of cluster %s was in contact with this cluster in the last 30 s",
               member.name().isEmpty() ? "a member" : member.name(), member.peerClusterId()));
     }
     if (evidence.isEmpty()) {
@@ -91,7 +91,7 @@ final class ForeignChecks {
             CERTAIN,
             NAME,
             Text.format(
-                "Another cluster is running, which shares neither data nor locks with this one: %s%s",
+                "Another cluster is running, which shares neither data nor locks with this cluster: %s%s",
                 String.join("; ", evidence), isFoundedTwice ? FOUNDED_TWICE : ""),
             steps));
   }

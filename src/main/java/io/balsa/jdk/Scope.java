@@ -73,7 +73,8 @@ public class Scope {
 
   /**
    * Returns whether the work should stop. That is the case if the lock or leadership may have been
-   * lost, or if the {@link Routine} or client is being closed. This method sends no request.
+   * lost, if a job has exceeded its timeout, or if the {@link Routine} or client is being closed.
+   * This method sends no request.
    */
   public boolean isCancelled() {
     if (loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0) {

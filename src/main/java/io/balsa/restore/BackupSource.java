@@ -28,8 +28,8 @@ import java.util.Set;
 
 /**
  * Lists and verifies the backups in directories and S3 buckets, so that a member can choose one to
- * restore. Results are cached, so repeated checks of a file read it again only if it has changed or
- * could not be read.
+ * restore. Results are cached, so a file's header is read once, and a file is verified again only
+ * if it has changed or could not be read.
  *
  * <p>Methods block on I/O, and this class is not thread-safe.
  */

@@ -95,7 +95,7 @@ class ScheduleTest {
     schedule.failed("full", at(90_001));
 
     assertThat(asLeader(at(90_001)))
-        .isEqualTo("the last backup is from 1970-01-01T00:00:00Z: full");
+        .isEqualTo("the newest backup is from 1970-01-01T00:00:00Z: full");
   }
 
   @Test

@@ -157,7 +157,7 @@ public final class JobReport {
     if (done != null && done > now + JobPlanner.SKEW_MILLIS_MAX) {
       warn(
           JobInfo.BLOCKED,
-          "it counts as done until %s: check the clocks, and correct the key %s%s/%s if one was ahead",
+          "it counts as done until %s: check the clocks, and correct the key %s%s/%s if a clock was ahead",
           time(done),
           RecipeKeys.JOBS,
           name,

@@ -92,7 +92,7 @@ final class JobRunner {
         && !done.equals(reportedDone)) {
       reportedDone = done;
       LOG.warn(
-          "job is done until a future time: check the clocks, and correct the key if one was ahead key={} done={}",
+          "job is done until a future time: check the clocks, and correct the key if a clock was ahead key={} done={}",
           keys.doneKey(),
           Instant.ofEpochMilli(done));
     }

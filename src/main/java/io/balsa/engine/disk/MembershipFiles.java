@@ -202,7 +202,7 @@ public record MembershipFiles(DataDir directory) {
   private static DamagedException disqualified(Path root, String reason) {
     return new DamagedException(
         Text.format(
-            "storage: data directory %s must never vote again: %s; if the member has a newer directory, just discard this one",
+            "storage: data directory %s must never vote again: %s; if the member has a newer directory, just discard this directory",
             root, reason),
         DISQUALIFIED,
         0);

@@ -132,7 +132,7 @@ public record SuccessorCluster(
       boolean isRecovered,
       Optional<RestoreRequest> request) {
     return Text.format(
-        "cluster %x was %s from this member's cluster, %s; to go on with this member's data, stop all instances of cluster %1$x, keep their data directories, %srestart this instance, and %s; to go on with that cluster, %s",
+        "cluster %x was %s from this member's cluster, %s; to continue with this member's data, stop all instances of cluster %1$x, keep their data directories, %srestart this instance, and %s; to continue with that cluster, %s",
         cluster.shownId(),
         isRecovered ? "recovered" : "restored",
         conflict,
