@@ -3,7 +3,10 @@ import io.balsa.jdk.FencedLock;
 import io.balsa.jdk.MemberSettings;
 import java.util.concurrent.Callable;
 
-/** One of three static members, with a client port as ZooKeeper has one. */
+/**
+ * Embeds one of three static Balsa members in a benchmark {@link Host}. The member has a client
+ * port, because the ZooKeeper server that it is compared with has one too.
+ */
 @SuppressWarnings("DefaultPackage")
 record BalsaGuest(BalsaMember balsa) implements Host.Guest {
   static Host.Guest start(Host.Place place) {

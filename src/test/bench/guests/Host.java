@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * One instance of an application that embeds a member. It answers each line of its input with a
- * line that begins with "done", and ends at the first failed call.
+ * Runs one instance of a benchmark application that embeds a member. It reads one command from each
+ * line of its input, and responds with a line that begins with "done". It exits at the first failed
+ * call.
  */
 @SuppressWarnings("DefaultPackage")
 final class Host {
@@ -26,9 +27,9 @@ final class Host {
   }
 
   /**
-   * Where an instance runs.
+   * The number, directory and ports of an instance.
    *
-   * @param ports three for each instance
+   * @param ports the ports of all instances, three for each
    */
   record Place(int instance, Path directory, List<Integer> ports) {
     String address(int ofInstance, int port) {
@@ -54,7 +55,10 @@ final class Host {
     Runtime.getRuntime().halt(1);
   }
 
-  /** A line is "memory", or an operation, its threads, milliseconds to run and to pause. */
+  /**
+   * Executes the commands on standard input. A line is either "memory", or an operation followed by
+   * its thread count, its duration and its pause, both in milliseconds.
+   */
   private static void serve(Guest guest, Place place) throws Exception {
     BufferedReader input =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -7,7 +7,10 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryUntilElapsed;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 
-/** One of three ZooKeeper servers with the timeouts of zoo_sample.cfg, and Curator on it. */
+/**
+ * Embeds one of three ZooKeeper servers and a Curator client in a benchmark {@link Host}, for
+ * comparison with Balsa. The server uses the timeouts of zoo_sample.cfg.
+ */
 @SuppressWarnings("DefaultPackage")
 record ZooKeeperGuest(CuratorFramework curator) implements Host.Guest {
   static Host.Guest start(Host.Place place) throws Exception {
@@ -31,7 +34,7 @@ record ZooKeeperGuest(CuratorFramework curator) implements Host.Guest {
     CuratorFramework curator =
         CuratorFrameworkFactory.builder()
             .connectString(place.address(place.instance(), 1))
-            .ensembleTracker(false) // It stays with its own server, as Balsa's client does.
+            .ensembleTracker(false) // Curator stays with its own server, as Balsa's client does.
             .retryPolicy(new RetryUntilElapsed(60_000, 100))
             .build();
     curator.start();

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An application has no {@code balsa} command and no flags, so nothing that it can get to read
- * names them. Write "diagnose the cluster", and a setting as {@code name=value}.
+ * Checks that no message that an application can receive mentions the {@code balsa} command or its
+ * flags, because an application has neither. Write "diagnose the cluster" instead, and write a
+ * setting as {@code name=value}.
  */
 class AdviceTest {
   private static final Path CLASSES = Path.of("target/classes/io/balsa");
@@ -30,7 +31,7 @@ class AdviceTest {
               + "|(run|see) doctor|snapshot (restore|save|status)\\b|\\betcd[cu]tl\\b"
               + "|(?<![-\\w\"(\\[])--(?!add-(exports|modules))[a-z]|\\(--[a-z]");
 
-  /** What only the command line runs or prints. */
+  /** Matches the classes that only the command line runs or prints from. */
   private static final Pattern FOR_COMMAND_LINE =
       Pattern.compile(
           "(cli|migration|load)/.*|api/etcd/proto/.*|doctor/(Commands|DirectoryDoctor)\\b.*"
@@ -81,7 +82,10 @@ class AdviceTest {
     }
   }
 
-  /** The texts in the constant pool (JVMS §4.4), where the parts of a concatenation are joined. */
+  /**
+   * Returns the strings in a class file's constant pool (JVMS §4.4), where the parts of a
+   * concatenation are already joined.
+   */
   private static List<String> constants(Path file) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file)));
     in.skipNBytes(8);
@@ -90,7 +94,7 @@ class AdviceTest {
     for (int index = 1; index < count; index++) {
       switch (in.readUnsignedByte()) {
         case 1 -> texts.add(in.readUTF());
-        case 5, 6 -> { // A long or a double takes two places.
+        case 5, 6 -> { // A long or a double takes two slots.
           in.skipNBytes(8);
           index++;
         }

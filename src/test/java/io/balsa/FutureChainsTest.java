@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A future may complete on another thread while its chain is still being built. That takes a thread
- * that is preempted between two calls, which no test can arrange, so this one reads the sources.
+ * Searches the sources for future chains that would break if the future completed on another thread
+ * while the chain is still being built. That race needs a thread to be preempted between two calls,
+ * which no test can arrange at run time.
  */
 @Tag("extended")
 class FutureChainsTest {
@@ -123,7 +124,9 @@ class FutureChainsTest {
         && STAGES.contains(name(owner.getParentPath().getLeaf()));
   }
 
-  /** Empty unless it is the call of a method on an object. */
+  /**
+   * Returns the method's name if the tree is a method call on an object, or else an empty string.
+   */
   private static String name(Tree tree) {
     return tree instanceof MethodInvocationTree call
             && call.getMethodSelect() instanceof MemberSelectTree method

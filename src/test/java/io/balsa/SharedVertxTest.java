@@ -41,7 +41,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members and clients in a Vert.x whose other code blocks, throws, is undeployed or closes. */
+/**
+ * Tests members and clients that share a Vert.x instance with application code that blocks, throws,
+ * is undeployed or closes Vert.x.
+ */
 @Tag("extended")
 class SharedVertxTest {
   private static final Duration MOMENT = Duration.ofMillis(100);
@@ -84,7 +87,7 @@ class SharedVertxTest {
             member -> way == Way.EMBEDDED ? member.client() : BalsaClient.onEventBus(vertx, 7_000));
   }
 
-  /** Deploys a verticle that starts so, and returns its context. */
+  /** Deploys a verticle with the given start method, and returns its context. */
   private Context deploy(ThreadingModel model, Supplier<Future<?>> start) {
     CompletableFuture<Context> found = new CompletableFuture<>();
     await(
@@ -108,7 +111,7 @@ class SharedVertxTest {
     until("the lease is renewed", () -> last.getAndSet(lease.remainingMillis()) < last.get());
   }
 
-  /** The loops that are skipped decide where Vert.x's round robin would put the member. */
+  /** The number of skipped event loops decides where Vert.x's round robin would put the member. */
   @ParameterizedTest
   @CsvSource({"EMBEDDED, 0", "EMBEDDED, 1", "HTTP, 0", "EVENT_BUS, 0", "EVENT_BUS, 1"})
   void aCreatorThatBlocksOneOfTwoLoopsCostsNoLease(Way way, int skipped) {
@@ -174,7 +177,7 @@ class SharedVertxTest {
 
     await(first.unlock());
 
-    // Vert.x drops what the handlers of a future without a context throw.
+    // Vert.x drops the exceptions of a future's handlers if the future has no context.
     until("the watch's and the nested one are reported", () -> seen.size() >= 2);
     never(
         "it closes",
@@ -255,7 +258,7 @@ class SharedVertxTest {
     assertThat(Await.failure(member.client().get("k"))).hasMessageContaining("closed");
   }
 
-  /** With so few loops, some verticles are first given one of the application's. */
+  /** With so few event loops, some verticles are first assigned a loop of the application. */
   @Test
   void aStoppedMemberLeavesTheHeapThoughItsVertxGoesOn() {
     createVertx(3);

@@ -9,7 +9,10 @@ import io.balsa.engine.request.Reply.BackupState.Place;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** With an interval of an hour, and times in seconds. */
+/**
+ * Tests the check of whether members share their backup directory. The backup interval is one hour,
+ * and times are in seconds.
+ */
 class BackupLocationCheckTest {
   private final BackupLocationCheck locationCheck = new BackupLocationCheck(3_600_000);
   private final Listing own = listing(backup(0, 1), backup(10, 2));

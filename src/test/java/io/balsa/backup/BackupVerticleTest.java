@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member makes of its replica's status and its leader's answers, both of them canned. */
+/**
+ * Tests how the backup verticle reacts to its replica's status and its leader's responses. The test
+ * scripts both.
+ */
 class BackupVerticleTest {
   @TempDir Path root;
   @TempVertx private Vertx vertx;

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A real member and real files, with faults in the calls to them, and a clock that can skip. */
+/**
+ * Tests scheduled backups into a faulty directory. The member and the files are real, but the test
+ * injects faults into file calls and can advance the clock.
+ */
 @Tag("extended")
 class BadDirectoryTest {
   private static final long INTERVAL_MILLIS = 2_000;
@@ -58,7 +61,10 @@ class BadDirectoryTest {
   private Path backups;
 
   private interface Fault {
-    /** Precedes a call to a file or directory. Returns null, or a result in its place. */
+    /**
+     * Runs before each call to a file or directory. Returns a result that replaces the call, or
+     * null to let the call proceed.
+     */
     Object before(String method, Object[] arguments) throws IOException;
   }
 
@@ -66,7 +72,7 @@ class BadDirectoryTest {
   void startMember() {
     backups = root.resolve("backups");
     member = TestMember.start(vertx, TestMember.small(root.resolve("data")));
-    for (int i = 0; i < 8; i++) { // Several parts.
+    for (int i = 0; i < 8; i++) { // Enough data for a backup of several parts.
       await(member.client().put("k" + i, "v".repeat(90_000)));
     }
   }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** With an interval of an hour, and times in seconds. */
+/**
+ * Tests when a scheduled backup is due or overdue. The backup interval is one hour, and times are
+ * in seconds.
+ */
 class ScheduleTest {
   private final Schedule schedule = new Schedule(3_600_000);
 
@@ -145,7 +148,7 @@ class ScheduleTest {
 
   @Test
   void aFollowerJudgesForItselfOnlyWhileNoLeaderReports() {
-    for (long second = 0; second <= 3_000; second += 30) { // Its clock is a day ahead.
+    for (long second = 0; second <= 3_000; second += 30) { // The follower's clock is a day ahead.
       ClockReading now = at(86_400 + second, second);
       schedule.onLeaderReport(Optional.of(backup(0, 1)), "", second * 1_000, now);
       assertThat(asFollower(now)).isEmpty();
@@ -156,7 +159,8 @@ class ScheduleTest {
 
   @Test
   void aFollowerThatHearsNoLeaderIsContentWhileSlowBackupsAppear() {
-    for (long second = 0; second < 20_000; second += 100) { // Each is an interval old by then.
+    // Each backup is already one interval old when it appears.
+    for (long second = 0; second < 20_000; second += 100) {
       long begun = second / 1_500 * 1_500 - 3_600;
       schedule.listed(listing(backup(begun, 1)), at(second));
       assertThat(asFollower(at(second))).isEmpty();

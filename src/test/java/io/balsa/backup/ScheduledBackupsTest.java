@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members in this JVM that have nothing but the settings. */
+/**
+ * Tests scheduled backups end to end, with members in this JVM that are driven only by their
+ * settings.
+ */
 @Tag("extended")
 class ScheduledBackupsTest {
   @TempDir Path root;
@@ -191,7 +194,9 @@ class ScheduledBackupsTest {
     until(() -> members.stream().noneMatch(member -> warns(member, "backup-local")));
   }
 
-  /** As if a shared volume were mounted there. The leader may create the directory meanwhile. */
+  /**
+   * Simulates mounting a shared volume at the path. The leader may create the directory meanwhile.
+   */
   private void share(Path own) {
     until(
         () -> {

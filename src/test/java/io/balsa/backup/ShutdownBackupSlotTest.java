@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three states of one cluster come in any order, from members with different clocks. */
+/**
+ * Tests that the newest state is kept when several members write a shutdown backup. Three states of
+ * one cluster arrive in any order, from members with different clocks.
+ */
 @Tag("extended")
 class ShutdownBackupSlotTest {
   @TempDir static Path data;
@@ -38,7 +41,7 @@ class ShutdownBackupSlotTest {
   private static long clusterId;
   private static List<Reply.BackupPart> oldest;
   private static List<Reply.BackupPart> withKey;
-  private static List<Reply.BackupPart> withLease; // Of the same revision.
+  private static List<Reply.BackupPart> withLease; // Has the same revision as withKey.
 
   @TempDir Path backups;
   private BackupDirectory directory;

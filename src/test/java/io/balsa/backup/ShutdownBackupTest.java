@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managed members in this JVM that stop in order. */
+/**
+ * Tests the backups that managed members take when they stop gracefully. The members run in this
+ * JVM.
+ */
 @Tag("extended")
 class ShutdownBackupTest {
   @TempDir Path root;

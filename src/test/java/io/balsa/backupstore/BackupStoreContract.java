@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The behaviour that a directory and a bucket have in common. */
+/**
+ * Tests the behaviour that every backup store must have, whether it is a directory or an S3 bucket.
+ */
 abstract class BackupStoreContract {
   /** Returns the test's store, which does not exist yet. */
   abstract BackupStore store() throws IOException;

@@ -37,7 +37,8 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
- * The contract and the failures of a bucket, on a real S3 server and with the SDK's own settings.
+ * Tests the S3 backup store's contract and failures against a real S3 server, configured through
+ * the AWS SDK's own settings.
  */
 @Tag("extended")
 class BucketStoreTest extends BackupStoreContract {

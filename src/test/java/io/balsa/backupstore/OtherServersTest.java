@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Responses that SeaweedFS never gives, from a scripted server. */
+/**
+ * Tests the S3 backup store against a scripted server. It covers responses that SeaweedFS, the S3
+ * server of the other tests, never gives.
+ */
 @Tag("extended")
 class OtherServersTest {
   private static final String NO_OBJECTS = "<ListBucketResult></ListBucketResult>";

@@ -47,7 +47,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who a request runs as, on a member with key stores that requires certificates and users. */
+/**
+ * Tests which user a request runs as. The member is configured with key stores, and requires both
+ * client certificates and users.
+ */
 @Tag("extended")
 class CertificateLoginTest {
   private static final String PASSWORD = "s3cret";
@@ -198,7 +201,10 @@ class CertificateLoginTest {
     await(client.close());
   }
 
-  /** As a browser sends them for a page: with the certificate, but without the key. */
+  /**
+   * A browser sends such requests for a web page: they carry the certificate, but the page cannot
+   * use its key.
+   */
   @Test
   void aCertificateWithoutAProofOfItsOwnKeyIsAnonymous() throws Exception {
     String proof = KeyProof.of(root.entry().getPrivateKey());
@@ -302,7 +308,7 @@ class CertificateLoginTest {
             .setTrustOptions(new PemTrustOptions().addCertPath(file("ca.pem"))));
   }
 
-  /** Of a request over a new connection with root's certificate. */
+  /** Returns the HTTP status of a request over a new connection with root's certificate. */
   private static int status(String path, String header, String value) {
     HttpClientAgent http = asRoot(HttpVersion.HTTP_2);
     boolean isGet = path.equals(KEY);
@@ -313,7 +319,7 @@ class CertificateLoginTest {
             .eventually(http::close));
   }
 
-  /** Of a call that only root may make, over the port without TLS. */
+  /** Returns the gRPC status of a call that only root may make, sent to the port without TLS. */
   private static String grpcStatus(String header, String value) {
     HttpClientAgent http =
         vertx.createHttpClient(

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Jobs in {@code job}, {@code lock} and {@code doctor}, with one member. */
+/**
+ * Tests how the commands {@code job}, {@code lock} and {@code doctor} handle jobs, on one member.
+ */
 class JobCommandTest {
   private static final String TIME = "20\\d\\d-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ";
   private static final String INSTANCE = "(\\S+ )?pid " + ProcessHandle.current().pid();

@@ -16,7 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code lock}, with one member. */
+/** Tests the command {@code balsa lock} on one member. */
 class LockCommandTest {
   @TempMember private static MemberCommands cluster;
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code balsa machine} and {@code status} with a real member. Each test has its own machine. */
+/**
+ * Tests the commands {@code balsa machine} and {@code status} on a real member. Each test has its
+ * own state machine.
+ */
 class MachineCommandTest {
   private static final Semaphore GATE = new Semaphore(0);
 

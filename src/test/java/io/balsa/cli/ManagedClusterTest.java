@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands, metrics and documents of real managed members, which all have the same name. */
+/**
+ * Tests the commands, metrics and documents of a real managed cluster whose members all have the
+ * same name.
+ */
 @Tag("slow")
 class ManagedClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

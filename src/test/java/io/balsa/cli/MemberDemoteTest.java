@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Demotions in a real cluster of three, by the command line and both Java APIs. */
+/**
+ * Tests demoting a voter in a real cluster of three, through the command line and both Java APIs.
+ */
 @Tag("extended")
 class MemberDemoteTest {
   @TempVertx private Vertx vertx;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A manual cluster in which only n1 has a client port. */
+/** Tests the commands on a cluster with manual membership in which only n1 has a client port. */
 @Tag("extended")
 class NoClientPortTest {
   private static final List<String> NONE = List.of("none");
@@ -80,7 +80,8 @@ class NoClientPortTest {
           .containsExactly("n1");
     }
     until("all report their status", () -> run("status").exitCode() == 0);
-    // A status has the links of up to a second ago, when the peers may not have listened yet.
+    // A status shows the peer links as of up to a second ago, when the peers may not have been
+    // listening yet.
     until("doctor finds both well", () -> !AILING.matcher(run("doctor").out()).find());
 
     members.get(2).stop();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The server takes flags with one dash, as etcd does. */
+/** Tests that the server accepts flags with one dash, as etcd does. */
 class OneDashTest {
   @Test
   void theServerReadsSuchAFlag() {

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands reach members that have no client port. */
+/**
+ * Tests that commands can use seeds and the cluster secret to reach members that have no client
+ * port.
+ */
 @Tag("extended")
 class SeedsOptionTest {
   private static final String SECRET = "cli-0123456789abcdefghijklmnopqrstuvwxyz";

@@ -17,13 +17,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Endpoints that answer for two clusters, at the same time or one after the other. */
+/**
+ * Tests commands whose endpoints belong to two different clusters, at the same time or one after
+ * the other.
+ */
 @Tag("extended")
 class TwoClustersTest {
   @TempVertx private Vertx vertx;
   @TempDir private Path directory;
 
-  /** Tries again, because a busy machine can delay one answer beyond a call's wait. */
+  /**
+   * Repeats the command until it fails, because on a busy machine a response can arrive after the
+   * call has stopped waiting for it.
+   */
   private static Console failing(String... arguments) {
     return Await.value(
         "a failure",

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Data that a member may not read is neither foreign, nor corrupt, nor missing. */
+/**
+ * Tests that data which a member lacks permission to read is not mistaken for foreign, corrupt or
+ * missing data.
+ */
 @Tag("extended")
 @EnabledOnOs(OS.LINUX)
 class UnreadableDirectoryTest {
@@ -37,7 +40,7 @@ class UnreadableDirectoryTest {
             data.toString(),
             Ports.freeUrl(),
             Ports.freeUrl());
-    if (IS_ROOT) { // Without these capabilities, permissions bind it too.
+    if (IS_ROOT) { // Without these capabilities, file permissions apply to root too.
       Subprocess.assumeInstalled("setpriv");
       child
           .command()
@@ -65,7 +68,10 @@ class UnreadableDirectoryTest {
     return printed.lines().filter(line -> line.startsWith(start)).findFirst().orElse(printed);
   }
 
-  /** Locks itself out of each part of a directory in turn, and prints each way's complaint. */
+  /**
+   * Makes each part of a data directory unreadable in turn. Prints the errors of the server, an
+   * embedded member, a managed member and {@code doctor}.
+   */
   static final class Visits {
     public static void main(String[] arguments) throws IOException {
       Path data = Path.of(arguments[0]);

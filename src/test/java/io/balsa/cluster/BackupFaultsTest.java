@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A server's scheduled backups through a kill and a full volume. */
+/** Tests a server's scheduled backups when the server is killed or the volume fills up. */
 @Tag("slow")
 class BackupFaultsTest {
   private static final String VALUE = "v".repeat(1_000_000);

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Servers, and Spring Boot applications with the shaded jar, that back up to SeaweedFS. */
+/**
+ * Tests backups to an S3 bucket on SeaweedFS, from servers and from Spring Boot applications with
+ * the shaded jar.
+ */
 @Tag("slow")
 @Tag("packaged")
 class BucketBackupTest {
@@ -63,7 +66,7 @@ class BucketBackupTest {
       long revision = store.put("written/2", "while the bucket was frozen");
       s3.thaw();
       awaitBackup(s3, revision);
-      s3.freeze(); // No backup knows the next token.
+      s3.freeze(); // No backup will contain the next token.
       tokens.add(token(store));
     }
     members.killAll();

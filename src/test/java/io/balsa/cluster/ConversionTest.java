@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster of 0.4.0 is upgraded and becomes managed in one rolling restart, under load. */
+/**
+ * Tests that one rolling restart under load upgrades a 0.4.0 cluster and converts it to managed
+ * membership.
+ */
 @Tag("slow")
 @Tag("upgrade")
 class ConversionTest {
@@ -49,7 +52,7 @@ class ConversionTest {
     lost.awaitReady(LIMIT);
     assertThat(ids).doesNotContain(ids(List.of(lost)).get(0));
 
-    // The newcomer was ready, so it has the vote.
+    // The new member was ready, so it is a voter.
     ServerProcess next = members.get((members.indexOf(lost) + 1) % members.size());
     next.kill();
     writer.awaitProgress(50);

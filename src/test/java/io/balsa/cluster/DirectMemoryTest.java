@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Spring Boot's images allow 10 MB of direct memory. Balsa must leave most of it to the
- * application.
+ * Tests Balsa with little direct memory. Spring Boot's images allow only 10 MB, and Balsa must
+ * leave most of that to the application.
  */
 @Tag("extended")
 class DirectMemoryTest {
@@ -98,7 +98,7 @@ class DirectMemoryTest {
     assertThat(server.logText()).doesNotContain("OutOfMemoryError");
   }
 
-  /** Too little for the files; for the log; for the ports. */
+  /** The three limits are too low for the files, the log and the ports, respectively. */
   @ParameterizedTest
   @ValueSource(strings = {"100k", "500k", "900k"})
   @Tag("slow")

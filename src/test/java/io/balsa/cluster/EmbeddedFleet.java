@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Managed members with a secret in this JVM, each at a loopback address of its own. One name stands
- * for all, as a headless Service does. Linux only, and one at a time.
+ * Runs managed members with a cluster secret in this JVM, each at its own loopback address. One
+ * host name resolves to all members, like a headless Kubernetes Service. This works only on Linux,
+ * and only one fleet can run at a time.
  */
 public final class EmbeddedFleet implements AutoCloseable {
   public static final String SECRET = "fleet-0123456789abcdefghijklmnopqrstuvwxyz";
@@ -45,12 +46,12 @@ public final class EmbeddedFleet implements AutoCloseable {
     return "peers:" + port;
   }
 
-  /** The oldest first. */
+  /** Returns the members, oldest first. */
   public List<BalsaMember> members() {
     return List.copyOf(members.values());
   }
 
-  /** Starts so many at once, and waits until they are ready. */
+  /** Starts {@code count} members at once, and waits until they are ready. */
   public void add(int count) {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -81,7 +82,7 @@ public final class EmbeddedFleet implements AutoCloseable {
         .toCompletableFuture();
   }
 
-  /** Stops the oldest in order. */
+  /** Stops the oldest member gracefully. */
   public void stopOldest() {
     members.remove(members.keySet().iterator().next()).close();
     publish();

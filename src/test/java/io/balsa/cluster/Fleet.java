@@ -30,12 +30,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A platform that runs instances of a {@link FleetApplication}, all with one file of settings. It
- * gives each a name, an address and a disk, lists the addresses under one DNS name, and probes
- * readiness.
+ * Imitates a platform such as Kubernetes that runs instances of a {@link FleetApplication} with one
+ * shared settings file. It gives each instance a name, an address and a disk, lists the addresses
+ * under one DNS name, and probes readiness.
  *
- * <p>In a {@link Network} each instance finds its own address. Elsewhere it gets one of
- * 127.0.0.0/8, and is frozen in place of a partition.
+ * <p>In a {@link Network}, each instance finds its own address. Otherwise it is given an address in
+ * 127.0.0.0/8, and a partition is imitated by freezing its process.
  */
 final class Fleet implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(150);
@@ -59,7 +59,10 @@ final class Fleet implements AutoCloseable {
 
   private record Start(long launchNanos, long readyNanos) {}
 
-  /** A name with its disk. Each start has another address. */
+  /**
+   * An instance of the application. It keeps its name and disk, but gets another address at each
+   * start.
+   */
   final class Instance {
     final String name = "app-" + (all.size() + 1);
     final Path home = directory.resolve(name);
@@ -67,7 +70,9 @@ final class Fleet implements AutoCloseable {
     private Process process;
     private final List<Start> starts = new ArrayList<>();
 
-    /** Whether it was starting at this time of {@link System#nanoTime}, and not ready yet. */
+    /**
+     * Returns whether the instance was launched but not yet ready at this {@link System#nanoTime}.
+     */
     boolean wasStarting(long nanos) {
       return starts.stream().anyMatch(it -> it.launchNanos() <= nanos && nanos <= it.readyNanos());
     }
@@ -96,17 +101,17 @@ final class Fleet implements AutoCloseable {
       return new ClientPort(URI.create("http://" + place.host() + ":" + clientPort));
     }
 
-    /** Empty while it does not answer. */
+    /** Returns the member's status, or empty if the instance does not respond. */
     Optional<JsonObject> status() {
       return Optional.of(port().get("/v1/status")).filter(Answer::isApplied).map(Answer::json);
     }
 
-    /** Its member id; empty while it does not answer. */
+    /** Returns the member ID, or an empty string if the instance does not respond. */
     String id() {
       return status().map(status -> status.getJsonObject("self").getString("id")).orElse("");
     }
 
-    /** The text of its warnings. */
+    /** Returns the member's warnings as JSON text. */
     String warnings() {
       return status().map(status -> status.getJsonArray("warnings").encode()).orElse("");
     }
@@ -158,7 +163,7 @@ final class Fleet implements AutoCloseable {
         settings.entrySet().stream().map(Object::toString).toList());
   }
 
-  /** The oldest first. */
+  /** Returns the running instances, oldest first. */
   List<Instance> running() {
     return List.copyOf(running);
   }
@@ -167,7 +172,7 @@ final class Fleet implements AutoCloseable {
     return List.copyOf(all);
   }
 
-  /** A new name with an empty disk; it does not run yet. */
+  /** Creates an instance with a new name and an empty disk, without starting it. */
   Instance create() throws IOException {
     Instance instance = new Instance();
     Files.createDirectories(instance.home);
@@ -175,7 +180,7 @@ final class Fleet implements AutoCloseable {
     return instance;
   }
 
-  /** Starts so many new instances at once, and waits until they are ready. */
+  /** Starts {@code count} new instances at once, and waits until they are ready. */
   void add(int count) throws IOException {
     List<Instance> added = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -184,7 +189,7 @@ final class Fleet implements AutoCloseable {
     start(added);
   }
 
-  /** Starts them at once, and waits until they are ready. */
+  /** Starts the instances at once, and waits until they are ready. */
   void start(List<Instance> instances) throws IOException {
     long launchNanos = System.nanoTime();
     launch(instances);
@@ -195,7 +200,7 @@ final class Fleet implements AutoCloseable {
     classArchive.write();
   }
 
-  /** The same without waiting. */
+  /** Starts the instances without waiting for them. */
   void launch(List<Instance> instances) throws IOException {
     for (Instance instance : instances) {
       instance.place = free.remove();
@@ -273,7 +278,7 @@ final class Fleet implements AutoCloseable {
     Files.move(draft, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Sends all of them SIGTERM at once, and waits for their end. */
+  /** Sends SIGTERM to the instances at once, and waits until they exit. */
   void stop(List<Instance> instances) throws IOException {
     end(instances, Process::destroy);
   }

@@ -17,8 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
- * What the applications of a {@link Fleet} share, on {@code balsa-shaded}: a member that stops with
- * the JVM, and threads that repeat calls and print their failures for the {@link YearJournal}.
+ * Provides the common parts of the applications that a {@link Fleet} runs on {@code balsa-shaded}.
+ * It starts a member that stops with the JVM. It also runs threads that repeat calls and print
+ * their failures for the {@link YearJournal}.
  */
 final class FleetApplication {
   private final BalsaMember balsa;
@@ -28,7 +29,10 @@ final class FleetApplication {
     this.balsa = balsa;
   }
 
-  /** Takes the file with the settings of all instances, and those of its host as name=value. */
+  /**
+   * Starts the member. The arguments are the shared settings file, followed by this host's own
+   * settings as name=value.
+   */
   static FleetApplication start(String[] arguments) throws IOException {
     Properties all = new Properties();
     try (Reader file = Files.newBufferedReader(Path.of(arguments[0]))) {
@@ -55,7 +59,7 @@ final class FleetApplication {
     balsa.close();
   }
 
-  /** Passes the call its count. */
+  /** Repeats the call on a new thread, and passes it the number of earlier calls. */
   void repeat(Duration pause, LongConsumer call) {
     new Thread(
             () -> {
@@ -75,7 +79,10 @@ final class FleetApplication {
         .start();
   }
 
-  /** Calls go on during the handover, so the close ends some, and releases a lock that is held. */
+  /**
+   * Returns whether this instance's own shutdown caused the failure. Calls continue during the
+   * handover, so closing the member fails some of them and releases any held lock.
+   */
   private boolean isEndedByOwnStop(RuntimeException failure) {
     return isStopping
         && (failure instanceof LockLostException

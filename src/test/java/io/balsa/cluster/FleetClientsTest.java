@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many clients with the secret, and a few members without a client port. */
+/** Tests many clients that use the cluster secret to reach a few members without a client port. */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 class FleetClientsTest {
@@ -37,15 +37,15 @@ class FleetClientsTest {
   private static final int FLOOD_WRITES = Integer.getInteger("fleet.writes", 60_000);
   private static final int CLIENT_LOOPS = 5;
   private static final int JOBS = 10;
-  // Two cores do about 40 handshakes a second for both ends, and a stop needs up to 300. That takes
-  // longer than a lease with the default of 10 s can wait for its renewal.
+  // Two cores complete about 40 handshakes a second when they run both ends, and stopping a member
+  // causes up to 300. A lease with the default TTL of 10 s cannot wait that long for its renewal.
   private static final long TTL_SECONDS = Long.getLong("fleet.ttl", 20);
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   private final List<BalsaClient> clients = new ArrayList<>();
   private EmbeddedFleet fleet;
-  // With a thread each, the clients would take the cores from the members. With one for all, their
-  // own half of the handshakes would queue for longer than a lease lasts.
+  // With a thread each, the clients would starve the members of CPU. With one shared thread, their
+  // side of the handshakes would queue for longer than a lease lasts.
   private final List<Vertx> loops =
       Stream.generate(() -> Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)))
           .limit(CLIENT_LOOPS)
@@ -103,7 +103,7 @@ class FleetClientsTest {
     for (int i = 0; i < 5; i++) {
       fleet.add(1);
       fleet.stopOldest();
-      // After the last stop, for longer than a lease lasts without a renewal.
+      // After the last stop, wait for longer than a lease lasts without a renewal.
       long later = System.currentTimeMillis() + (i < 4 ? 0 : (TTL_SECONDS + 1) * 1_000);
       until(
           "each job has run again",
@@ -122,7 +122,8 @@ class FleetClientsTest {
     AtomicBoolean isOver = new AtomicBoolean();
     AtomicInteger applied = new AtomicInteger();
     Vertx vertx = loops.get(0);
-    // All connect first: on a loop that floods, the client's half of a handshake takes seconds.
+    // Connect all clients first: on a flooded event loop, the client's side of a handshake takes
+    // seconds.
     List<BalsaClient> flooders = Stream.generate(() -> connect(vertx)).limit(20).toList();
     flooders.forEach(client -> await(client.put("k", "v"), LIMIT));
 

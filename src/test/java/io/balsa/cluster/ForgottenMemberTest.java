@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A managed member is frozen while so many instances come and go that its cluster forgets it. */
+/**
+ * Tests that a managed member rejoins after its cluster has forgotten it. The member is frozen
+ * while many other instances come and go.
+ */
 @Tag("slow")
 class ForgottenMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The live page's commands for jobs, in a real browser. */
+/** Tests the job buttons on a member's live web page, in a real browser. */
 @Tag("slow")
 class JobButtonsTest {
   private final Browser browser = Browser.open();

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Members of Balsa or of etcd, which are operated with the flags and calls that both have. */
+/**
+ * Runs a cluster of either Balsa or etcd for {@link LargeStoreTest}, using the flags and calls that
+ * both support.
+ */
 final class LargeCluster implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofHours(1);
   private static final List<String> JVM =
@@ -64,7 +67,7 @@ final class LargeCluster implements AutoCloseable {
           "--initial-advertise-peer-urls", peerUrl);
     }
 
-    /** Waits until it answers a linearizable read. */
+    /** Waits until the member serves a linearizable read. */
     void awaitReady() {
       until(
           name + " serves",
@@ -89,7 +92,7 @@ final class LargeCluster implements AutoCloseable {
       return status().getJsonObject("header").getString("member_id");
     }
 
-    /** Of its values, or of etcd's database. */
+    /** Returns the size on disk of Balsa's values, or of etcd's database. */
     long diskBytes() {
       return Long.parseLong(status().getString("dbSize"));
     }
@@ -136,7 +139,7 @@ final class LargeCluster implements AutoCloseable {
     return nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
   }
 
-  /** Removes a follower, and returns the empty member that takes its place once it votes. */
+  /** Replaces a follower with an empty member, and returns the new member once it is a voter. */
   Node replace(Node old) {
     Node leader = leader();
     JsonObject removed = JsonObject.of("ID", old.id());
@@ -153,7 +156,7 @@ final class LargeCluster implements AutoCloseable {
     return fresh;
   }
 
-  /** Returns whether there is no learner. */
+  /** Tries to promote the learner, and returns whether there is no learner. */
   private static boolean promoteLearner(Node leader) {
     return leader.port.post("/v3/cluster/member/list", "{}").json().getJsonArray("members").stream()
         .map(JsonObject.class::cast)
@@ -184,7 +187,7 @@ final class LargeCluster implements AutoCloseable {
     start();
   }
 
-  /** Compacts, and waits until each member takes at most so much of its disk. */
+  /** Compacts, and waits until each member uses at most {@code bytesMax} on disk. */
   void reclaim(long bytesMax) {
     Node leader = leader();
     String revision = leader.status().getJsonObject("header").getString("revision");

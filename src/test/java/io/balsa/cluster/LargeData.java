@@ -48,13 +48,13 @@ final class LargeData {
     change(kv, key -> true, this::put);
   }
 
-  /** Every tenth key. */
+  /** Overwrites every tenth key. */
   void overwrite(KV kv) {
     isOverwritten = key -> key % 10 == 4;
     change(kv, isOverwritten, this::put);
   }
 
-  /** Three of every five keys, so that no value file becomes empty by itself. */
+  /** Deletes three of every five keys, so that no value file becomes empty by itself. */
   void delete(KV kv) {
     isDeleted = key -> key % 5 < 3;
     change(kv, isDeleted, key -> Op.delete(key(key), DeleteOption.DEFAULT));
@@ -93,7 +93,10 @@ final class LargeData {
     return IntStream.range(from, Math.min(keys, from + BATCH_KEYS));
   }
 
-  /** A bulk load may be rejected, and every request may be repeated. */
+  /**
+   * Sends a request for each batch of keys. The store may reject a bulk load, and every request is
+   * safe to repeat.
+   */
   private <T> void inBatches(IntFunction<CompletableFuture<T>> send, BiConsumer<Integer, T> take) {
     Deque<CompletableFuture<T>> sent = new ArrayDeque<>();
     int next = 0;

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Takes a store of {@code -Dlarge.mb} through its life, and prints the time of each step with the
- * longest write of a small client. {@code -Dlarge.members=2} saves disk space, and {@code
- * -Dlarge.etcd=true} measures etcd instead.
+ * Takes a store of {@code -Dlarge.mb} megabytes through steps such as a restart and a restore. It
+ * prints each step's duration, and the slowest write of a concurrent small client. {@code
+ * -Dlarge.members=2} saves disk space, and {@code -Dlarge.etcd=true} measures etcd instead.
  */
 @Tag("slow")
 class LargeStoreTest {

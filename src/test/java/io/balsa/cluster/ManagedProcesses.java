@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Managed members in processes on loopback. Each start has new names and empty data directories.
+ * Runs managed members as separate processes on loopback. Each start uses new names and empty data
+ * directories.
  */
 final class ManagedProcesses implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(5);

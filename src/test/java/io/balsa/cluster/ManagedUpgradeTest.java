@@ -26,7 +26,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A release's managed cluster, with a secret and scheduled backups, moves to this build. */
+/**
+ * Tests upgrading a managed cluster from an earlier release to this build. The cluster has a secret
+ * and scheduled backups.
+ */
 @Tag("slow")
 @Tag("upgrade")
 class ManagedUpgradeTest {
@@ -89,7 +92,7 @@ class ManagedUpgradeTest {
 
     writer.finish();
     assertAgreesWithoutAlarms();
-    // All three have a vote, so any one may fail.
+    // All three members are voters, so any one may fail.
     cluster.leader().kill();
     cluster.leader();
     put("without the leader");
@@ -167,7 +170,7 @@ class ManagedUpgradeTest {
     return writer;
   }
 
-  /** Returns the revision. */
+  /** Writes the value, and returns the revision of the write. */
   private long put(String value) {
     FailoverClient client = cluster.client(0);
     byte[] body = value.getBytes(StandardCharsets.UTF_8);

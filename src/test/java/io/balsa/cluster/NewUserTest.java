@@ -22,8 +22,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The README's install and quick start in a clone of the last commit: on the newest JDK, without
- * privileges, in a path with a space, and with the defaults of Git for Windows.
+ * Follows the README's installation and quick start in a clone of the last commit. It runs on the
+ * newest JDK, without privileges, in a path with a space, and with the defaults of Git for Windows.
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the setpriv of Linux")
@@ -40,7 +40,7 @@ class NewUserTest {
     Subprocess.assumeInstalled("git", "curl", "setpriv");
     assumeTrue(Files.exists(Path.of(".git")), "needs a Git clone");
     assertThat(Page.of("README.md").text()).contains("`" + INSTALL + "`");
-    // Not below target: another user may not be allowed to enter the folders above it.
+    // Avoid the target directory, because another user may not be allowed to enter its parents.
     Path home = Files.createTempDirectory(Path.of("/tmp"), "balsa-user");
     servers.closeLater(() -> Servers.deleteAll(home));
     Path clone = home.resolve("My Projects/balsa");

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Servers, whose sockets are native, and a client with the secret whose only seed freezes. */
+/**
+ * Tests that a client with the cluster secret fails over when its only seed freezes. The members
+ * are server processes, which use native sockets.
+ */
 @Tag("slow")
 class PeerPortClientTest {
   private static final String SECRET = "servers-0123456789abcdefghijklmnopqrstuvwxyz";

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A member behind real proxies, with the settings that Debian gives them. */
+/** Tests a member behind real proxies that use Debian's default settings. */
 @Tag("slow")
 class ProxiesTest {
   private static final Duration LONGER_THAN_IDLE_TIMEOUTS = Duration.ofSeconds(65);
@@ -61,7 +61,10 @@ class ProxiesTest {
     HAPROXY
   }
 
-  /** Proxies with two upstreams. The first does each request, and dies before it answers. */
+  /**
+   * Proxies with two upstreams. The first upstream executes each request, and dies before it
+   * responds.
+   */
   enum Failover {
     NGINX,
     NGINX_WITHOUT_RETRIES,
@@ -157,7 +160,7 @@ class ProxiesTest {
     ports.values().forEach(port -> until("a proxy listens on " + port, () -> listens(port)));
   }
 
-  /** The file's path is the last argument. */
+  /** Writes the settings to a file, and starts the command with that file as its last argument. */
   private static void run(String file, String settings, String... command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.command().add(Files.writeString(directory.resolve(file), settings).toString());
@@ -191,7 +194,7 @@ class ProxiesTest {
     return "http://127.0.0.1:" + port(proxy);
   }
 
-  /** All at once, because it takes a minute. */
+  /** Tests all proxies at once, because the wait takes a minute. */
   @Test
   void streamsAndWaitsOutlastTheIdleTimeouts() throws Exception {
     List<BalsaStore> stores = new ArrayList<>(List.of(BalsaStore.connect(member.url())));
@@ -241,7 +244,7 @@ class ProxiesTest {
     }
   }
 
-  /** Completes at the first line of a response of etcd's gateway that has the text. */
+  /** Calls the etcd gateway, and completes with the first response line that contains the text. */
   private static CompletableFuture<String> lineWith(
       String text, Proxy proxy, String path, String body) {
     HttpRequest request =
@@ -290,7 +293,7 @@ class ProxiesTest {
     }
   }
 
-  /** What the manual says about other HTTP clients. */
+  /** Verifies what the manual says about other HTTP clients. */
   @ParameterizedTest
   @CsvSource({"NGINX, 2", "NGINX_WITHOUT_RETRIES, 1", "HAPROXY, 1", "HAPROXY_RETRYING_READS, 1"})
   void onlyNginxWithItsDefaultsRepeatsAPlainPut(Failover proxy, int applied) {

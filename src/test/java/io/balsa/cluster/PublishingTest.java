@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code mvn deploy} writes, by the requirements of Maven Central. */
+/** Checks that the files which {@code mvn deploy} writes meet the requirements of Maven Central. */
 @Tag("slow")
 class PublishingTest {
   private static final String VERSION = System.getProperty("balsa.version");
@@ -27,7 +27,7 @@ class PublishingTest {
 
   @RegisterExtension final Servers servers = new Servers();
 
-  // A short path, because it gets the socket of gpg-agent.
+  // The path must be short, because gpg-agent creates its socket there.
   @TempDir private Path keys;
 
   @Test

@@ -12,7 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.List;
 
-/** The releases of Balsa. Tests that run one have the tag {@code upgrade}. */
+/**
+ * Lists Balsa's releases, and builds their jars for upgrade tests. Tests that run a release have
+ * the tag {@code upgrade}.
+ */
 enum Release {
   V0_1_0("8ded25f", 1),
   V0_2_0("1fb431e", 2),
@@ -34,8 +37,8 @@ enum Release {
   }
 
   /**
-   * Returns the releases from which a single feature is upgraded: the oldest and the newest, or all
-   * in the long form. {@link UpgradeTest} always upgrades from every release.
+   * Returns the releases from which the upgrade test of a single feature starts: the oldest and the
+   * newest, or all in the long form. {@link UpgradeTest} always upgrades from every release.
    */
   static List<Release> sample() {
     return Boolean.getBoolean("upgrade.everyRelease")
@@ -87,12 +90,15 @@ enum Release {
         : Path.of(configured).toAbsolutePath();
   }
 
-  /** Another fork or checkout may need the same jar at the same time. */
+  /**
+   * Builds under a file lock, because another fork or checkout may need the same jar at the same
+   * time.
+   */
   private void buildUnderLock(Path jar) throws IOException {
     Path lockFile = Files.createDirectories(jar.getParent()).resolve("lock");
     try (FileChannel channel =
         FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      channel.lock(); // Closing the channel releases it.
+      channel.lock(); // Closing the channel releases the lock.
       if (!Files.exists(jar)) {
         build(jar);
       }

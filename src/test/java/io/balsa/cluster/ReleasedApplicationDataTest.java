@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The job records, ShedLock locks and backup lineage that a release has stored keep their meaning.
- * {@link ApplicationDataRecorder} has written the archives.
+ * Tests that this build correctly reads the job records, ShedLock locks and backup lineage that
+ * earlier releases stored. {@link ApplicationDataRecorder} wrote the archived data.
  */
 @Tag("extended")
 class ReleasedApplicationDataTest {

@@ -23,9 +23,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * The examples and sample applications of the last release, on the jars of this build. Only the
- * version of Balsa in their POMs is changed. A sample application that this checkout still has
- * unchanged is left to {@link ApplicationsTest}.
+ * Runs the last release's examples and sample applications on the jars of this build. Only the
+ * version of Balsa in their POMs is changed. A sample application that is unchanged in this
+ * checkout is left to {@link ApplicationsTest}.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -74,7 +74,9 @@ class ReleasedProgramsTest extends SampleApplications {
     assertThat(MavenProject.names(project.classPath())).contains("balsa-" + VERSION + ".jar");
   }
 
-  /** They use this checkout's fixtures, which may know the member's internals. */
+  /**
+   * The examples' tests use this checkout's fixtures, which may depend on the member's internals.
+   */
   @Test
   void theExamplesPassTheirOwnTests() throws IOException {
     Path classes = Files.createDirectories(servers.directory().resolve("examples"));

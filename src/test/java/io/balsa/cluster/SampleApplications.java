@@ -26,9 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Builds sample applications from the artifacts of this build, and runs them. Each that should work
- * has its framework's own BOM, without exclusions or version overrides, and checks itself with
- * {@code Checks.java}.
+ * Builds sample applications from the artifacts of this build, and runs them. Each application that
+ * is expected to work uses its framework's own BOM, without exclusions or version overrides, and
+ * checks itself with {@code Checks.java}.
  */
 abstract class SampleApplications {
   private static final Path JAVA = Path.of(System.getProperty("java.home"));
@@ -48,7 +48,7 @@ abstract class SampleApplications {
   /** The folder of the applications' projects. */
   abstract Path sources() throws IOException;
 
-  /** Lets a subclass skip the test of an application before that is built. */
+  /** Lets a subclass skip an application's test before the application is built. */
   void skipIfTestedElsewhere(String application) throws IOException {}
 
   @Test
@@ -67,7 +67,7 @@ abstract class SampleApplications {
         assertPasses(
             plain.start(java25, "-cp", plain.classPath(), plain.file("VirtualThreads.java")));
 
-    // Vert.x reports a blocked thread whenever the machine is busy; that is not the JVM.
+    // Vert.x reports a blocked thread whenever the machine is busy. That is not a JVM warning.
     assertThat(output.lines().filter(line -> !Alarms.isBlockedLoop(line)))
         .noneMatch(line -> line.toLowerCase(Locale.ROOT).contains("warning"));
   }
@@ -147,7 +147,7 @@ abstract class SampleApplications {
         tomcat
             .start(
                 JAVA,
-                // For Tomcat's own search for leaks.
+                // Tomcat's leak detection needs these options.
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "--add-opens=java.base/java.io=ALL-UNNAMED",
                 "--add-opens=java.rmi/sun.rmi.transport=ALL-UNNAMED",
@@ -214,7 +214,7 @@ abstract class SampleApplications {
     }
   }
 
-  /** Returns the output. */
+  /** Asserts that the application passes its own checks, and returns its output. */
   private static String assertPasses(Program application) {
     String output = application.output(0);
     assertThat(output)
@@ -250,7 +250,7 @@ abstract class SampleApplications {
       return start(JAVA, words.toArray(String[]::new));
     }
 
-    /** In an empty working directory, with free ports for its member. */
+    /** Starts the application in an empty working directory, with free ports for its member. */
     Program start(Path javaHome, String... arguments) throws IOException {
       Path home = Files.createTempDirectory(directory, "run-");
       List<String> words = new ArrayList<>(List.of(javaHome.resolve("bin/java").toString()));

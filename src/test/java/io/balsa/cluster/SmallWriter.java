@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A client that overwrites one small key through etcd's JSON API, and never retries. */
+/**
+ * Measures how a test step affects other clients. It keeps overwriting one small key through etcd's
+ * JSON API, and never retries.
+ */
 final class SmallWriter {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final String PUT = JsonObject.of("key", "c21hbGw=", "value", "dg==").encode();
 
-  /** What it has met. */
+  /** The duration of the slowest write, and the responses of the failed writes. */
   record Result(long longestMillis, List<Answer> failures) {}
 
   private final ClientPort member;

@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An HA verticle that locks a file while it runs, as a killed process no longer does. It writes
- * into the file each time that it finds another instance.
+ * A Vert.x high-availability verticle that detects whether it runs twice. It holds a file lock
+ * while it runs; killing its process releases the lock. It appends a line to the file each time
+ * that it finds another instance.
  */
 public final class SoleJob extends VerticleBase {
-  /** The files of those in this process. */
+  /** The files of the instances that run in this process. */
   static final Set<Path> RUNNING = ConcurrentHashMap.newKeySet();
 
   private Path file;

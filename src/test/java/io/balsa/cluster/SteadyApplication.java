@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The application of {@link SteadyStateTest}. It makes every common kind of call a few times a
- * second, and its live data stays the same size. Whatever it opens, it opens under a new name.
+ * Generates the load for {@link SteadyStateTest}. It makes every common kind of call a few times a
+ * second, while its live data stays the same size. It uses a new name for every resource that it
+ * opens.
  */
 final class SteadyApplication {
   static final int KEYS = 100;
@@ -33,7 +34,10 @@ final class SteadyApplication {
     this.balsa = balsa;
   }
 
-  /** Takes the arguments of a {@link FleetApplication}. Prints its usage for each byte of input. */
+  /**
+   * Takes the arguments of a {@link FleetApplication}. Prints its resource usage for each byte of
+   * input.
+   */
   public static void main(String[] arguments) throws IOException {
     FleetApplication host = FleetApplication.start(arguments);
     SteadyApplication application = new SteadyApplication(host.balsa());
@@ -74,7 +78,7 @@ final class SteadyApplication {
     }
   }
 
-  /** As a short-lived remote client does. */
+  /** Imitates a short-lived remote client. */
   private void connect(long count) {
     String[] endpoints =
         balsa.members().list().stream()
@@ -86,7 +90,8 @@ final class SteadyApplication {
   }
 
   private void printUsage() {
-    for (int i = 0; i < 4; i++) { // The serial collector leaves some garbage in three of four.
+    // The serial collector leaves some garbage in three of four full collections.
+    for (int i = 0; i < 4; i++) {
       ManagementFactory.getMemoryMXBean().gc();
     }
     System.out.printf(

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Light, mixed load with rollouts leaks nothing. One instance outlives all rollouts, as leader and
- * as follower in turn, since a leak ends with its process. The budget and the history are small, so
- * that caches and history are at their bounds from the start.
+ * Tests that a light, mixed load with rollouts leaks no resources. A restart would hide a leak, so
+ * one instance outlives all rollouts, as leader and as follower in turn. The memory budget and the
+ * history are small, so that caches and history are at their bounds from the start.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -37,10 +37,11 @@ class SteadyStateTest {
   private static final int BACKUPS = 3;
   private static final long MIB = 1 << 20;
   private static final long BUDGET_BYTES = 32 * MIB;
-  // Log segments with their spares; dead values, and the file that they are written to.
+  // Allows for log segments with their spares, dead values, and the file that values are written
+  // to.
   private static final long DISK_BYTES_MAX = (96 + 64 + 32) * MIB;
 
-  /** Of one instance. The heap is that after a full GC. */
+  /** The resource usage of one instance. The heap is measured after a full GC. */
   private record Usage(
       long heapBytes, long directBytes, long threads, long descriptors, long events, long disk) {}
 
@@ -98,7 +99,8 @@ class SteadyStateTest {
     assertLevel("descriptors", usages, Usage::descriptors, 8);
     assertThat(usages).map(Usage::disk).allMatch(bytes -> bytes <= DISK_BYTES_MAX);
     assertThat(usages).map(Usage::events).as("the load ran").doesNotHaveDuplicates();
-    assertThat(backups.toFile().list()).hasSizeBetween(1, BACKUPS + 2); // A draft, and a new one.
+    // The two extra files are a draft and a new backup.
+    assertThat(backups.toFile().list()).hasSizeBetween(1, BACKUPS + 2);
     assertThat(YearJournal.of(List.of(veteran.journal())).of("failed")).isEmpty();
   }
 
@@ -117,7 +119,10 @@ class SteadyStateTest {
     }
   }
 
-  /** The least of the last third is not above the greatest of the first, by more than the slack. */
+  /**
+   * Asserts that a figure does not grow. Its minimum in the last third of the samples may exceed
+   * its maximum in the first third by at most {@code slack}.
+   */
   private static void assertLevel(
       String what, List<Usage> usages, ToLongFunction<Usage> figure, long slack) {
     int third = (usages.size() + 2) / 3;

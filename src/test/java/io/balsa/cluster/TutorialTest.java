@@ -35,7 +35,8 @@ class TutorialTest {
   private final Page page = Page.of("docs/tutorial.md");
   private final Map<String, String> ports =
       Map.of("2381", "" + Ports.free(), "2382", "" + Ports.free(), "2383", "" + Ports.free());
-  private final Map<Program, String> terminals = new HashMap<>(); // With the page's port.
+  // Maps each program to its port in the tutorial.
+  private final Map<Program, String> terminals = new HashMap<>();
 
   @Test
   void aJobRunsOnceAndAnotherInstanceTakesOverFromAKilledLeader() throws IOException {
@@ -100,7 +101,7 @@ class TutorialTest {
     return terminals.keySet().stream().flatMap(each -> after(prefix, each).stream()).toList();
   }
 
-  /** The rest of each line with this prefix. */
+  /** Returns the rest of each line that has this prefix. */
   private static List<String> after(String prefix, Program terminal) {
     return terminal
         .printed()

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Balsa on a JDK for Windows, under Wine. {@code docs/develop.md} says how to get both. */
+/** Tests Balsa on a JDK for Windows, under Wine. {@code docs/develop.md} says how to get both. */
 @Tag("slow")
 @Tag("packaged")
 class WindowsTest {
@@ -63,7 +63,7 @@ class WindowsTest {
 
   @AfterEach
   void killAll() throws IOException {
-    // Only those of this prefix. It fails if there are none.
+    // Kills only the processes of this Wine prefix. The kill fails if there are none.
     start("sh", "-c", "wineserver --kill; wineserver --wait").output(0);
   }
 
@@ -107,7 +107,7 @@ class WindowsTest {
       }
     }
 
-    killAll(); // The log before their last snapshots is gone afterwards.
+    killAll(); // After a restart, the members lack the log before their last snapshots.
     for (int i = 0; i < 3; i++) {
       member(i, clients, peers);
     }
@@ -168,7 +168,7 @@ class WindowsTest {
     return balsa(List.of(arguments), List.of());
   }
 
-  /** Through the launcher, from a folder whose name needs quotes. */
+  /** Runs a command through the launcher, from a folder whose name needs quotes. */
   private static Program balsa(List<String> command, List<String> options) throws IOException {
     List<String> words = new ArrayList<>(List.of("wine", "cmd", "/c", "balsa.cmd"));
     words.addAll(command);

@@ -7,12 +7,11 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The application of {@link YearTest}. It writes keys and contends for one lock, and prints each
- * outcome as a line for the {@link YearJournal}. It never touches the members.
+ * Generates the load for {@link YearTest}. It writes keys and contends for one lock, and prints
+ * each outcome as a line for the {@link YearJournal}. It never administers the members.
  */
 final class YearApplication {
-  // The long form measures pauses, and so needs frequent calls. They slow down instances that
-  // start.
+  // Frequent calls slow down starting instances, but the long form needs them to measure pauses.
   private static final Duration PAUSE = Duration.ofMillis(Boolean.getBoolean("timed") ? 40 : 150);
 
   private final BalsaMember balsa;
@@ -37,7 +36,7 @@ final class YearApplication {
     System.out.println("put " + begin + " " + System.nanoTime() + " " + revision + " " + key);
   }
 
-  /** Prints a span only if the holder had not been told of a loss by its end. */
+  /** Holds the lock, and prints the time span unless the lock was reported lost by its end. */
   private void hold(long count) {
     balsa
         .lock("year", Duration.ofSeconds(4))

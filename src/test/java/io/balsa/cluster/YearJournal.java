@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the {@link YearApplication}s have printed. Their times are those of {@link System#nanoTime},
- * which all processes of a machine share.
+ * Parses and checks the calls that the {@link YearApplication}s have printed. Times come from
+ * {@link System#nanoTime}, which all processes of a machine share.
  */
 record YearJournal(List<YearJournal.Line> lines) {
   private static final Pattern LINE =
@@ -34,7 +34,7 @@ record YearJournal(List<YearJournal.Line> lines) {
     }
   }
 
-  /** Skips a last line that is not complete. */
+  /** Reads the files, and skips an incomplete last line. */
   static YearJournal of(Collection<Path> files) throws IOException {
     List<Line> lines = new ArrayList<>();
     for (Path file : files) {
@@ -57,7 +57,7 @@ record YearJournal(List<YearJournal.Line> lines) {
     return lines.stream().filter(line -> line.kind().equals(kind)).toList();
   }
 
-  /** The calls that were under way at some time between the two. */
+  /** Returns the calls that overlap the given interval. */
   YearJournal during(long beginNanos, long endNanos) {
     return new YearJournal(
         lines.stream()
@@ -71,10 +71,11 @@ record YearJournal(List<YearJournal.Line> lines) {
   }
 
   /**
-   * Checks the promises.
+   * Checks that no acknowledged write is lost, that lock holders never overlap, and that fencing
+   * tokens increase.
    *
    * @param stored the revision of each key, read after this journal
-   * @param givenUp the writes that a person has accepted to lose
+   * @param givenUp the writes whose loss an operator has accepted
    */
   void verify(Map<String, Long> stored, Predicate<Line> givenUp) {
     assertThat(of("put")).isNotEmpty();

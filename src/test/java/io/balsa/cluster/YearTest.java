@@ -43,9 +43,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A year of an application without an operator: its platform starts, stops and loses instances and
- * disks, and nobody makes an administrative call. With {@code -Dtimed=true} the timers have their
- * defaults, and the aims are asserted. That long form also takes Hazelcast through all events.
+ * Takes an application through the events of a year without an operator. Its platform starts, stops
+ * and loses instances and disks, and nobody makes an administrative call.
+ *
+ * <p>With {@code -Dtimed=true}, the timers have their defaults and the targets are asserted. That
+ * long form also runs all events with Hazelcast discovery.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -53,7 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class YearTest {
   private static final long PAUSE_MILLIS_MAX = 200;
   private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
-  private static final int BALLAST_KEYS = 40; // Of 1 MB, so that a kill can hit a backup.
+  private static final int BALLAST_KEYS = 40; // 1 MB each, so that a kill can hit a backup.
   private static final long REDUNDANCY_MILLIS_MAX = 60_000;
   private static final int DISK_MEGABYTES = 640;
   private static final Duration SATURATION = Duration.ofSeconds(TimeLimits.APPLY ? 600 : 30);
@@ -88,7 +90,7 @@ class YearTest {
       wholeYear(true);
       return;
     }
-    // Only the events in which discovery plays a part: each start of Hazelcast takes seconds.
+    // Run only the events that involve discovery, because each start of Hazelcast takes seconds.
     begin(true, withBackups());
     scaleTo(3);
     wipeDisk();
@@ -102,7 +104,7 @@ class YearTest {
     return TimeLimits.APPLY ? List.of(false, true) : List.of(false);
   }
 
-  /** Each step is a change of the one file of settings, and restarts. */
+  /** Each step changes the shared settings file and restarts the instances. */
   @ParameterizedTest(name = "Hazelcast: {0}")
   @MethodSource("discoveriesOfTheSecondYear")
   void secondYear(boolean usesHazelcast) throws IOException {
@@ -118,7 +120,10 @@ class YearTest {
     finish();
   }
 
-  /** With one backup directory, and with each order left in place. */
+  /**
+   * Uses one backup directory throughout, and leaves each restore or recovery request in the
+   * settings.
+   */
   @Test
   void threeDisastersAndAnOrderlyStop() throws IOException {
     begin(false, withBackups());
@@ -149,7 +154,7 @@ class YearTest {
         fleet.start(List.of(voter));
         scaleTo(3);
         scaleTo(4);
-        // Again and again: a member frees space by itself.
+        // Fill the disk repeatedly, because a member frees space by itself.
         replaceVoter(voter, "filled", disk::fill);
         disk.free();
         keepVoters("freed the disk");
@@ -173,7 +178,7 @@ class YearTest {
     finish();
   }
 
-  /** All are equally slow, so the spare is no better than a voter. */
+  /** All instances are equally slow, so the spare is no better than a voter. */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void saturatedCores() throws IOException {
@@ -253,13 +258,13 @@ class YearTest {
     List<Instance> before = fleet.running();
     if (count > before.size()) {
       fleet.add(count - before.size());
-    } else { // The oldest have the votes.
+    } else { // The oldest instances are the voters.
       stopGracefully(before.subList(0, before.size() - count));
     }
     settled("scaled from " + before.size() + " to " + count);
   }
 
-  /** As a Deployment does: paced by readiness alone. */
+  /** Replaces all instances, paced only by readiness, as a Kubernetes Deployment does. */
   private void rollOut() throws IOException {
     for (Instance old : fleet.running()) {
       fleet.add(1);
@@ -322,9 +327,9 @@ class YearTest {
   }
 
   /**
-   * Waits until the spare has the vote of a voter whose disk has just failed.
+   * Waits until the spare has replaced a voter whose disk has just failed.
    *
-   * @param keepFailing runs before each look at the voters
+   * @param keepFailing runs before each check of the voters
    */
   private void replaceVoter(Instance voter, String fault, Runnable keepFailing) {
     long sinceNanos = System.nanoTime();
@@ -344,7 +349,9 @@ class YearTest {
     assertThat(millis).isLessThanOrEqualTo(TimeLimits.of(REDUNDANCY_MILLIS_MAX));
   }
 
-  /** The vote does not return to a member whose disk works again. */
+  /**
+   * Asserts that the voters stay the same: a member whose disk works again is not promoted back.
+   */
   private void keepVoters(String event) {
     Set<String> before = voters(leader());
     settled(event);
@@ -517,7 +524,8 @@ class YearTest {
     fleet.start(List.of(founder));
     settled("restored the scheduled backup");
     try (BalsaStore store = BalsaStore.connect(founder.port().base().toString())) {
-      for (int i = 0; i < BALLAST_KEYS; i++) { // One page of them all could outlast a request.
+      // Reading all keys as one page could exceed the request timeout.
+      for (int i = 0; i < BALLAST_KEYS; i++) {
         assertThat(store.get("ballast/" + i).orElseThrow().bytes()).hasSize(1 << 20);
       }
     }
@@ -551,7 +559,7 @@ class YearTest {
     return journal;
   }
 
-  /** The writes so far that have a higher revision may be lost. */
+  /** Accepts the loss of all writes so far that have a higher revision. */
   private void giveUpAfter(long revision) {
     long nowNanos = System.nanoTime();
     givenUp = givenUp.or(put -> put.number() > revision && put.endNanos() < nowNanos);
@@ -594,7 +602,10 @@ class YearTest {
     return instance;
   }
 
-  /** A second damage within a day stops a member. */
+  /**
+   * Picks a voter whose data was never corrupted, because a second corruption within a day stops a
+   * member.
+   */
   private Instance neverDamagedVoter() {
     Set<String> voters = voters(leader());
     List<Instance> sound =
@@ -623,7 +634,7 @@ class YearTest {
         stayed.longestPutMillis() <= PAUSE_MILLIS_MAX && stayed.of("failed").isEmpty());
   }
 
-  /** Waits until all instances are ready and write, and the votes are where they should be. */
+  /** Waits until all instances are ready and write, and the cluster has the expected voters. */
   private void settled(String event) {
     awaitVoters(fleet.running());
     fleet.running().forEach(fleet::awaitReady);
@@ -676,7 +687,9 @@ class YearTest {
         .isPresent();
   }
 
-  /** The recorded steps that have moved a vote, so that a move there and back shows too. */
+  /**
+   * Returns the recorded steps that changed the voters. They also reveal a change that was undone.
+   */
   private List<JsonObject> changesOfVoters() {
     JsonObject status = Await.value("the leader's status", Fleet.LIMIT, leader()::status);
     return status.getJsonArray("steps").stream()

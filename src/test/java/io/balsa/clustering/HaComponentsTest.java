@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Each HA verticle runs once: never beside its copy, and again after every fault. */
+/**
+ * Tests that a Vert.x high-availability verticle never runs twice at the same time, and is
+ * restarted after every fault.
+ */
 @Tag("slow")
 class HaComponentsTest {
   private static final long TTL_SECONDS = 5;
@@ -43,7 +46,10 @@ class HaComponentsTest {
   @TempVertx private static Vertx vertx;
   @RegisterExtension final TestNodes nodes = new TestNodes();
 
-  /** Where the instances of one verticle run, from the beginning of their start. */
+  /**
+   * Tracks where the instances of one verticle run. An instance counts as soon as it begins to
+   * start.
+   */
   private static final class Job {
     final List<Vertx> hosts = new CopyOnWriteArrayList<>();
     final AtomicInteger starts = new AtomicInteger();
@@ -55,7 +61,7 @@ class HaComponentsTest {
     }
   }
 
-  /** Public, as Vert.x instantiates it. */
+  /** The verticle under test. It is public because Vert.x instantiates it. */
   public static final class JobVerticle extends VerticleBase {
     private Job job;
 

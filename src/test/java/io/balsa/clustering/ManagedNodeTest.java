@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that run members with {@code membership=managed}. */
+/** Tests clustered Vert.x nodes that run members with {@code membership=managed}. */
 @Tag("extended")
 class ManagedNodeTest {
   @TempDir private Path directory;

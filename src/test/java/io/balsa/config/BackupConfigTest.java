@@ -42,7 +42,7 @@ class BackupConfigTest {
         .hasMessageContainingAll("--backup-dir", directory, "must be outside");
   }
 
-  /** The last one cannot be created, which is a warning and no reason to refuse the start. */
+  /** The last path cannot be created. That causes a warning, but does not prevent the start. */
   @ParameterizedTest
   @ValueSource(strings = {"d", "d/backups", "d/members", "member", "/", "pom.xml/b"})
   void anyOtherPathIsTaken(String directory) throws BadSettingException {

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What compose files, charts and k3s write for etcd, on every way in. */
+/**
+ * Tests settings in the forms that Compose files, Helm charts and k3s write for etcd, through every
+ * source of settings.
+ */
 class EtcdFormsTest {
   enum Way {
     FLAGS,

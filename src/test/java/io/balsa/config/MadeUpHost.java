@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
 
-/** A host with one address and no name server, so that reading settings asks no network. */
+/**
+ * A fake host with one address and no name server, so that tests can read settings without network
+ * access.
+ */
 public final class MadeUpHost extends ThisHost {
   public static final String NAME = "host-1";
   private static final String ADDRESS = "10.1.0.7";
@@ -21,7 +24,7 @@ public final class MadeUpHost extends ThisHost {
     return MemberConfig.of(settings, new MadeUpHost(), now);
   }
 
-  /** The URL of one of its ports. */
+  /** Returns the URL of a port on this host. */
   public static String url(int port) {
     return "http://" + ADDRESS + ":" + port;
   }

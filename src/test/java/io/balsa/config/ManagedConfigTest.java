@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The settings of {@code membership=managed}, on a host that exists only here. */
+/** Tests the settings of {@code membership=managed}, on a fake host. */
 class ManagedConfigTest {
   private static final Instant NOW = Instant.parse("2027-01-04T23:30:00Z");
 
@@ -59,7 +59,7 @@ class ManagedConfigTest {
     return NetUtil.createInetAddressFromIpAddressString(text);
   }
 
-  /** Of an embedded member, from {@code key=value} between spaces. */
+  /** Reads an embedded member's configuration from space-separated {@code key=value} pairs. */
   private MemberConfig read(String line) throws BadSettingException {
     Map<Flag, String> flags = new EnumMap<>(Flag.class);
     for (String word : line.strip().split(" +", -1)) {

@@ -37,7 +37,7 @@ class PeerSecurityTest {
     new TestAuthority(directory, "ca").issue("n");
   }
 
-  /** Of words {@code key=value}, in which {@code @} is the test's directory. */
+  /** Parses {@code key=value} pairs, in which {@code @} stands for the test's directory. */
   private static Settings settings(String words) throws BadSettingException {
     Map<Flag, String> flags = new EnumMap<>(Flag.class);
     for (String word : words.split(" +", -1)) {

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In the tables, A and B stand for secrets, and ~ for a line break. */
+/**
+ * Tests how the cluster secret is read from the settings. In the tables, A and B stand for secrets,
+ * and ~ for a line break.
+ */
 class SecretSettingTest {
   private static final String A = "hush+1".repeat(6);
   private static final String B = "hush/2".repeat(6);

@@ -127,7 +127,7 @@ class SettingsReviewTest {
         .doesNotContain("hush");
   }
 
-  /** The directories of such spellings lie in the working directory. */
+  /** Taken literally, a quoted path is relative, so its directory is in the working directory. */
   @ParameterizedTest
   @ValueSource(strings = {"\"%s\"", "'%s'"})
   void directoriesOfAnEarlierReleaseAreNotLostFromSight(String spelling) throws Exception {

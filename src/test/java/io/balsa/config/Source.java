@@ -7,7 +7,10 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The ways in which the same text reaches a member. Spring passes its properties as options. */
+/**
+ * Passes settings to a member through each possible source, so that tests can try the same text
+ * with all of them. Spring passes its properties as options.
+ */
 enum Source {
   FLAGS,
   VARIABLES,
@@ -17,7 +20,9 @@ enum Source {
   static final Instant NOW = Instant.parse("2027-01-04T23:30:00Z");
 
   /**
-   * @param directory for the YAML file
+   * Reads a configuration through this source.
+   *
+   * @param directory where the YAML file is written
    */
   MemberConfig read(Map<Flag, String> typed, Path directory)
       throws BadSettingException, IOException {
@@ -45,7 +50,7 @@ enum Source {
     };
   }
 
-  /** So that the parser hands over exactly this text. */
+  /** Escapes every character, so that the YAML parser returns exactly this text. */
   private static String scalar(String text) {
     return text.chars()
         .mapToObj(c -> "\\u" + Integer.toHexString(0x10000 + c).substring(1))

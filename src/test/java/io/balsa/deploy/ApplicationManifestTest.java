@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Deployment and the StatefulSet of an application that embeds its members. */
+/** Checks the Kubernetes Deployment and StatefulSet for an application that embeds its members. */
 @Tag("extended")
 class ApplicationManifestTest {
   private static final String PREFIX = "BALSA_MEMBER_";
@@ -123,7 +123,7 @@ class ApplicationManifestTest {
         .contains("-XX:+ExitOnOutOfMemoryError");
     assertThat(container.getResources().getLimits()).containsKey("memory");
     for (String file : List.of(DEPLOYMENT, STATEFUL_SET)) {
-      // The preStop hook, and the steps under "Shutdown" in docs/spring-reference.md.
+      // The sum covers the preStop hook and the steps under "Shutdown" in docs/spring-reference.md.
       assertThat(template(file).getSpec().getTerminationGracePeriodSeconds())
           .isGreaterThanOrEqualTo(5 + 30 + 30 + 30 + 5 + 1 + 15 + 10);
     }
@@ -197,7 +197,8 @@ class ApplicationManifestTest {
         .environment()
         .forEach(
             (name, value) -> {
-              if (name.startsWith(PREFIX) && !value.isEmpty()) { // Spring's default if empty.
+              // Spring uses the default for an empty value.
+              if (name.startsWith(PREFIX) && !value.isEmpty()) {
                 options.put(
                     Flag.valueOf(name.substring(PREFIX.length())),
                     value.replace(mount, volume.toString()));

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Fills in the variables and arguments of a container, in the namespace storage and without a zone.
+ * Resolves a container's variables and arguments as the kubelet would, so that tests can check a
+ * manifest. The pod is in the namespace {@code storage} and has no zone.
  *
  * @param configMaps values by {@code name/key}
  */

@@ -12,14 +12,17 @@ import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 
-/** What every pod with a member needs, in a server or in an application. */
+/**
+ * Checks that a manifest has the settings that every pod with a member needs, whether the pod runs
+ * a server or an application.
+ */
 final class MemberPods {
   private MemberPods() {}
 
   static void check(String file, MemberConfig config, String backupsFile) {
     PodSpec pod = Manifests.read(file).template().getSpec();
     Container container = pod.getContainers().get(0);
-    // Kubernetes' own action, which needs no program in the image.
+    // The sleep action is built into Kubernetes, so it needs no program in the image.
     assertThat(container.getLifecycle().getPreStop().getSleep().getSeconds()).isEqualTo(5);
 
     ManagedSettings settings = config.managed().orElseThrow().settings();

@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** With a name server, threads and a clock that the test drives. */
+/**
+ * Tests discovery from seed addresses. The test controls the name server, the threads and the
+ * clock.
+ */
 class SeedDiscoveryTest {
   private final Map<String, List<String>> dns = new HashMap<>();
   private final Queue<Runnable> lookups = new ArrayDeque<>();

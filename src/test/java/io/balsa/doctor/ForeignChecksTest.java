@@ -120,7 +120,7 @@ class ForeignChecksTest {
         .containsExactly("other-cluster");
   }
 
-  /** Lets n2 and n3 found without n1, and returns n1, which has a cluster of its own. */
+  /** Lets n2 and n3 bootstrap without n1, and returns n1, which has its own cluster. */
   private Process grown() {
     Process first = cluster.processes.remove("n1");
     first.clusterId = "c0";

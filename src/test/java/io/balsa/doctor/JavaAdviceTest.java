@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The findings for an application, which knows other members only through their peers. */
+/**
+ * Tests the doctor's findings for a Java application, which knows other members only through their
+ * peers.
+ */
 class JavaAdviceTest {
   private static final String REFUSED = "Connection refused";
 

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** The advice for a managed cluster has no step that the cluster refuses, or takes by itself. */
+/**
+ * Tests that the doctor never advises a step that a managed cluster would refuse, or would take by
+ * itself.
+ */
 class ManagedDoctorTest {
   private static final Warning NO_QUORUM =
       new Warning("no-quorum", "no leader is known: set recover=ORDER");

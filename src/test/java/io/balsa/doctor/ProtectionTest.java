@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The findings about peer security and backups. */
+/** Tests the doctor's findings about peer security and backups. */
 class ProtectionTest {
   private static final String MISMATCH = "it presents another cluster secret";
 
@@ -40,7 +40,8 @@ class ProtectionTest {
   void everyWarningOfThisReleaseIsKnown() {
     cluster.process("n2").warnings =
         Reply.Warning.NAMES.stream()
-            .filter(name -> !name.equals(ClusterFacts.Waiting.NAME)) // It has no report.
+            // A waiting member has no report.
+            .filter(name -> !name.equals(ClusterFacts.Waiting.NAME))
             .map(name -> new Warning(name, "detail"))
             .toList();
 
@@ -69,7 +70,7 @@ class ProtectionTest {
       })
   void aFailedHandshakeIsNoFirewall(String trouble) {
     cluster.cutOff("n3", trouble);
-    // One that has not tried again since n3 has started.
+    // n1 has not tried to connect again since n3 started.
     cluster.process("n1").links = List.of(new Link("n3id", "http://n3:2380", "Connection refused"));
 
     assertThat(cluster.worst())
@@ -85,7 +86,10 @@ class ProtectionTest {
     assertThat(cluster.worst()).startsWith("WARNING peer-unreachable");
   }
 
-  /** A proxy closes connections to a dead member, and a member with a secret closes plain ones. */
+  /**
+   * A proxy closes connections to a dead member, and a member with a secret closes connections
+   * without TLS.
+   */
   @Test
   void closedConnectionsLeaveBothCausesOpen() {
     String closed = "closed without a response: does the other end expect https?";

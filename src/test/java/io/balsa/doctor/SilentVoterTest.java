@@ -10,7 +10,10 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A voter that members warn of has one finding, which names the cause if that is known. */
+/**
+ * Tests that the doctor merges the members' warnings about a silent voter into one finding, which
+ * names the cause if it is known.
+ */
 class SilentVoterTest {
   private final SickCluster cluster = new SickCluster();
 

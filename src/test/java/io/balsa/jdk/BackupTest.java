@@ -83,7 +83,10 @@ class BackupTest {
     assertThat(Restoration.inspect(file).revision()).isEqualTo(revision);
   }
 
-  /** A backup that was read ahead without a bound would be over, and hold no place. */
+  /**
+   * With unbounded read-ahead, an unread backup would finish and stop counting against the limit of
+   * concurrent backups.
+   */
   @Test
   void unreadBackupsHoldTheirPlacesUntilTheyAreClosed() throws IOException {
     List<InputStream> open = new ArrayList<>();
@@ -156,7 +159,9 @@ class BackupTest {
     }
   }
 
-  /** As from a proxy that ends its response in good order, whatever it has got. */
+  /**
+   * Imitates a proxy that ends its response normally, even if it received only part of the backup.
+   */
   @Test
   void onlyABackupWithItsChecksumEndsHoweverItIsSplit() throws IOException {
     SplittableRandom random = new SplittableRandom(Seed.of(BackupTest.class));

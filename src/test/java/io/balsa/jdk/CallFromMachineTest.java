@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a machine's thread, the calls of both clients fail at once and have no effect. */
+/**
+ * Tests that calls from a state machine's thread fail at once and have no effect, with both the JDK
+ * client and the Vert.x client.
+ */
 class CallFromMachineTest {
   private static final Duration TTL = Duration.ofSeconds(60);
 

@@ -27,12 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Closing a store under the work of its scoped calls. */
+/**
+ * Tests closing a store while a scoped call is still running its work, for example under a lock.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // The tests await the effects.
 class CloseTest {
   private static final Duration YEAR = Duration.ofDays(365);
   private static final Duration TTL =
-      Duration.ofHours(1); // So that no expiry passes for a release.
+      Duration.ofHours(1); // Long, so that an expiry cannot be mistaken for a release.
   private static final Duration MOMENT = Duration.ofMillis(100);
   private static final AtomicInteger NAMES = new AtomicInteger();
 
@@ -43,7 +45,7 @@ class CloseTest {
   private final CompletableFuture<BooleanSupplier> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
 
-  /** The scoped calls, each with a work that can ask whether it is cancelled. */
+  /** The kinds of scoped call. Each lets its work check whether it is cancelled. */
   enum Kind {
     RUN,
     TRY_RUN,

@@ -68,7 +68,7 @@ class DiagnoseTest {
         .listenClientUrls("none");
   }
 
-  /** A busy machine may add the notice that its disk is slow. */
+  /** Returns the findings except for the slow-disk notice, which a busy machine may cause. */
   private static List<Finding> problems(BalsaStore store) {
     return store.diagnose().stream().filter(each -> !each.name().equals("fsync-slow")).toList();
   }
@@ -103,7 +103,10 @@ class DiagnoseTest {
     assertThat(Stores.failure(members.get(0).diagnoseAsync())).hasMessageContaining("closed");
   }
 
-  /** On different hosts, all advertise the default: a loopback URL that leads to no other. */
+  /**
+   * Imitates members on different hosts that all advertise the default loopback URL, which reaches
+   * no other member.
+   */
   @Test
   void membersWithUsersAndOneClientUrlAreAskedThroughTheirPeers() {
     String nowhere = Ports.freeUrl();

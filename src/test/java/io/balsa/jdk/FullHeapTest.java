@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@link GreedyApplication}, which checks calls and holds, and then reads its data. */
+/**
+ * Tests a member whose application fills the heap. It runs {@link GreedyApplication}, which checks
+ * its own calls and locks, and then reads that application's data.
+ */
 @Tag("slow")
 class FullHeapTest {
   @TempDir Path directory;

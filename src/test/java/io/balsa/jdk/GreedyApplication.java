@@ -13,12 +13,13 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Embeds a member, holds a lock, writes, and fills its heap once. Exits with 0 if all promises
- * held, and prints the last acknowledged value of each writer.
+ * Fills its own heap once while it embeds a member, holds a lock and writes. It exits with 0 if
+ * Balsa kept all its guarantees, and prints the last acknowledged value of each writer. {@link
+ * FullHeapTest} runs it.
  */
 final class GreedyApplication {
   private static final Duration TTL = Duration.ofSeconds(2);
-  // A request timeout of 6 s, and time for the watchdog and the garbage collector.
+  // Allows for the request timeout of 6 s, the watchdog and the garbage collector.
   private static final Duration CALL_LIMIT = Duration.ofSeconds(12);
   private static final Duration END_LIMIT = Duration.ofSeconds(40);
 
@@ -67,7 +68,8 @@ final class GreedyApplication {
     writers.forEach(Thread::start);
     Await.until("both write", () -> acknowledged.get(0) > 0 && acknowledged.get(1) > 0);
 
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis)); // The random moment.
+    // The heap fills at a random time.
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     fillHeap();
     long filledNanos = System.nanoTime();
 
@@ -104,7 +106,7 @@ final class GreedyApplication {
         member.put("writer" + writer, Long.toString(value));
         acknowledged.set(writer, value);
       } catch (BalsaException | Error e) {
-        // Not acknowledged.
+        // The write was not acknowledged.
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
@@ -117,7 +119,7 @@ final class GreedyApplication {
         rows = new Object[] {rows, new byte[200]};
       }
     } catch (OutOfMemoryError expected) {
-      // The request has failed, and its rows are garbage.
+      // This imitates an application request that fails and leaves its rows as garbage.
     }
   }
 }

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A thread that unlocks only if it still holds the lock can lock again after a loss. */
+/**
+ * Tests that a thread can lock again after losing a lock, if its code unlocks only while it still
+ * holds the lock.
+ */
 class GuardedUnlockTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static BalsaMember balsa;

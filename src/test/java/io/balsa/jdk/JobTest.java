@@ -23,7 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the JDK API and a real member add to jobs: threads, exceptions and users. */
+/**
+ * Tests the aspects of jobs that need the JDK API and a real member: threads, exceptions and users.
+ */
 class JobTest {
   private static final Duration YEAR = Duration.ofDays(366);
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members and clients whose event loops throw errors, lose messages, stall or die. */
+/** Tests members and clients whose event loops throw errors, lose messages, stall or die. */
 @Tag("extended")
 class LostTaskTest {
   @TempDir Path directory;
@@ -65,7 +65,10 @@ class LostTaskTest {
     }
   }
 
-  /** The context of the verticle whose address ends so. It must get a message soon. */
+  /**
+   * Finds the context of the verticle whose address has this suffix. The verticle must receive a
+   * message soon.
+   */
   private static CompletableFuture<Context> contextOf(Vertx vertx, String address) {
     CompletableFuture<Context> found = new CompletableFuture<>();
     vertx
@@ -86,7 +89,7 @@ class LostTaskTest {
     return done(found);
   }
 
-  /** Drops the first such message, and then completes. */
+  /** Drops the first matching message, and then completes the returned future. */
   private CompletableFuture<Void> drop(Predicate<Object> which) {
     CompletableFuture<Void> dropped = new CompletableFuture<>();
     member
@@ -114,7 +117,7 @@ class LostTaskTest {
     ((ContextInternal) context).nettyEventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
-  /** Harms nobody, but looks like a full heap. */
+  /** Causes a harmless OutOfMemoryError that looks like a full heap. */
   private static void shortenHeap() {
     int before = HeapMonitor.poll();
     assertThatThrownBy(() -> assertThat(new long[Integer.MAX_VALUE - 8]).isNull())
@@ -225,7 +228,7 @@ class LostTaskTest {
   void anOldShortageDoesNotTurnAHeldMessageIntoALostOne() {
     start(Stores.settings(directory));
     shortenHeap();
-    // Not any input: without the last put's Applied, the member could not go on.
+    // Drop only a proposal: without the last put's Applied input, the member could not continue.
     CompletableFuture<Void> dropped = drop(RaftInput.Propose.class::isInstance);
     member.putAsync("held", "v");
     done(dropped);

@@ -13,7 +13,10 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The store that stands in for a member while a build step creates an application's beans. */
+/**
+ * Tests the placeholder store that replaces a member while a build step creates an application's
+ * beans.
+ */
 class NeverStartedStoreTest {
   private static final Duration LIMIT = Subprocess.LIMIT;
 

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What the JDK API adds to the scoped calls: threads, interrupts, stages and exceptions. */
+/**
+ * Tests threads, interrupts, completion stages and exceptions in the JDK API's scoped calls, which
+ * run work under a lock, while leading, or once per period.
+ */
 class ScopedCallsTest {
   private static final Duration YEAR = Duration.ofDays(365);
   private static final AtomicInteger NAMES = new AtomicInteger();

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A client that has only the seeds and the cluster secret. */
+/** Tests a client that is configured only with seed addresses and the cluster secret. */
 @Tag("extended")
 class SeedClientTest {
   private static final String OLD = "old-0123456789abcdefghijklmnopqrstuvwxyz";
@@ -284,14 +284,14 @@ class SeedClientTest {
     return socket;
   }
 
-  /** What arrives until the connection ends, in order or not. */
+  /** Sends the request, and returns all data that arrives until the connection closes or fails. */
   private static String answer(Socket socket, byte[] request) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     try {
       socket.getOutputStream().write(request);
       socket.getInputStream().transferTo(answer);
     } catch (IOException closed) {
-      // As good an end as any.
+      // A failure also ends the response.
     }
     return answer.toString(StandardCharsets.ISO_8859_1);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Semaphores, read-write locks and latches, between a member and a client over the network. */
+/** Tests semaphores, read-write locks and latches that a member shares with a remote client. */
 class SharedLocksTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
@@ -48,7 +48,7 @@ class SharedLocksTest {
     CompletableFuture<Hold> third = queued(remote.semaphore(name, 2).acquireAsync(), 3);
     CompletableFuture<Hold> fourth = queued(member.semaphore(name, 2).acquireAsync(), 4);
 
-    first.close(); // Not the key directly before the waiter's.
+    first.close(); // This holder's key is not directly before the waiter's key.
 
     assertThat(done(third).fencingToken()).isGreaterThan(second.fencingToken());
     assertThat(member.txn(new Txn().when(done(third).held())).succeeded()).isTrue();

@@ -3,7 +3,7 @@ package io.balsa.jdk;
 import io.balsa.client.MemberStatus;
 import io.vertx.core.json.JsonObject;
 
-/** Lets tests of other packages make up a status. */
+/** Lets tests in other packages create a {@link Status} from JSON. */
 public final class StatusAccess {
   private StatusAccess() {}
 

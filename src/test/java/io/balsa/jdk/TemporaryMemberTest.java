@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members without fixed ports, and the administration of members. */
+/** Tests members without fixed ports, and the calls that administer members. */
 class TemporaryMemberTest {
   private static final String ANY_PORT = "http://127.0.0.1:0";
 
@@ -148,7 +148,7 @@ class TemporaryMemberTest {
         .orElseThrow();
   }
 
-  /** A change is refused while the one before it is settling. */
+  /** Tries a membership change, which is refused while the previous change is still settling. */
   private static boolean succeeds(Runnable change) {
     try {
       change.run();

@@ -31,10 +31,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a lock does when its key is deleted, its holder is careless, or its callers share threads.
+ * Tests how a lock behaves when its key is deleted, its holder misuses it, or its callers share
+ * threads.
  */
 class TrustedLockTest {
-  private static final Duration HOURS = Duration.ofHours(2); // No renewal falls into a test.
+  private static final Duration HOURS = Duration.ofHours(2); // No test lasts until a renewal.
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   @TempVertx private static Vertx vertx;
@@ -215,7 +216,7 @@ class TrustedLockTest {
     FaultyProxy proxy = FaultyProxy.start(vertx, member.clientPorts().get(0));
     try (BalsaStore stalled = BalsaStore.connect(proxy.url())) {
       FencedLock free = stalled.lock(name, Duration.ofSeconds(2));
-      done(free.lockAsync()).close(); // Its lease stays.
+      done(free.lockAsync()).close(); // The lock's lease stays alive.
       proxy.freeze();
 
       assertThatThrownBy(free::tryLock).isInstanceOf(RefusedException.class);

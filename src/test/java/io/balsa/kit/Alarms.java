@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A machine whose timers fail until it gets the command {@link #REPAIR}. Any other command is the
- * name of a timer that is due at once. A query lists the timers that have rung.
+ * A state machine for tests whose timers fail until it gets the command {@link #REPAIR}. Any other
+ * command is the name of a timer that is due at once. A query lists the timers that have fired.
  */
 public record Alarms(String name) implements Machine<String, String> {
   public static final String REPAIR = "repair";

@@ -50,7 +50,9 @@ public final class RecordingProxy implements AutoCloseable {
     return this;
   }
 
-  /** Closes the connection in place of each response, as a member that dies after its work. */
+  /**
+   * Closes the connection instead of responding, like a member that dies after executing a request.
+   */
   public RecordingProxy dying() {
     dies = true;
     return this;
@@ -62,7 +64,7 @@ public final class RecordingProxy implements AutoCloseable {
     return this;
   }
 
-  /** The requests whose target begins so, in the order of their responses. */
+  /** Returns the requests whose URI has this prefix, in the order of their responses. */
   public List<Relayed> relayed(String uriStart) {
     return relayed.stream().filter(each -> each.uri().startsWith(uriStart)).toList();
   }

@@ -17,8 +17,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * A SeaweedFS process on loopback with one bucket. A test that needs it is skipped unless {@code
- * weed} is installed.
+ * Runs SeaweedFS on loopback as an S3 server with one bucket. A test that needs it is skipped
+ * unless {@code weed} is installed.
  */
 public final class S3Server implements AutoCloseable {
   public static final String BUCKET = "backups";

@@ -8,7 +8,10 @@ import io.balsa.machine.State;
 import io.balsa.machine.View;
 import java.util.List;
 
-/** A machine whose commands declare results of unrelated classes, and whose refusals have codes. */
+/**
+ * A state machine for testing typed results and refusal codes. Its commands declare results of
+ * unrelated classes.
+ */
 public final class Shelf implements Machine<Shelf.Call, Object> {
   public static final MachineType<Call, Object> TYPE =
       MachineType.of("shelf", Call.class, Object.class);
@@ -21,10 +24,13 @@ public final class Shelf implements Machine<Shelf.Call, Object> {
 
   public record Length(String name) implements Call, Returns<Long> {}
 
-  /** No client can decode its result. */
+  /** A call whose result no client can decode. */
   public record Lines(String name) implements Call, Returns<List<String>> {}
 
-  /** Refused as a command and as a query; without a code if that is null. */
+  /**
+   * A call that is refused both as a command and as a query. A null code gives a refusal without a
+   * code.
+   */
   public record Refuse(String code) implements Call, Returns<Void> {}
 
   public record Receipt(String name, int length) {}

@@ -13,7 +13,10 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 
-/** A key with its certificate in memory, for tests that arrange their own chains and stores. */
+/**
+ * Holds a private key and its certificate in memory, for tests that build their own certificate
+ * chains and key stores.
+ */
 public final class TestIdentity {
   private final TestCertificate own;
 
@@ -21,27 +24,27 @@ public final class TestIdentity {
     this.own = own;
   }
 
-  /** A root CA that expires in so many days, which may be negative. */
+  /** Creates a root CA that expires after {@code days}, which may be negative. */
   public static TestIdentity root(String name, int days) throws Exception {
     return new TestIdentity(TestCertificate.selfSigned(name, use(true, days)));
   }
 
-  /** An intermediate CA. */
+  /** Issues an intermediate CA. */
   public TestIdentity issuer(String name, int days) throws Exception {
     return new TestIdentity(own.issue(name, use(true, days)));
   }
 
-  /** Another certificate for the name and key of a CA: a renewal, or a cross-signature. */
+  /** Issues another certificate for a CA's name and key: a renewal, or a cross-signature. */
   public TestIdentity reissue(TestIdentity ca, int days) throws Exception {
     return new TestIdentity(own.issue(ca.own.name(), use(true, days), ca.own.keys()));
   }
 
-  /** For servers and clients on 127.0.0.1. */
+  /** Issues a certificate for servers and clients on 127.0.0.1. */
   public TestIdentity leaf(String name, int days) throws Exception {
     return new TestIdentity(own.issue(name, use(false, days)));
   }
 
-  /** The same with a key of another algorithm than EC, for 90 days. */
+  /** Issues a leaf certificate for 90 days, with the given key algorithm instead of EC. */
   public TestIdentity leaf(String name, String algorithm) throws Exception {
     return new TestIdentity(
         own.issue(name, use(false, 90), KeyPairGenerator.getInstance(algorithm).generateKeyPair()));
@@ -60,7 +63,7 @@ public final class TestIdentity {
     return (X509Certificate) own.certificate();
   }
 
-  /** The key, and the certificate without its chain. */
+  /** Returns the key, and the certificate without its chain. */
   public KeyStore.PrivateKeyEntry entry() {
     return new KeyStore.PrivateKeyEntry(own.keys().getPrivate(), new Certificate[] {certificate()});
   }
@@ -84,7 +87,7 @@ public final class TestIdentity {
     return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";
   }
 
-  /** A store with these keys, each under its name. */
+  /** Creates a store with these keys, each under its name. */
   public static KeyStore keyStore(String type, String keyPassword, TestIdentity... keys)
       throws Exception {
     KeyStore store = trustStore(type);
@@ -97,7 +100,7 @@ public final class TestIdentity {
     return store;
   }
 
-  /** A store that trusts these certificates. */
+  /** Creates a store that trusts these certificates. */
   public static KeyStore trustStore(String type, TestIdentity... trusted) throws Exception {
     KeyStore store = KeyStore.getInstance(type);
     store.load(null, null);

@@ -15,13 +15,16 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Takes jobs through real runs. Their period is a year, so that it outlasts a test. */
+/**
+ * Sets up jobs for tests by really running them. Their period is a year, so that it outlasts a
+ * test.
+ */
 public record TestJobs(BalsaClient client) {
   /**
-   * A run under way.
+   * A job run in progress.
    *
-   * @param work ends it; it fails by itself if the run is cancelled
-   * @param ended completes when its end is recorded, and its lock released
+   * @param work ends the run when it is completed; fails by itself if the run is cancelled
+   * @param ended completes when the run's end is recorded and its lock is released
    */
   public record Run(JobRun scope, Promise<Void> work, Future<Boolean> ended) {}
 

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 
 /**
- * Every upper bound on real time goes through this class. Such a bound holds only on a quiet
- * machine, so it applies only with {@code -Dtimed=true}, which {@code src/test/run --long} passes.
- * The generous deadlines of {@link Await}, which end a hanging test, always apply.
+ * Enforces the tests' upper bounds on real time, but only on a quiet machine. Every such bound goes
+ * through this class. The bounds apply only with {@code -Dtimed=true}, which {@code src/test/run
+ * --long} passes. The generous deadlines of {@link Await}, which end a hanging test, always apply.
  */
 public final class TimeLimits {
-  /** Whether the machine is said to be quiet. */
+  /** Whether the limits apply, because {@code -Dtimed=true} declares the machine quiet. */
   public static final boolean APPLY = Boolean.getBoolean("timed");
 
   private TimeLimits() {}
 
-  /** The limit on a quiet machine, else none. */
+  /** Returns the limit on a quiet machine, and {@link Long#MAX_VALUE} otherwise. */
   public static long of(long limit) {
     return APPLY ? limit : Long.MAX_VALUE;
   }

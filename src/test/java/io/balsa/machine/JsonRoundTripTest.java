@@ -38,7 +38,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Properties of the default codec, for random values of many shapes. */
+/** Tests properties of the default JSON codec with random values of many shapes. */
 class JsonRoundTripTest {
   private static final String SYNTAX = "{}[]\",:-.0159eE\\ntf";
 
@@ -135,7 +135,10 @@ class JsonRoundTripTest {
     return bytes;
   }
 
-  /** Mostly keeps the syntax, so that the types get to see the fault. */
+  /**
+   * Replaces values but mostly keeps the JSON well-formed, so that the fault reaches the type
+   * checks.
+   */
   private String replaceValues(String json) {
     List<String> values = List.of("null", "[]", "{}", "[null]", "\"\"", "1e9999999999", "true");
     return Pattern.compile("(?<=[:\\[,])(\"[^\"]*\"|[-\\d.E]+)(?=[,\\]}])")
@@ -198,7 +201,7 @@ class JsonRoundTripTest {
     return Double.longBitsToDouble(random.nextLong());
   }
 
-  /** Often near the limits of digits and scale. */
+  /** Returns a random decimal, often near the limits on digits and scale. */
   private BigDecimal decimal() {
     int bits = random.nextInt(4) == 0 ? random.nextInt(3_290, 3_330) : random.nextInt(80);
     return new BigDecimal(new BigInteger(bits, random), random.nextInt(-1_010, 1_010));

@@ -63,7 +63,10 @@ class JsonSpellingsTest {
         .hasMessageContaining("expected LocalDateTime");
   }
 
-  /** An application's codec may delegate to it while members apply a log of cluster version 3. */
+  /**
+   * An application's codec may delegate to plain decoding while members apply a log of cluster
+   * version 3.
+   */
   @Test
   void plainDecodingKeepsItsMeaning() {
     assertThatThrownBy(() -> Codec.json().decode("1500.0".getBytes(UTF_8), long.class))

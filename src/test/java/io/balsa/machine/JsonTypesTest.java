@@ -43,7 +43,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which types and values the default codec accepts, and how it refuses the others. */
+/** Tests which types and values the default JSON codec accepts, and how it refuses the others. */
 class JsonTypesTest {
   private final Codec codec = Codec.json();
 
@@ -74,7 +74,7 @@ class JsonTypesTest {
 
   record Beep(int count) implements Signal {}
 
-  /** What Kotlin compiles a {@code data object} to. */
+  /** Imitates the class that Kotlin generates for a {@code data object}. */
   static final class Silence implements Signal {
     public static final Silence INSTANCE = new Silence();
 

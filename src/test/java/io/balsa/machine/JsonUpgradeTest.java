@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two versions of a machine read each other's bytes. */
+/** Tests that two versions of a state machine can read each other's JSON. */
 class JsonUpgradeTest {
   private final Codec codec = Codec.json();
 

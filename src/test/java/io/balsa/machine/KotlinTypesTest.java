@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KotlinTypesTest {
-  // What Kotlin's compiler makes. On the class path, it would make libraries look for Kotlin.
+  // These classes imitate the output of Kotlin's compiler. On the class path, they would make
+  // libraries look for Kotlin.
   private static final String CLASSES =
       """
       package kotlin;

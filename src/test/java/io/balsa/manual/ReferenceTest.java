@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The manual's tables of settings, limits and metrics are those of the code. */
+/** Checks that the manual's tables of settings, limits and metrics match the code. */
 class ReferenceTest {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
   private static final Path SOURCES = Path.of("src/main/java/io/balsa");
@@ -88,7 +88,10 @@ class ReferenceTest {
     return Math.round(bytes / (double) (1 << 20));
   }
 
-  /** From the sources, because a member exports many only once they have a value. */
+  /**
+   * Reads the names from the sources, because a member exports many metrics only once they have a
+   * value.
+   */
   @Test
   void eachMetricStandsOnce() throws IOException {
     List<String> exported = new ArrayList<>();

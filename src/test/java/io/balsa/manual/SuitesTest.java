@@ -29,7 +29,10 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** {@code src/test/suites}: every test is run by {@code mvn verify} or by {@code .ci/full}. */
+/**
+ * Checks the table {@code src/test/suites}, so that every test is run by {@code mvn verify} or by
+ * {@code .ci/full}.
+ */
 @Tag("extended")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "src/test/run needs the Bash of Linux")
 class SuitesTest {
@@ -52,7 +55,9 @@ class SuitesTest {
 
   /** A test method as JUnit finds it. */
   private record Method(String className, String name, TestDescriptor descriptor) {
-    /** As Surefire reads {@code -Dtest}. A class includes its nested classes. */
+    /**
+     * Matches a pattern as Surefire matches {@code -Dtest}. A class includes its nested classes.
+     */
     boolean isNamedBy(String pattern) {
       String regex = pattern.replace(".", "\\.").replace("*", "\\w*");
       return toString().matches("(.*\\.)?" + regex + (pattern.contains("#") ? "" : "#.*"));
@@ -127,7 +132,7 @@ class SuitesTest {
         .isEmpty();
   }
 
-  /** Otherwise a change could fail {@code .ci/run} by bad luck. */
+  /** With unseeded randomness, a change could fail {@code .ci/run} by bad luck. */
   @Test
   void onlyAddressesAreDrawnWithoutASeed() throws IOException {
     Pattern unseeded =

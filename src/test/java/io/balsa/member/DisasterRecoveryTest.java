@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The settings {@code recover} and {@code restore-from}, with real members in this JVM. */
+/** Tests the settings {@code recover} and {@code restore-from} with real members in this JVM. */
 @Tag("extended")
 class DisasterRecoveryTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -213,7 +213,7 @@ class DisasterRecoveryTest {
     UnaryOperator<MemberSettings> restoring =
         settings -> settings.set("found", "always").set("restore-from", backups + "@" + tomorrow);
     long lastRevision =
-        ClusterState.revisionAt(System.currentTimeMillis()); // That the lost one gave.
+        ClusterState.revisionAt(System.currentTimeMillis()); // Bounds the lost cluster's revisions.
     Files.createDirectories(directory.resolve("b0/recovering.tmp/member")); // Left by a kill.
 
     List<BalsaMember> all = startThree("b", restoring);
@@ -253,7 +253,7 @@ class DisasterRecoveryTest {
         () -> Files.exists(backups) && !withRevision(backups, revision).isEmpty());
     member.close();
     List<Path> oldestFirst = withRevision(backups, revision);
-    return oldestFirst.get(oldestFirst.size() - 1); // The last backup.
+    return oldestFirst.get(oldestFirst.size() - 1); // The newest backup.
   }
 
   private static List<Path> withRevision(Path backups, long revision) {

@@ -50,7 +50,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managed members in this JVM, with real sockets and files, and no administrative call. */
+/**
+ * Tests that managed members run their cluster without any administrative call. They run in this
+ * JVM, with real sockets and files.
+ */
 @Tag("extended")
 class ManagedMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -149,7 +152,10 @@ class ManagedMemberTest {
     }
   }
 
-  /** At once, as a running member would see the loss of its volume. */
+  /**
+   * Moves a data directory away in one step, which looks to a running member like the loss of its
+   * volume.
+   */
   private void takeAway(String name) throws IOException {
     Files.move(directory.resolve(name), directory.resolve(name + "-" + UUID.randomUUID()));
   }

@@ -43,7 +43,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members with listed founders, on real sockets and files, whose disks and addresses change. */
+/**
+ * Tests that members with a static initial member list stay one cluster when their disks or
+ * addresses change. The tests use real sockets and files.
+ */
 @Tag("extended")
 class OneClusterTest {
   @TempDir Path directory;
@@ -79,7 +82,7 @@ class OneClusterTest {
     return members;
   }
 
-  /** Why a member does not start, or ends by itself soon after. */
+  /** Returns the message with which a member fails to start, or stops by itself soon after. */
   private static String end(Vertx vertx, BalsaOptions options) {
     return failure(Balsa.start(vertx, options).compose(Balsa::ended)).getMessage();
   }

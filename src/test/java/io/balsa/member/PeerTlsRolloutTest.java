@@ -42,7 +42,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real members turn peer TLS on by rolling restarts, while another of them takes writes. */
+/**
+ * Tests enabling peer TLS by a rolling restart of real members. While one member restarts, another
+ * serves writes.
+ */
 @Tag("extended")
 class PeerTlsRolloutTest {
   private static final String FIRST = "the first secret is of enough length";
@@ -105,7 +108,7 @@ class PeerTlsRolloutTest {
                         Http.get(member.clientPorts().get(0), "/readyz").statusCode() == 200));
   }
 
-  /** Any write that fails meanwhile fails the test. */
+  /** Runs the step during continuous writes. Any failed write fails the test. */
   private void whileWriting(BalsaMember writer, Runnable step) {
     AtomicBoolean isOver = new AtomicBoolean();
     CompletableFuture<Void> writes =
@@ -157,7 +160,7 @@ class PeerTlsRolloutTest {
     }
   }
 
-  /** Why a process with these secrets gets no answer. */
+  /** Returns why a probe with these secrets gets no response. */
   private Cause causeAt(String url, String... secrets) throws GeneralSecurityException {
     SecretGuard guard = new SecretGuard(new AcceptedSecrets(List.of(secrets), List.of()));
     PeerDirectory asker = new PeerDirectory(vertx, Optional.of(guard.tls()), 10_000);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member with several URLs to listen on for peers. */
+/** Tests a member that listens for peers on several URLs. */
 class PeerUrlsTest {
   @TempVertx private Vertx vertx;
   @TempDir private Path directory;
@@ -25,7 +25,7 @@ class PeerUrlsTest {
   void peersAreServedAtAFurtherUrl() {
     List<BalsaOptions> options = TestMember.cluster(2, directory, TestMember::small);
     String further = Ports.freeUrl();
-    // By another spelling, the advertised URL does not become the main one.
+    // Spell the advertised URL differently, so that it does not become the main listen URL.
     String advertised = further.replace("127.0.0.1", "localhost");
     String other = Ports.freeUrl();
     options.get(0).setListenPeerUrls(List.of(Ports.freeUrl(), further));

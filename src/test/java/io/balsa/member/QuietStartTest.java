@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers, clients and monitors connect whenever they like. */
+/**
+ * Tests that connections during a member's start or stop cause no warnings from libraries. Peers,
+ * clients and monitors may connect at any time.
+ */
 @Tag("extended")
 class QuietStartTest {
   private static final int STARTS = 2;
@@ -73,7 +76,10 @@ class QuietStartTest {
     }
   }
 
-  /** Keeps connecting. Each connection stays for a few more, and then is closed or reset. */
+  /**
+   * Keeps connecting. Each connection stays open until a few more are made, and then is closed or
+   * reset.
+   */
   private void call(int port) {
     Deque<Socket> open = new ArrayDeque<>();
     for (int i = 0; !isOver || !open.isEmpty(); i++) {

@@ -41,7 +41,8 @@ class CertificateExpiriesTest {
         .isEqualTo("TRUSTED CN=clients 4");
     assertThat(first(List.of(leaf), TestIdentity.root("old", -1), root))
         .isEqualTo("LEAF CN=leaf 365");
-    assertThat(first(List.of(leaf), TestIdentity.root("root", -1), root)) // With another key.
+    // The expired root has another key.
+    assertThat(first(List.of(leaf), TestIdentity.root("root", -1), root))
         .isEqualTo("LEAF CN=leaf 365");
   }
 
@@ -71,7 +72,7 @@ class CertificateExpiriesTest {
         .isEqualTo("LEAF CN=leaf 365");
   }
 
-  /** Kind, subject and days left. */
+  /** Returns the kind, subject and remaining days of the certificate that expires first. */
   private static String first(List<TestIdentity> chain, TestIdentity... trusted) {
     Instant now = Instant.now();
     CertificateExpiries.Expiry first =

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** TLS in a JVM that has no password-based encryption, as with FIPS providers. */
+/** Tests TLS in a JVM that has no password-based encryption, as with FIPS providers. */
 @Tag("slow")
 class FipsProvidersTest {
   @ParameterizedTest
@@ -105,7 +105,7 @@ class FipsProvidersTest {
     }
   }
 
-  /** Has the algorithms of another provider, but for those of password-based encryption. */
+  /** Offers the algorithms of another provider, except for password-based encryption. */
   private static final class WithoutPbe extends Provider {
     WithoutPbe(Provider all) {
       super("WithoutPbe", "1", "no password-based encryption");
@@ -139,7 +139,7 @@ class FipsProvidersTest {
     }
   }
 
-  /** Two members, with a cluster secret or with certificates on all ports. */
+  /** Runs two members, with a cluster secret or with certificates on all ports. */
   static final class Application {
     private Application() {}
 

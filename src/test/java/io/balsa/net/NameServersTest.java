@@ -152,7 +152,7 @@ class NameServersTest {
     assertThat(texts(UncachedLookup.direct("n1", hosts, servers()))).containsExactly("127.0.1.2");
   }
 
-  /** In namespaces of its own, where the system's files are the test's. */
+  /** Runs in its own Linux namespaces, where the test's files replace the system's files. */
   @Test
   @Tag("extended")
   void aJvmThatCachesForEverFollowsDnsAndTheHostsFile() throws IOException {
@@ -206,7 +206,7 @@ class NameServersTest {
     }
 
     private static String lookUp() throws UnknownHostException {
-      InetAddress.getAllByName("n1"); // As the application may.
+      InetAddress.getAllByName("n1"); // The application may look up the same name itself.
       return String.join(" ", texts(UncachedLookup.addresses("n1")));
     }
   }

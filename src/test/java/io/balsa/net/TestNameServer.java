@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A name server on loopback (RFC 1035). Its records live for a day. */
+/** Serves DNS records on loopback for tests (RFC 1035). The records have a TTL of one day. */
 final class TestNameServer implements AutoCloseable {
   private static final int HEADER_BYTES = 12;
   private static final int DATAGRAM_BYTES_MAX = 512;

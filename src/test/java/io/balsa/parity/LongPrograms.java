@@ -2,7 +2,10 @@ package io.balsa.parity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs {@code -Dparity.programs} random programs, of which etcd may fail to survive a few. */
+/**
+ * Runs {@code -Dparity.programs} random programs that compare Balsa with etcd. It tolerates a few
+ * programs that crash etcd.
+ */
 final class LongPrograms {
   private static final int PROGRAMS = Integer.getInteger("parity.programs", 2);
 
@@ -19,8 +22,8 @@ final class LongPrograms {
       try {
         program.run(seed);
       } catch (AssertionError e) {
-        // etcd 3.5.30 ends itself when a transaction that writes reads what a compaction has just
-        // taken away ("range failed to find revision pair").
+        // etcd 3.5.30 exits when a writing transaction reads a revision that was just compacted
+        // ("range failed to find revision pair").
         if (!e.getMessage().startsWith(Dialogue.NO_ETCD)) {
           throw e;
         }

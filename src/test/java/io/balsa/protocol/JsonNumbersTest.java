@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Numbers in a request, as other languages write them. */
+/** Tests parsing the numbers in a JSON request, in the forms that other languages write. */
 class JsonNumbersTest {
   @ParameterizedTest
   @ValueSource(strings = {"1500", "1500.0", "1500.00", "1.5e3", "1.5E+3", "15000e-1"})

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code restore-from} makes of real files. */
+/** Tests which backup the setting {@code restore-from} selects among real files. */
 class BackupSourceTest {
   private static final String TOKEN = "shop";
   private static final long NOW = Instant.parse("2027-01-05T12:00:00Z").toEpochMilli();

@@ -49,7 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What ShedLock's own tests leave out: other instances, ended holders, and faults. */
+/**
+ * Tests the cases that ShedLock's own tests leave out: other instances, holders that have stopped,
+ * and faults.
+ */
 class BalsaLockProviderTest {
   private static final String KEY = "balsa/shedlock/job";
   private static final Duration HOUR = Duration.ofHours(1);
@@ -355,7 +358,9 @@ class BalsaLockProviderTest {
         .getJsonArray("leases").stream().map(each -> ((JsonObject) each).getString("id")).toList();
   }
 
-  /** A proxy of the client, as a container makes one, whose next transactions meet faults. */
+  /**
+   * Wraps the client as a container's proxy would, and injects faults into the next transactions.
+   */
   private static final class FaultyStore extends BalsaStore {
     final Queue<Function<Txn, TxnResult>> faults = new ArrayDeque<>();
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** ShedLock's own tests of a provider, none of them overridden. */
+/** Runs ShedLock's own provider tests against Balsa, without overriding any. */
 @Tag("extended")
 class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
   private static BalsaMember member;

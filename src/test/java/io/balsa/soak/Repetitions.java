@@ -22,7 +22,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Repeats the tests of one class in this JVM, until one fails or a limit is reached. */
 final class Repetitions implements TestExecutionListener {
-  /** Begins the line with the result. */
+  /** The prefix of the output line that reports the result. */
   static final String RESULT = "soak: ";
 
   private final Set<String> passed = new HashSet<>();

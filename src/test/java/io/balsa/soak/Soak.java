@@ -32,8 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Repeats each class until it has had {@code -Dsoak.runs} or {@code -Dsoak.seconds}. {@code
- * -Dsoak.tests=CLASS[#METHOD]}, two regular expressions, selects tests, slow ones included.
+ * Looks for rare failures by repeating each test class until it reaches {@code -Dsoak.runs} or
+ * {@code -Dsoak.seconds}. {@code -Dsoak.tests=CLASS[#METHOD]} selects tests, including slow tests,
+ * by two regular expressions.
  */
 @Tag("slow")
 @Tag("packaged")
@@ -49,7 +50,10 @@ class Soak {
   private final BlockingQueue<Integer> freeForks =
       new ArrayBlockingQueue<>(JVMS, false, IntStream.rangeClosed(1, JVMS).boxed().toList());
 
-  /** Servers takes only its number of processors from the seed, so it does not count. */
+  /**
+   * Repeats the tests that use a seed. {@code Servers} does not count, because it takes only its
+   * number of processors from the seed.
+   */
   @TestFactory
   Stream<DynamicTest> seeded() throws IOException {
     return repeat(
@@ -72,7 +76,7 @@ class Soak {
         .anyMatch(use -> Stream.of(fixtures).anyMatch(use.getTargetClass()::isEquivalentTo));
   }
 
-  /** The test classes that match, or depend on a class of the tests that does. */
+  /** Returns the test classes that match, or that depend on a matching class in the test code. */
   private static List<String> classes(Predicate<JavaClass> match) {
     return new ClassFileImporter()
         .importUrl(Soak.class.getProtectionDomain().getCodeSource().getLocation()).stream()
@@ -113,7 +117,7 @@ class Soak {
     return tests.stream();
   }
 
-  /** Returns the result, which it prints too. */
+  /** Repeats one test class in a new JVM, and prints and returns the result. */
   private String runInJvm(String test, List<String> arguments)
       throws IOException, InterruptedException {
     Path log = LOGS.resolve(test + ".log");
@@ -144,7 +148,10 @@ class Soak {
     return test + ": " + result;
   }
 
-  /** With the options and properties that Maven has passed, and this fork's files. */
+  /**
+   * Prepares a JVM with the options and properties that Maven has passed, and with the given fork's
+   * files.
+   */
   private static ProcessBuilder likeThisJvm(int fork) {
     ProcessBuilder java = Subprocess.java();
     java.command().addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());

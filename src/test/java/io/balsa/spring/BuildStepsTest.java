@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
-/** Spring's real AOT processing and training run, each in a JVM of its own. */
+/** Tests Balsa in Spring's real AOT processing and training run, each in its own JVM. */
 @Tag("slow")
 class BuildStepsTest {
   private static final String APPLICATION = BuiltApplication.class.getName();

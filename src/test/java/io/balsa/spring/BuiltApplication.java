@@ -18,7 +18,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** What the tests of Spring's build steps process and run. It prints its state, and ends. */
+/**
+ * The Spring application that the tests of Spring's build steps process and run. It prints its
+ * state and exits.
+ */
 @EnableAutoConfiguration
 @Import(BuiltApplication.Guides.class)
 final class BuiltApplication {
@@ -32,14 +35,14 @@ final class BuiltApplication {
     }
   }
 
-  /** Is never ready. */
+  /** Returns a member that never becomes ready. */
   @Bean
   @ConditionalOnProperty("app.own-member")
   BalsaMember balsaMember() {
     return new BalsaMember() {};
   }
 
-  /** The beans of the guides. */
+  /** Declares the beans that the manual's guides show. */
   @ConditionalOnProperty("app.guides")
   static final class Guides {
     @Bean

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's client reaches a member that has no client port. */
+/** Tests that a client configured as in the manual reaches a member that has no client port. */
 @Tag("extended")
 class FleetClientTest {
   private static final Path PROPERTIES =

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The gauges of jobs, with one member. The tests take the samples and move the clock. */
+/**
+ * Tests the Micrometer gauges for jobs, with one member. The tests take the samples and move the
+ * clock.
+ */
 class JobMetricsTest {
   @TempMember private static TestMember member;
 

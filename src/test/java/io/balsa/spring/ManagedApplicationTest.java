@@ -18,7 +18,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** An application with a real managed member. */
+/** Tests a Spring application that embeds a real managed member. */
 @Tag("extended")
 class ManagedApplicationTest {
   @TempDir private Path directory;

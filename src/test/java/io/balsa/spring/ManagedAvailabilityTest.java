@@ -33,7 +33,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.GenericApplicationContext;
 
-/** Readiness, liveness, health and the announced stop, with a member that the test scripts. */
+/**
+ * Tests a Spring application's readiness, liveness, health and shutdown announcement, with a
+ * scripted managed member.
+ */
 class ManagedAvailabilityTest {
   private static final String MANAGED = "balsa.member.membership=managed";
 
@@ -83,7 +86,7 @@ class ManagedAvailabilityTest {
         .withPropertyValues(properties);
   }
 
-  /** Publishes what Spring Boot does at the end of its start. */
+  /** Publishes the events that Spring Boot publishes at the end of its start. */
   private static ApplicationAvailability started(ConfigurableApplicationContext context) {
     AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
     context.publishEvent(

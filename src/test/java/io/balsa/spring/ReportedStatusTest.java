@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Health details and gauges of statuses that no member of this release reports on request. */
+/**
+ * Tests health details and gauges with scripted statuses, which a real member of this release
+ * cannot produce on demand.
+ */
 class ReportedStatusTest {
   @TempVertx private Vertx vertx;
   private final MeterRegistry registry = new SimpleMeterRegistry();

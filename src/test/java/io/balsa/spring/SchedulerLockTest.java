@@ -14,7 +14,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** ShedLock's annotations on the auto-configured provider. */
+/** Tests ShedLock's annotations with the auto-configured lock provider. */
 class SchedulerLockTest {
   @TempMember(small = true)
   private static TestMember server;

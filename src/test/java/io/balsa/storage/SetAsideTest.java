@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Corrupt data is moved aside whole, whenever the power goes. */
+/** Tests that corrupt data is moved aside as a whole, no matter when the power fails. */
 class SetAsideTest {
   private static final Path ROOT = Path.of("/data");
   private static final Path KEPT = ROOT.resolve(DataDir.DAMAGED);

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Vert.x numbers its timers from 0, which shows how many were set. */
+/**
+ * Tests that idle APIs set no timers. Vert.x numbers its timers from 0, so the next timer ID shows
+ * how many were set.
+ */
 class IdleApisTest {
   private static final Addresses MEMBER = Addresses.of(1);
   private static final long IDLE_MILLIS = 200;
@@ -62,6 +65,6 @@ class IdleApisTest {
   private long timersWhileIdle() {
     long before = nextTimerId();
     await(Future.future(over -> vertx.setTimer(IDLE_MILLIS, over::complete)));
-    return nextTimerId() - before - 2; // Without those of this method.
+    return nextTimerId() - before - 2; // Excludes this method's own timers.
   }
 }

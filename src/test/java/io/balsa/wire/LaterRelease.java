@@ -3,7 +3,7 @@ package io.balsa.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 
-/** What a later release may add to the peer protocol. */
+/** Provides test data that imitates a later release's additions to the peer protocol. */
 public final class LaterRelease {
   /** Field 99: a new kind, or a new field beside a known kind. Its content is not protobuf. */
   public static final UnknownFieldSet FIELD =

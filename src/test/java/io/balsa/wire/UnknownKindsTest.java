@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Frames and messages of a later release. */
+/** Tests decoding frames and messages of unknown kinds, as a later release may send them. */
 class UnknownKindsTest {
   private static final Frame KNOWN = new Frame.Batch(List.of(new Message.TimeoutNow(1, 2, 3)));
   private static final String ENDS = "0901000000000000001102000000000000001803";
@@ -44,7 +44,8 @@ class UnknownKindsTest {
   }
 
   /**
-   * A frame, a message and a signal, each of kind 99 with one byte of the two that it announces.
+   * The inputs are a frame, a message and a signal of kind 99. Each announces two bytes but has
+   * only one.
    */
   @ParameterizedTest
   @ValueSource(

@@ -19,11 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a fleet of members costs, counted: new connections and log entries. All members run in this
- * JVM, with a cluster secret. It prints a row for each size, and judges no figure.
+ * Counts the new connections and log entries that clusters of several sizes cause. All members run
+ * in this JVM, with a cluster secret. The benchmark prints a row for each size, and asserts no
+ * figure.
  *
- * <p>{@code src/test/run fleet-cost} runs it; {@code -Dfleet.sizes=3,10} sets the sizes. The
- * connections are those of the network namespace, which the run has for itself if it can.
+ * <p>{@code src/test/run fleet-cost} runs it; {@code -Dfleet.sizes=3,10} sets the sizes.
+ * Connections are counted for the whole network namespace, so the run uses its own namespace if it
+ * can.
  */
 @Tag("network")
 class FleetCost {
@@ -64,7 +66,7 @@ class FleetCost {
     assertThat(fleet.members()).hasSize(size);
   }
 
-  /** Includes the newcomer's first seconds, in which its timers begin. */
+  /** Adds a member, and waits through its first seconds, in which its timers start. */
   private void addOne() {
     fleet.add(1);
     pass(15);

@@ -37,8 +37,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * All Lock and Campaign calls on one lease share a key. The writes of an abandoned call must not
- * take it from the next call, however late they are applied.
+ * Tests that an abandoned Lock or Campaign call does not disturb the next call. All such calls on
+ * one lease share a key. The abandoned call's writes must not take that key from the next call,
+ * however late they are applied.
  */
 class AbandonedLockCallsTest {
   private static final long OTHER_LEASE = 1;
@@ -62,7 +63,7 @@ class AbandonedLockCallsTest {
   @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
   private static List<EtcdEndpoint> members;
-  private static EtcdEndpoint etcd; // The member of the abandoned calls.
+  private static EtcdEndpoint etcd; // The member that receives the abandoned calls.
   private static HttpClient http;
   private static HeldWrites writes;
   private static int queues;
@@ -91,7 +92,10 @@ class AbandonedLockCallsTest {
     name = "q" + ++queues;
   }
 
-  /** Each way, with the next call at the same member and at the other one. */
+  /**
+   * Returns each way of calling twice: with the next call at the same member, and at the other
+   * member.
+   */
   static Stream<Arguments> allWays() {
     return atEachMember(Way.values());
   }
@@ -268,12 +272,16 @@ class AbandonedLockCallsTest {
     return pending;
   }
 
-  /** Cancels a gRPC call while one of its writes is held; returns what sends that write. */
+  /**
+   * Cancels a gRPC call while one of its writes is delayed. Returns an action that sends the write.
+   */
   private Runnable abandonAtWrite(int passed, Way way) {
     AtomicReference<Pending> pending = new AtomicReference<>();
     Runnable write = writes.hold(passed, () -> pending.set(call(way, 0)));
     pending.get().abandon().run();
-    queue(); // Follows the cancellation on its connection, so the member has noticed that.
+    // This read follows the cancellation on the same connection, so the member has seen the
+    // cancellation when the read returns.
+    queue();
     return write;
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code POST /v1/add}, on a real member. */
+/** Tests {@code POST /v1/add} on a real member. */
 class AdditionTest {
   @TempMember(small = true)
   private static TestMember member;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code /v1/jobs}, with one member. */
+/** Tests the HTTP resource {@code /v1/jobs} on one member. */
 class JobsResourceTest {
   @TempMember private static TestMember member;
   private final TestJobs jobs = new TestJobs(member.client());
@@ -90,7 +90,7 @@ class JobsResourceTest {
             });
   }
 
-  /** A page books memory for each of its reads, and again while it is sent in parts. */
+  /** A page reserves memory for each of its reads, and again while it is sent in parts. */
   @Test
   void aLongPageReleasesAllThatItHasBooked() {
     jobs.succeed("cleanup");
@@ -131,11 +131,14 @@ class JobsResourceTest {
     until("the call is no longer booked", () -> booked("requests") <= requests);
   }
 
-  /** The client leaves while the loop receives the keys, so only a new poll can show that. */
+  /**
+   * The client disconnects while the event loop receives the keys, so the loop notices only if it
+   * polls its sockets again.
+   */
   @Test
   void theLoopPollsItsSocketsBeforeItBuildsALongPage() {
     jobs.succeed("cleanup");
-    jobs.copy("cleanup", 30); // Long enough to be booked, but sent in one part.
+    jobs.copy("cleanup", 30); // The page is long enough to reserve memory, but is sent in one part.
     double served = pagesWithStatus(200);
     double abandoned = pagesWithStatus(499);
     RawHttp client = new RawHttp(member.port());

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What streams do to pass a proxy that buffers responses and closes silent connections. */
+/**
+ * Tests that streamed responses can pass a proxy that buffers responses and closes idle
+ * connections.
+ */
 class ProxiedStreamsTest {
   private static final byte[] VALUE = {'v'};
 
@@ -31,7 +34,7 @@ class ProxiedStreamsTest {
     server.close();
   }
 
-  /** In HTTP/1.0, as nginx asks. */
+  /** Uses HTTP/1.0, as nginx does. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -99,7 +102,7 @@ class ProxiedStreamsTest {
     await(sockets.close());
   }
 
-  /** The replica's time stands still, so this is not its periodic report. */
+  /** The replica's clock is stopped, so the report cannot be its periodic report. */
   @Test
   void aResumedWatchWithHeartbeatsReportsWhenItHasCaughtUp() {
     server = ApiServer.start(vertx);

@@ -13,7 +13,7 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** Links to a small member, sound and faulty, and clients over them. */
+/** Creates working and faulty links to a small real member, and clients that use those links. */
 public final class MemberLinks {
   private static final int REQUEST_TIMEOUT_MILLIS = 7_000;
 
@@ -23,7 +23,7 @@ public final class MemberLinks {
   public MemberLinks(TestMember member) {
     this.vertx = member.vertx();
     this.member = member;
-    member.awaitReady(); // Until then its cluster is too old for additions.
+    member.awaitReady(); // Until then, the cluster version is too low for additions.
   }
 
   /** Starts the member of another cluster in the same Vert.x. */

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The leases and idempotency keys that have reached the cluster through a {@link FaultyLink}. */
+/**
+ * Records the leases and idempotency keys that have reached the cluster through a {@link
+ * FaultyLink}, so that tests can check them.
+ */
 public final class Memory {
   private static final int WINDOW = 128;
 

@@ -11,7 +11,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Days in the life of one job: what is due, what is recorded, and what people are told. */
+/**
+ * Follows one job over several days, and tests which period is due, what is recorded, and what is
+ * reported to operators.
+ */
 class JobPlannerTest extends StoredJob {
   // ---- Missed periods
 
@@ -81,7 +84,7 @@ class JobPlannerTest extends StoredJob {
     succeed(DAILY, "07T00:00");
 
     assertThat(step(AT_THREE, "07T01:00")).isEqualTo(waitsUntil("08T03:00"));
-    setDone("08T00:00"); // By an old instance, during the rollout.
+    setDone("08T00:00"); // An old instance does this during the rollout.
     assertThat(step(AT_THREE, "08T03:00")).isEqualTo(waitsUntil("09T03:00"));
     assertThat(succeed(AT_THREE, "09T03:00").missed().count()).isZero();
   }
@@ -161,7 +164,7 @@ class JobPlannerTest extends StoredJob {
     assertThat(succeed(twice, "11T00:00").attempt()).isOne();
   }
 
-  // ---- What people are told
+  // ---- Reports to operators
 
   @Test
   void theThirdFailureInARowIsAWarningUntilASuccess() {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The keys of one job, which a test changes as instances and operators would. */
+/**
+ * A base class for job tests. It holds the stored keys of one job, which a test changes as
+ * application instances and operators would.
+ */
 abstract class StoredJob {
   static final long TOKEN = 7;
   static final JobOptions DAILY = every(Duration.ofDays(1));
@@ -30,7 +33,7 @@ abstract class StoredJob {
     return new JobOptions().setPeriodMillis(length.toMillis());
   }
 
-  /** A time in January 2030, such as {@code 10T03:00}, or any instant. */
+  /** Parses a day and time in January 2030, such as {@code 10T03:00}, or a full instant. */
   static long at(String time) {
     return Instant.parse(time.endsWith("Z") ? time : "2030-01-" + time + ":00Z").toEpochMilli();
   }

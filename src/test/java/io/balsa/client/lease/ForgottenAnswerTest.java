@@ -18,7 +18,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Over HTTP, an applied write is never reported as refused, even if its result is gone. */
+/**
+ * Tests that an applied write is never reported as refused over HTTP, even if the cluster has
+ * forgotten its result.
+ */
 class ForgottenAnswerTest {
   @TempMember(small = true)
   private static TestMember member;

@@ -83,7 +83,7 @@ class SessionTest {
       memories.add(faulty.memory());
       BalsaClient once = cluster.await(client.exactlyOnce(10));
       faulty.setWriteFaults(0.3);
-      faulty.nextWrites(REFUSED, NO_ANSWER); // Chance alone may bring neither.
+      faulty.nextWrites(REFUSED, NO_ANSWER); // The random faults might include neither.
       for (int j = 0; j < 50; j++) {
         sums.add(increment(once, 4));
       }
@@ -99,8 +99,8 @@ class SessionTest {
   }
 
   /**
-   * Increments one after the other, so that they do not all go into one write, and counts those
-   * that were refused.
+   * Sends increments one after the other, so that they are not all combined into one write. Returns
+   * how many were refused.
    */
   private static Future<Long> increment(BalsaClient client, int times) {
     if (times == 0) {
@@ -139,7 +139,7 @@ class SessionTest {
     cluster.await(Future.join(puts));
 
     assertThat(faulty.memory().violations()).isEmpty();
-    // Those that were refused on their way never came there.
+    // The writes that the link refused never reached the cluster.
     assertThat(faulty.memory().newest()).isBetween(1_000L - Session.WINDOW, 1_000L);
     cluster.await(client.close());
   }
@@ -175,7 +175,7 @@ class SessionTest {
 
     assertSessionEnded(cluster.failure(waiting));
     link.releaseAnswers();
-    cluster.await(Future.join(underWay)); // Their answers had been on the way.
+    cluster.await(Future.join(underWay)); // Their responses were already in flight.
     assertSessionEnded(cluster.failure(put("ended/later")));
     assertThat(version("ended/waiting")).isZero();
     assertThat(cluster.await(session.counter("ended").get())).as("reads need no session").isZero();
@@ -188,7 +188,7 @@ class SessionTest {
 
   @Test
   void whatTheFirstSendingWasRefusedIsRefused() {
-    endSession(); // Which the client does not know.
+    endSession(); // The client does not know that the session has ended.
 
     assertSessionEnded(cluster.failure(put("first")));
 
@@ -201,7 +201,7 @@ class SessionTest {
   void whatWasSentAndIsThenRefusedForTheSessionIsUnknown(FaultyLink.Fault fault, long version) {
     link.nextWrites(fault, fault, fault, fault);
     Future<PutResult> put = put("unknown");
-    endSession(); // It follows the first attempt on the same connection.
+    endSession(); // This request follows the put's first attempt on the same connection.
 
     Throwable failure = cluster.failure(put);
 

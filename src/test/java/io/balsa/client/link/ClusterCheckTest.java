@@ -12,7 +12,7 @@ class ClusterCheckTest {
   private static final Endpoint A = Endpoint.parse("http://a:1").orElseThrow();
   private static final Endpoint B = Endpoint.parse("http://b:1").orElseThrow();
   private static final Endpoint C = Endpoint.parse("http://c:1").orElseThrow();
-  private static final long START_NANOS = Long.MAX_VALUE - 1_000; // As nanoTime, it overflows.
+  private static final long START_NANOS = Long.MAX_VALUE - 1_000; // Overflows, as nanoTime may.
 
   private final ClusterCheck check = new ClusterCheck(List.of(A, B, C), false);
   private final ClusterCheck ofSeed = new ClusterCheck(List.of(A), true);

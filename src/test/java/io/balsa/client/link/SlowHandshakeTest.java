@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client with the secret whose handshakes outlast its attempts, as when a fleet fails over. */
+/**
+ * Tests a client with the cluster secret whose TLS handshakes take longer than one attempt waits.
+ * That happens when many clients fail over at once.
+ */
 @Tag("extended")
 class SlowHandshakeTest {
   private static final String SECRET = "slow-0123456789abcdefghijklmnopqrstuvwxyz";
@@ -68,7 +71,9 @@ class SlowHandshakeTest {
                 .setRequestTimeoutMillis(60_000));
   }
 
-  /** The deadline is beyond the longest wait of an attempt for a connection. */
+  /**
+   * Sends a call whose deadline exceeds the longest time that one attempt waits for a connection.
+   */
   private Future<?> call() {
     long millis = ClientLimits.CONNECT_MILLIS_MAX + 500;
     return link.send(LinkCalls.members().until(Deadline.in(millis, VertxScheduler.current(vertx))));

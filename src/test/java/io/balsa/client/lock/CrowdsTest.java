@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Many requests of one client for one lock: how they enter, give up and pass on their places. */
+/**
+ * Tests many requests of one client for one lock: how they enter the queue, give up, and pass on
+ * their queue entries.
+ */
 class CrowdsTest {
   private static final LockOptions PLAIN = new LockOptions();
   private static final Future<Void> NOW = Future.succeededFuture();
@@ -112,7 +115,7 @@ class CrowdsTest {
       cluster.advance(125);
     }
 
-    // A turn of all five takes a third of a second.
+    // It takes a third of a second for all five clients to hold the lock once.
     assertThat(requests.subList(60, 90)).filteredOn(Future::succeeded).hasSizeGreaterThan(4);
   }
 

@@ -19,10 +19,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What an idle holder costs, and how soon it learns of a loss. */
+/**
+ * Tests how many requests and timers an idle lock holder needs, and how soon it learns that it has
+ * lost the lock.
+ */
 class HolderCheckTest {
   private static final LockOptions HOURS = new LockOptions().setTtlSeconds(10_000);
-  private static final long TOLD_MILLIS_MAX = 100; // Not by a poll, and with a slow simulated turn.
+  // Too short for polling, but long enough for a slow turn of the simulated event loop.
+  private static final long TOLD_MILLIS_MAX = 100;
 
   private final ClientCluster cluster = new ClientCluster(Seed.of(HolderCheckTest.class));
   private final FaultyLink link = cluster.faultyLink();
@@ -30,10 +34,13 @@ class HolderCheckTest {
   private final InternalClient client = cluster.client(link, () -> timers++);
   private final BalsaClient operator = cluster.client();
 
-  /** What a client has done. */
+  /** Counts a client's activity. */
   private record Counts(int requests, int renewals, int timers) {}
 
-  /** Six renewals of a lease of 10 s fall into these 20 s. */
+  /**
+   * Counts the client's activity during 20 idle seconds, in which a 10 s lease is renewed six
+   * times.
+   */
   private Counts whileIdle() {
     cluster.advance(1_500);
     Counts before = new Counts(link.sent(), link.sent(LEASE_KEEP_ALIVE), timers);

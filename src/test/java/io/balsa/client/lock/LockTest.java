@@ -44,7 +44,7 @@ class LockTest {
         .count();
   }
 
-  /** Waits until so many have a place in the queue. */
+  /** Waits until the lock's queue has {@code count} waiters. */
   private void untilWaiting(String name, int count) {
     cluster.until(count + " wait for " + name, () -> waiting(name) == count);
   }
@@ -76,7 +76,8 @@ class LockTest {
     cluster.await(client.put("balsa/audit", Buffer.buffer(Long.toString(Long.MAX_VALUE))));
     cluster.await(last.future());
 
-    // One holder's tokens stand together, and later holders have larger ones: so they are sorted.
+    // The tokens are sorted because each holder's writes are consecutive, and later holders have
+    // larger tokens.
     assertThat(tokens).isSorted();
     assertThat(tokens.stream().distinct().count()).isGreaterThan(20);
     assertThat(contenders.stream().mapToInt(each -> each.rejected).sum()).isPositive();
@@ -105,7 +106,7 @@ class LockTest {
       }
       return own.lock("fenced")
           .compose(lock -> write(lock, 6).eventually(lock::unlock))
-          // Places are lost too, and then taken anew.
+          // A waiter can lose its queue entry too, and then queues again.
           .transform(none -> rounds(count - 1));
     }
 
@@ -170,7 +171,7 @@ class LockTest {
             .limit(1_100) // More than a client may have in flight.
             .toList();
     cluster.advance(1_000);
-    assertThat(cluster.heldWaits()).isEqualTo(2); // With the holder's watch.
+    assertThat(cluster.heldWaits()).isEqualTo(2); // This includes the holder's watch.
 
     cluster.await(client.put("balsa/other", "call"));
     cluster.await(first.unlock());

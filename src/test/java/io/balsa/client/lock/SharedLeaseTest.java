@@ -35,7 +35,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Locks share a lease, and no failure leaves a key behind while that lease lives on. */
+/**
+ * Tests that a client's locks share a lease, and that no failure leaves a lock's key behind while
+ * that lease stays alive.
+ */
 class SharedLeaseTest {
   private static final LockOptions HOURS = new LockOptions().setTtlSeconds(10_000);
 
@@ -155,7 +158,7 @@ class SharedLeaseTest {
     Future<BalsaLock> slow = client.lock("slow", HOURS);
     cluster.until("the take is sent", () -> !link.delayed.isEmpty());
     String lease = queue("other").get(0).leaseId();
-    // Two numbers for each lock, and then a whole window.
+    // Skip two sequence numbers for each lock, and then a whole window.
     cluster.await(
         direct.send(
             LinkCalls.deletePrefix(Buffer.buffer("none"))

@@ -24,7 +24,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The pages of a range stay at about 1 MiB, also where large values follow small ones. */
+/**
+ * Tests that the pages of a range stay at about 1 MiB, even where large values follow small values.
+ */
 class PageBytesTest {
   private static final String LARGE = "x".repeat(600_000);
   private static final List<String> mixed = new ArrayList<>();
@@ -100,7 +102,8 @@ class PageBytesTest {
   @Test
   void aPageEndsBeforeTheItemThatExceedsItsBytesButHasOneAtLeast() {
     Link link = new MemberLinks(member).link();
-    RangeOptions ten = new RangeOptions().setPrefix(Buffer.buffer("mixed/11")); // Of 14 bytes each.
+    // Each of these ten items takes 14 bytes.
+    RangeOptions ten = new RangeOptions().setPrefix(Buffer.buffer("mixed/11"));
 
     assertThat(await(link.send(LinkCalls.range(ten, 1L))).items()).hasSize(1);
     assertThat(await(link.send(LinkCalls.range(ten, 140L))).next()).isNull();

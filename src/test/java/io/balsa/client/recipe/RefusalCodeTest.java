@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of a machine's refusal reaches every kind of caller. */
+/** Tests that every kind of caller receives the code with which a state machine refuses a call. */
 class RefusalCodeTest {
   private static final Shelf.Refuse SOLD_OUT = new Shelf.Refuse("sold-out");
 

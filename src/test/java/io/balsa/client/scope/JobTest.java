@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Jobs of several clients, in virtual time. */
+/** Tests jobs that several clients share, in virtual time. */
 class JobTest {
   private static final long MINUTE = 60_000;
   private static final long YEAR = 365 * 24 * 60 * MINUTE;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands, rollouts and limits of scheduled jobs, in virtual time. */
+/** Tests the commands, rollouts and limits of scheduled jobs, in virtual time. */
 class ScheduledJobsTest {
   private static final long YEAR = Duration.ofDays(365).toMillis();
 

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The scoped calls, in virtual time. */
+/**
+ * Tests the scoped calls, which run work under a lock, while leading, or once per period. The tests
+ * use virtual time.
+ */
 class ScopesTest {
   private static final long MINUTE = 60_000;
   private static final long YEAR = 365 * 24 * 60 * MINUTE;

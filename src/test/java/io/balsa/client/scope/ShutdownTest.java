@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A hold outlasts its work through a close or an undeployment. In virtual time. */
+/**
+ * Tests that a lock or leadership is kept until its work ends, even if the client closes or its
+ * verticle is undeployed. The tests use virtual time.
+ */
 class ShutdownTest {
   private static final long YEAR = 365 * 24 * 3_600_000L;
   private static final Buffer ME = Buffer.buffer("me");
@@ -42,7 +45,7 @@ class ShutdownTest {
   private final List<Future<Void>> cancellations = new ArrayList<>();
   private final Promise<Void> work = Promise.promise();
 
-  /** The scoped calls, each with a work that gets the future of its cancellation. */
+  /** The kinds of scoped call. Each passes its work a future that completes on cancellation. */
   enum Kind {
     LOCK("lock=n"),
     LEADER("election=n"),

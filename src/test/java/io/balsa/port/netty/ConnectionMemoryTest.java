@@ -19,7 +19,7 @@ class ConnectionMemoryTest {
   private final ConnectionMemory memory = new ConnectionMemory(ONE_CONNECTION_BYTES);
   @TempVertx private Vertx vertx;
 
-  /** Answers 200 if there is room for a long head. */
+  /** Starts a server that responds with 200 if it can reserve memory for a long request head. */
   private static int listen(HttpServer server) {
     server.requestHandler(request -> request.response().setStatusCode(status(request)).end());
     return await(server.listen(0, "127.0.0.1")).actualPort();

@@ -41,7 +41,7 @@ class PiecewiseWritesTest {
 
     @Override
     public void flush(ChannelHandlerContext context) {
-      // An EmbeddedChannel would run the tasks that are meant for later.
+      // Drop the flush, or the EmbeddedChannel would run the tasks that are meant for later.
     }
   }
 

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Appends that are larger than the log's buffer. */
+/** Tests appends that are larger than the write-ahead log's buffer. */
 class LargeAppendTest {
   private static final WalOptions OPTIONS = new WalOptions(1 << 20, 0, () -> 0x5a17_0123_4567L);
 

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A member whose secret file has a comment, which release 0.5.0 took for the first secret. */
+/**
+ * Tests compatibility with release 0.5.0, which mistook a comment in the secret file for the first
+ * secret.
+ */
 class FormerSecretsTest {
   private static final String COMMENT = "# comment";
   private static final String SECRET = "secret";
@@ -26,7 +29,7 @@ class FormerSecretsTest {
     return new SecretCertificates(secrets);
   }
 
-  /** It presents the same certificate as a member of release 0.5.0. */
+  /** Returns the certificates of a member that presents the same certificate as release 0.5.0. */
   private static SecretCertificates plain(String secret) throws Exception {
     return new SecretCertificates(new AcceptedSecrets(List.of(secret), List.of()));
   }

@@ -21,7 +21,10 @@ class LegacySignalsTest {
   private static final Frame.Hello EARLIER = new Frame.Hello(1, 9, 1, "n1", 2, List.of(), false);
   private static final Frame.Hello CURRENT = new Frame.Hello(1, 9, 1, "n1", 2);
 
-  /** Each signal from 1 to 2 in term 3, and its frame as release 0.3.0 encodes it. */
+  /**
+   * Returns each signal from member 1 to member 2 in term 3, with its frame as release 0.3.0
+   * encodes it.
+   */
   static List<Arguments> released() {
     return List.of(
         arguments(

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Streams with peers of this release, of earlier ones and of later ones. */
+/** Tests streams with peers that run this release, an earlier release or a later release. */
 class PeerReleasesTest {
   private static final Message FULL = new Message.Signal(1, 2, 3, PeerSignal.Disk.FULL);
   private static final Frame UNKNOWN =
@@ -43,7 +43,7 @@ class PeerReleasesTest {
 
   @TempVertx private Vertx vertx;
 
-  // What the peer of serve has seen.
+  // The messages and calls received by the peer that serve() starts.
   private final List<RaftMessage> served = new CopyOnWriteArrayList<>();
   private final List<GrpcServerRequest<Frame, Frame>> calls = new CopyOnWriteArrayList<>();
 

@@ -67,7 +67,7 @@ class PeerSecretTest {
         .setHttp2ClearTextUpgrade(false);
   }
 
-  /** Takes any server, so that only the server's check is tested. */
+  /** Returns options that trust any server, so that only the server's check is tested. */
   private static HttpClientOptions showing(KeyCertOptions key) {
     return plain()
         .setSsl(true)
@@ -105,7 +105,7 @@ class PeerSecretTest {
     return all;
   }
 
-  /** Whether any answer comes, be it an error. */
+  /** Returns whether any response arrives, even an error. */
   private static boolean isAnswered(HttpClientAgent client, int port, MethodDescriptor method) {
     String path = "/" + method.getService().getFullName() + "/" + method.getName();
     return await(

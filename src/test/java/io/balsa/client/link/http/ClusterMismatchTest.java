@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client whose endpoints lead to real members of two clusters. */
+/** Tests a client whose endpoints lead to real members of two different clusters. */
 @Tag("extended")
 class ClusterMismatchTest {
   private static final Duration PAUSE_BETWEEN_CHECKS = Duration.ofMillis(1_200);
@@ -87,7 +87,10 @@ class ClusterMismatchTest {
         && refused.kind().equals("cluster-mismatch");
   }
 
-  /** Tries new clients, because a busy machine can delay one answer beyond a call's wait. */
+  /**
+   * Retries with new clients, because on a busy machine a response can arrive after the call has
+   * stopped waiting for it.
+   */
   private void assertRefusedAsFirstCall(
       BalsaClientOptions options, Function<BalsaClient, Future<?>> call) {
     Await.until(
@@ -181,7 +184,7 @@ class ClusterMismatchTest {
     BalsaClient client = InternalClient.over(vertx, link);
     assertServesForAWhile(client);
     second.redirect(other.port());
-    assertServesForAWhile(client); // Endpoints that have agreed are not asked again.
+    assertServesForAWhile(client); // Endpoints that agreed on the cluster are not probed again.
 
     link.failover().run();
 

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What real sockets must add to the rules that {@code ClientFailoverTest} checks. */
+/**
+ * Tests the detection of silent connections on real sockets. {@code ClientFailoverTest} checks the
+ * rules that need no sockets.
+ */
 @Tag("extended")
 class ConnectionCheckTest {
   @TempVertx private static Vertx vertx;

@@ -25,7 +25,7 @@ class ConnectionsTest {
   @TempVertx private static Vertx vertx;
   private final AtomicInteger closedClients = new AtomicInteger();
 
-  // A race in the pool of Vert.x does this to about one in 2,000 closes during a connect.
+  // A race in Vert.x's pool leaves about one in 2,000 closes during a connect unconfirmed.
   @Test
   void closesEvenIfVertxNeverConfirmsIt() {
     Connections connections =
@@ -38,7 +38,7 @@ class ConnectionsTest {
             opened -> {},
             endpoint -> {});
     Endpoint nobody = Endpoint.parse(Ports.freeUrl()).orElseThrow();
-    for (Traffic traffic : Traffic.values()) { // Each has a client of its own.
+    for (Traffic traffic : Traffic.values()) { // Each kind of traffic has its own HTTP client.
       failure(connections.request(traffic, nobody, new Ask(HttpMethod.GET, "/"), "/", 1_000));
     }
 

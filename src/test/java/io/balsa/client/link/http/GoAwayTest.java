@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A server retires a connection, and names the last request that it took (RFC 9113 §8.7). */
+/**
+ * Tests which requests the client repeats after an HTTP/2 GOAWAY. With that frame, a server retires
+ * a connection and names the last request that it accepted (RFC 9113 §8.7).
+ */
 @SuppressWarnings("deprecation") // Vert.x has no other way to name the last stream.
 class GoAwayTest {
   private static final Handler<HttpServerRequest> NOT_TAKEN =
@@ -57,7 +60,7 @@ class GoAwayTest {
     return result.future();
   }
 
-  /** Without an idempotency key. */
+  /** Sends a put without an idempotency key. */
   private Future<PutResult> put() {
     return onLoop(
         () -> link.send(LinkCalls.put(Buffer.buffer("k"), Buffer.buffer("v"), new PutOptions())));

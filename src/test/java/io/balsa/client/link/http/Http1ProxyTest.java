@@ -41,7 +41,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A client behind a proxy that speaks only HTTP/1.1, and may buffer watches whatever they ask. */
+/**
+ * Tests a client behind a proxy that speaks only HTTP/1.1, and that may buffer watch responses
+ * despite their headers.
+ */
 @Tag("extended")
 class Http1ProxyTest {
   private static final int BODY_BYTES_MAX = 50_000;
@@ -118,7 +121,7 @@ class Http1ProxyTest {
     await(member.client().put(key, value));
   }
 
-  /** The open watches miss the puts of these keys, and are cut. */
+  /** Makes the open watches miss the puts of these keys, and then disconnects them. */
   private void missAndReconnect(String... keys) {
     List<HttpServerResponse> open = List.copyOf(watches);
     muted.addAll(open);

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client with one endpoint reaches another member only through a new connection. */
+/**
+ * Tests failover behind a load balancer. The client has a single endpoint, so it can reach another
+ * member only by opening a new connection.
+ */
 @Tag("extended")
 class LoadBalancerTest {
   @TempVertx private static Vertx vertx;
@@ -65,7 +68,7 @@ class LoadBalancerTest {
     balancer.freeze();
     balancer.cut();
     List<String> values = new CopyOnWriteArrayList<>();
-    // Vert.x would drop the attempt at a moment when no call waits for it.
+    // Keep calling, because Vert.x drops a connection attempt when no call waits for it.
     long calls =
         vertx.setPeriodic(
             100, id -> client.get("handshake").onSuccess(item -> values.add(item.text())));

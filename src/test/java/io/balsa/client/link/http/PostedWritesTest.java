@@ -35,7 +35,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A write that travels alone is a POST too, so that a proxy does not repeat it. */
+/**
+ * Tests that a write outside a batch is also sent as a POST, so that a proxy does not repeat it.
+ */
 class PostedWritesTest {
   private static final Buffer VALUE = Buffer.buffer(new byte[50_000]); // Too long for a batch.
 
