@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One HTTP request.
+ * Describes one HTTP request that a {@link Flood} sends repeatedly.
  *
- * @param padding the length of a further header
+ * @param padding the length of an additional header
  * @param ends false for a stream that stays open
  */
 @SuppressWarnings("ArrayRecordComponent") // All streams send the same array.

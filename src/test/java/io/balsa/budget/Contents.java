@@ -9,18 +9,18 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 import java.util.List;
 
-/** What a store holds so that every read has a long response, and the state that can grow. */
+/** Fills a member's store with test data, so that every kind of read has a large response. */
 final class Contents {
-  /** The sizes of requests: so few fill a share, and so many do. */
+  /** Request sizes in bytes. A budget share is filled by a few large or many small requests. */
   static final List<Integer> SIZES = List.of(1_500_000, 12_000);
 
-  /** The key of a value of the largest size, and the prefix of some more. */
+  /** The key of a maximum-size value, which is also the prefix of several more such keys. */
   static final String BIG = "big";
 
   /** A lease with many keys. */
   static final long LEASE = 0x10;
 
-  /** A lock whose holder never leaves; the name of its waiter has the largest size. */
+  /** A lock that is never released. Its waiter's name has the maximum size. */
   static final String LOCK = "l".repeat(4_000);
 
   static final String WAITER = LOCK + "/waiter";

@@ -14,15 +14,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The loads of etcd's API. They are made from its descriptors, so a new method has one too. */
+/**
+ * Builds the loads that {@link HeapBudgetTest} sends to the etcd API. They are generated from the
+ * protobuf descriptors, so a new gRPC method is covered automatically.
+ */
 final class EtcdLoads {
-  // The first of these that a message has takes its size; all others are short.
+  // The first of these fields that a message has is padded to the request size. All other fields
+  // stay short.
   private static final List<String> LONG_FIELDS =
       List.of("value", "range_end", "name", "role", "user", "key", "service", "file_by_filename");
   private static final Set<String> LEASE_FIELDS = Set.of("lease", "ID");
   private static final Set<String> SET_FLAGS =
       Set.of("prev_kv", "keys", "no_password", "isLearner");
-  // They would destroy what the other loads read, so they name nothing that exists.
+  // These methods would destroy data that other loads read, so they target nothing that exists.
   private static final Set<String> DESTRUCTIVE = Set.of("DeleteRange", "LeaseRevoke", "Unlock");
 
   private EtcdLoads() {}
@@ -60,7 +64,7 @@ final class EtcdLoads {
           || (field.getContainingOneof() != null && message.hasOneof(field.getContainingOneof()))) {
         if (name.equals("success")) {
           message.addRepeatedField(field, operation(message.newBuilderForField(field), bytes));
-        } else if (name.equals("peerURLs") && !names.contains("isLearner")) { // Of no member.
+        } else if (name.equals("peerURLs") && !names.contains("isLearner")) { // Matches no member.
           message.addRepeatedField(field, "http://127.0.0.1:1");
         }
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
@@ -92,7 +96,10 @@ final class EtcdLoads {
         : ByteString.copyFromUtf8(text);
   }
 
-  /** It shares the services with gRPC, so each shape of a call is enough. */
+  /**
+   * Returns the loads for the JSON gateway. The gateway shares its services with gRPC, so one load
+   * per call shape is enough.
+   */
   static List<Load> gateway() {
     String big = base64(Contents.BIG);
     JsonObject range = JsonObject.of("key", big, "range_end", base64(Contents.BIG + "z"));

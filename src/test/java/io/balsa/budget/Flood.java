@@ -14,14 +14,17 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Connections that send the same request many times, and take no response. */
+/**
+ * Sends the same request many times over raw sockets and never consumes the responses, so that the
+ * member has to keep them in memory.
+ */
 final class Flood implements AutoCloseable {
   static final int FEW_CONNECTIONS = 4;
 
   private final List<Connection> connections = new ArrayList<>();
   private final int count;
 
-  /** Sends each request so many times. */
+  /** Creates a flood that sends each request {@code count} times. */
   Flood(int count) {
     this.count = count;
   }
@@ -30,7 +33,7 @@ final class Flood implements AutoCloseable {
     return count;
   }
 
-  /** Each request on a connection of its own. */
+  /** Sends each request on a separate HTTP/1.1 connection. */
   void http1(int port, Ask ask) {
     String head =
         "%s %s HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: %s\r\nContent-Length: %d\r\nPadding: %s\r\n\r\n"
@@ -45,7 +48,7 @@ final class Flood implements AutoCloseable {
     }
   }
 
-  /** On so many connections, whose streams have a window of 0. */
+  /** Spreads the requests over HTTP/2 connections whose streams have a receive window of 0. */
   void http2(int port, Ask ask, int connectionsMax) {
     List<String> headers =
         new ArrayList<>(List.of(Http2Frames.headers(ask.method(), ask.path(), ask.type())));
@@ -57,7 +60,7 @@ final class Flood implements AutoCloseable {
     }
   }
 
-  /** Sends as much as the member takes now; returns whether that was anything. */
+  /** Sends as much as the member accepts now, and returns whether anything was sent. */
   boolean send() {
     boolean hasSent = false;
     for (Connection connection : connections) {
@@ -103,7 +106,7 @@ final class Flood implements AutoCloseable {
       return unsent.isEmpty();
     }
 
-    /** Returns whether anything has happened. */
+    /** Returns whether the connection made progress. */
     boolean step() throws IOException {
       if (unsent.isEmpty()) {
         return false;
@@ -134,7 +137,7 @@ final class Flood implements AutoCloseable {
     private final int lastStream;
     private final ByteBuffer received = ByteBuffer.allocateDirect(2 * Http2Frames.FRAME_BYTES_MAX);
     private int stream = -1;
-    private int offset; // In the body of that stream.
+    private int offset; // Position in the current stream's body.
     private long streamWindow;
     private long window = DEFAULT_WINDOW;
 

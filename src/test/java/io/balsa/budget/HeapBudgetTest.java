@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the heap that a member retains with what its budget has booked. Each load is measured
- * twice: while its requests are in flight, and while nobody reads their responses.
+ * Checks that a member's memory budget accounts for the heap that the member really retains. Each
+ * load is measured twice: while its requests are in flight, and while nobody reads their responses.
  */
 @Tag("extended")
 class HeapBudgetTest {
-  /** The clients' sockets and newly loaded classes are in the same heap. */
+  /** An allowance for client sockets and newly loaded classes, which share the member's heap. */
   private static final long UNBOOKED_BYTES_MAX = 8 << 20;
 
-  // Bookings and heap change while it measures: a member that waits for its disk only seems
-  // settled.
+  // Reservations and heap can change during a measurement, because a member that waits for its disk
+  // only appears to have settled.
   private static final long SETTLING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final Random random = Seed.random(HeapBudgetTest.class);
@@ -60,7 +60,7 @@ class HeapBudgetTest {
 
   private void measure(List<Load> loads) {
     assertThat(loads).isNotEmpty();
-    // Each on a new member: state and lock waits outlive their clients.
+    // Each load gets a new member, because state and lock waits outlive their clients.
     for (int i = 0; i < loads.size(); i++) {
       try (MeasuredMember member = new MeasuredMember(vertx, directory.resolve("member" + i))) {
         Contents.fill(member);
@@ -77,7 +77,8 @@ class HeapBudgetTest {
         long booked = member.booked(load.share()::equals);
         load.begin().accept(member, flood);
         compare(member, load + ", stored", flood, before);
-        // Some charges never reach the constant, so the heap would not show their absence.
+        // Some reservations stay below UNBOOKED_BYTES_MAX, so the heap comparison would not notice
+        // if they were missing.
         assertThat(member.booked(load.share()::equals))
             .as("%s: the share %s", load, load.share())
             .isGreaterThan(booked);

@@ -3,11 +3,12 @@ package io.balsa.budget;
 import java.util.function.BiConsumer;
 
 /**
- * Many requests of one kind, on one way in.
+ * Describes one workload of {@link HeapBudgetTest}: many requests of one kind, over one transport.
  *
- * @param count how many a flood should send; 0 for a load that fills the state by itself
- * @param share that a load which fills the state must enlarge; null for a flood
- * @param begin sends them, or gives them to the flood
+ * @param count the number of requests that a flood should send; 0 for a load that fills the state
+ *     by itself
+ * @param share the budget share that must grow when the load fills the state; null for a flood
+ * @param begin sends the requests, or passes them to the flood
  */
 record Load(String name, int count, String share, BiConsumer<MeasuredMember, Flood> begin) {
   private static final int BYTES = 48 << 20; // More than any share for requests or answers.

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fails for a new kind of request or state until {@link HeapBudgetTest} has a load for it. */
 class LoadCoverageTest {
-  /** They only follow another request of the same call, and keep nothing of their own. */
+  /** These requests only continue an earlier request of the same call, and retain no memory. */
   private static final Set<Class<?>> FOLLOW_UPS =
       Set.of(
           Request.AnswerNext.class,
@@ -43,7 +43,10 @@ class LoadCoverageTest {
           "sessions", StateLoads.SESSIONS,
           "auth", StateLoads.USERS);
 
-  /** Counters, one command, or a record for each member or machine, of which there are 64. */
+  /**
+   * State of bounded size: counters, one command, or one record for each of at most 64 members or
+   * machines.
+   */
   private static final Set<String> BOUNDED =
       Set.of(
           "hash",

@@ -4,9 +4,9 @@ import io.balsa.data.ProtoWriter;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All loads of {@link HeapBudgetTest}. */
+/** Lists all workloads whose memory use {@link HeapBudgetTest} measures. */
 final class Loads {
-  /** The short form has these floods, and all {@link StateLoads}. */
+  /** The short form of the test runs these floods, and all {@link StateLoads}. */
   private static final List<String> ONE_FOR_EACH_CHARGE =
       List.of(
           "HTTP/2 PUT /v1/kv/KEY 150.*", // Bodies, proposals and the log.

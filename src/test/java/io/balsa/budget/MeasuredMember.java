@@ -35,7 +35,10 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A member in this JVM whose consensus can be stalled, so that its requests stay in flight. */
+/**
+ * Runs a real member in the test's JVM and measures its heap. A test can stall the member's
+ * consensus, so that requests stay in flight during a measurement.
+ */
 final class MeasuredMember implements AutoCloseable {
   static final long BUDGET_BYTES = 256 << 20;
   static final String MACHINE = "echo";
@@ -58,11 +61,11 @@ final class MeasuredMember implements AutoCloseable {
   private final Context context;
   private final ReplicaClient replica;
   private boolean isStalled;
-  private long partsLeft = Long.MAX_VALUE; // Of long responses, until the next one is held back.
+  private long partsLeft = Long.MAX_VALUE; // Response parts to let through before stalling.
 
-  /** The heap of this JVM after a full GC, and what the member has booked. */
+  /** The heap in use after a full GC, and the bytes that the member has reserved in its budget. */
   record Heap(long retained, long booked) {
-    /** By how much the heap has grown beyond the bookings. */
+    /** Returns how much more the heap has grown than the reservations. */
     long unbookedSince(Heap before) {
       return (retained - before.retained) - (booked - before.booked);
     }
@@ -106,7 +109,7 @@ final class MeasuredMember implements AutoCloseable {
     isStalled = true;
   }
 
-  /** Lets a long response stop after so many parts. */
+  /** Stalls a multi-part response after the given number of parts. */
   synchronized void stallAfterParts(int parts) {
     partsLeft = parts;
   }
@@ -153,7 +156,7 @@ final class MeasuredMember implements AutoCloseable {
         () -> !flood.send() && status() != null && condition.getAsBoolean());
   }
 
-  /** Fails if responses stay booked after their clients have gone. */
+  /** Fails if memory stays reserved for responses whose clients have disconnected. */
   void awaitNoAnswers(Load load) {
     until(load + " releases its responses", () -> booked("answers"::equals) == 0);
   }
@@ -177,7 +180,7 @@ final class MeasuredMember implements AutoCloseable {
     context.runOnContext(none -> replica.call(request, LIMIT.toMillis()));
   }
 
-  /** Sends so many requests, some hundred at a time, and ignores refusals. */
+  /** Sends {@code count} requests, a few hundred at a time, and ignores rejections. */
   void callAll(int count, IntFunction<Request> requests) {
     for (int from = 0; from < count; from += AT_ONCE) {
       List<Request> some = new ArrayList<>();
@@ -218,7 +221,10 @@ final class MeasuredMember implements AutoCloseable {
     return new Heap(retained, Math.max(before, booked(any -> true)));
   }
 
-  /** Parks the event loops meanwhile: what a running task holds is not retained. */
+  /**
+   * Runs a GC with the event loops parked, so that a running task's objects do not count as
+   * retained.
+   */
   private void collectBetweenTasks() {
     CompletableFuture<Void> collected = new CompletableFuture<>();
     try {

@@ -14,7 +14,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Loads that fill what a member keeps after their requests have ended. */
+/**
+ * Builds the loads that grow a member's long-lived state, such as keys, values and history. That
+ * memory stays in use after the requests have ended.
+ */
 final class StateLoads {
   static final String KEYS = "state: keys";
   static final String VALUES = "state: values";
@@ -72,7 +75,8 @@ final class StateLoads {
   }
 
   private static void fillCache(MeasuredMember member) {
-    member.callAll(6_000, i -> put("value" + i, 3_000, 0)); // Contents fills that of large ones.
+    // Contents fills the cache of large values.
+    member.callAll(6_000, i -> put("value" + i, 3_000, 0));
     member.callAll(6_000, i -> new Request.Read(read("value" + i), false));
   }
 

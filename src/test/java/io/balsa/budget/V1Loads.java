@@ -19,7 +19,10 @@ import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The loads of {@code /v1}: over HTTP, on the event bus, and through the embedded client. */
+/**
+ * Builds the loads that {@link HeapBudgetTest} sends to the {@code /v1} API over HTTP, on the event
+ * bus, and through the embedded client.
+ */
 final class V1Loads {
   private static final String KEY = "k".repeat(4_096);
   private static final String WATCH_ALL = "/v1/watch?prefix=" + BIG + "&from=1";
@@ -147,7 +150,10 @@ final class V1Loads {
         });
   }
 
-  /** The client's own calls are the application's memory, so there are fewer of them. */
+  /**
+   * Returns the embedded client's loads. They make fewer calls, because a pending call uses the
+   * application's memory.
+   */
   static List<Load> embedded() {
     Buffer value = Buffer.buffer(new byte[SIZES.get(0)]);
     return List.of(

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an idle member does, and that its rest delays no deadline. Ten heartbeats are a second. */
+/**
+ * Tests how much work an idle member does, and that idling delays no deadline. Ten heartbeats make
+ * one second.
+ */
 class IdleClusterTest {
   private static final ManagedSettings MANAGED =
       new ManagedSettings("token", 3, 3, "", ManagedSettings.BOOTSTRAP_ALWAYS, false, 30_000, 0);
@@ -30,7 +33,9 @@ class IdleClusterTest {
 
   private final EngineCluster cluster = new EngineCluster(Seed.of(IdleClusterTest.class));
 
-  /** Three members that have settled. The test begins at any moment of their rest. */
+  /**
+   * Starts three members and lets them go idle. The test begins at an arbitrary point after that.
+   */
   private void start() throws StorageException {
     cluster.founders(3).leader();
     Reply.Surroundings clock =

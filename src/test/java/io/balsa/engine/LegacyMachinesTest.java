@@ -27,7 +27,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Cluster version 3, in which every member runs the commands, and the switch from it. */
+/**
+ * Tests state machines at cluster version 3, where every member runs each command, and the upgrade
+ * from that version.
+ */
 class LegacyMachinesTest {
   private final MachineCluster cluster = new MachineCluster();
   private final EngineCluster engines = cluster.engines;

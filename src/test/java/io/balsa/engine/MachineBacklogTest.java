@@ -10,7 +10,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.storage.file.StorageException;
 import org.junit.jupiter.api.Test;
 
-/** Commands that wait behind one that does not return. */
+/** Tests state machine commands that are queued behind a command that hangs. */
 class MachineBacklogTest {
   private final MachineCluster cluster = new MachineCluster();
   private final EngineCluster engines = cluster.engines;

@@ -25,7 +25,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands in flight at the leader, and what goes wrong for them, on three whole engines. */
+/**
+ * Tests how failures affect state machine commands that are in flight at the leader, on three
+ * complete engines.
+ */
 class MachinePipelineTest {
   private final MachineCluster cluster = new MachineCluster();
   private final EngineCluster engines = cluster.engines;
@@ -172,7 +175,7 @@ class MachinePipelineTest {
         .extracting(Reply.Warning::name)
         .containsExactly("machine-stuck");
 
-    leader.hanging.remove(0).execute(leader); // It comes back after all.
+    leader.hanging.remove(0).execute(leader); // The stuck command finally returns.
     engines.ticks(1);
     assertThat(cluster.count()).isEqualTo("2");
     assertThat(cluster.status(leader).warnings()).isEmpty();

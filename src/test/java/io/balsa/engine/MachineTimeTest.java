@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A machine's time and timers after a leader's clock was wrong. */
+/** Tests a state machine's time and timers after a leader's clock has been wrong. */
 class MachineTimeTest {
   private static final long HOUR_MILLIS = 3_600_000;
 

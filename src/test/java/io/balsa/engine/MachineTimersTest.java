@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Timers on three whole engines. */
+/** Tests state machine timers on three complete engines. */
 class MachineTimersTest {
   private final MachineCluster cluster = new MachineCluster();
   private final EngineCluster engines = cluster.engines;
@@ -196,7 +196,10 @@ class MachineTimersTest {
     assertThat(cluster.count()).isEqualTo("1");
   }
 
-  /** Sets timers "t0000" and up, which come due while no member runs. The middle one is named. */
+  /**
+   * Sets timers "t0000" and up, which come due while no member runs. The middle timer runs the
+   * command {@code middle}.
+   */
   private void inherit(int count, String middle) throws StorageException {
     for (int from = 0; from < count; from += 200) {
       int first = from;

@@ -9,7 +9,7 @@ import io.balsa.kit.Seed;
 import io.balsa.storage.file.StorageException;
 import org.junit.jupiter.api.Test;
 
-/** What the status of a whole engine says of the management of its cluster. */
+/** Tests what an engine's status reports about managed membership. */
 class ManagedStatusTest {
   private static final ManagedSettings SETTINGS =
       new ManagedSettings(

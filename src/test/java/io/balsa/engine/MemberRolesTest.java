@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Demotions, swaps and learners, in whole engines. */
+/** Tests demotions, voter swaps and learners on complete engines. */
 class MemberRolesTest {
   private final long seed = Seed.of(MemberRolesTest.class);
   private EngineCluster cluster;
@@ -71,7 +71,7 @@ class MemberRolesTest {
     addLearner("m4");
     EngineMember leader = cluster.leader();
     String name = "m" + leader.id;
-    // The others hear only the old leader, for half an election timeout.
+    // For half an election timeout, the other members can talk only to the old leader.
     cluster.loses = message -> message.from() != leader.id && message.to() != leader.id;
     long call = cluster.ask(leader, new Request.MemberDemote(name, successor), 7_000);
     cluster.ticks(5);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The snapshot that a member takes when it stops. */
+/** Tests the snapshot that a member takes when it stops gracefully. */
 class OrderlyStopTest {
   private static final int LONG_LOG = 1_100;
 
@@ -39,7 +39,7 @@ class OrderlyStopTest {
     cluster.ticks(3);
   }
 
-  /** As the verticles do it. Returns the index of the last entry applied. */
+  /** Stops the member as the verticles do, and returns its applied index. */
   private long stop(EngineMember member) throws StorageException {
     member.stalled = EngineMember.Part.RAFT;
     member.toReplica(new ReplicaInput.StopInOrder());

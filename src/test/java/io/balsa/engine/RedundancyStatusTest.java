@@ -9,7 +9,7 @@ import io.balsa.storage.file.StorageException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the status of a whole engine says of silent voters and foreign clusters. */
+/** Tests what an engine's status reports about silent voters and foreign clusters. */
 class RedundancyStatusTest {
   private final long seed = Seed.of(RedundancyStatusTest.class);
 
@@ -45,7 +45,7 @@ class RedundancyStatusTest {
     assertThat(look(cluster, cluster.leader(), 2_000, List.of()).warnings()).isEmpty();
   }
 
-  /** The status after a look that finds all links connected. */
+  /** Reports all peer links to the member as connected, and returns its status. */
   private static Reply.MemberStatus look(
       EngineCluster cluster, EngineMember member, long clockMillis, List<Reply.Foreign> foreign)
       throws StorageException {

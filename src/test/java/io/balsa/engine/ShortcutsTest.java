@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** The messages that one request takes between whole engines. No time passes unless it says so. */
+/**
+ * Tests {@code PeerMessageOptimizer} by counting the peer messages that one request costs on
+ * complete engines. Time passes only where a test advances it.
+ */
 class ShortcutsTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Request PUT = new Request.Write(Op.Put.of(KEY, Bytes.utf8("value"), 0));
@@ -35,7 +38,7 @@ class ShortcutsTest {
     cluster.ticks(75);
     leader = cluster.leader();
     follower = cluster.follower();
-    messagesOf(leader, GET); // The first read of a term asks all.
+    messagesOf(leader, GET); // The first read of a term contacts all followers.
   }
 
   private void lose(Predicate<Message> isLost) {
@@ -61,7 +64,10 @@ class ShortcutsTest {
     cluster.settle();
   }
 
-  /** That takes a fifth message. It is answered only if it overtakes the watcher's own response. */
+  /**
+   * Notifying the watching follower takes a fifth message. The follower responds to it only if it
+   * overtakes the follower's own response.
+   */
   private void assertTheWatcherAloneLearnsOfACommit() throws StorageException {
     List<Message> messages = messagesOf(leader, PUT);
     assertThat(messages).filteredOn(message -> message.to() == follower.id).hasSize(2);

@@ -15,7 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Six learners join at once, and their snapshots take long. */
+/**
+ * Tests how snapshot transfers are queued when six learners join at once and each transfer is slow.
+ */
 class SnapshotQueueTest {
   private final List<EngineMember> joiners = new ArrayList<>();
   private EngineCluster cluster;

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Timers whose command has a component that the leader's code lacks. */
+/**
+ * Tests timers whose command has a record component that the leader's version of the code lacks.
+ */
 class TimerComponentsTest {
   private final MachineCluster cluster = new MachineCluster();
   private final EngineCluster engines = cluster.engines;
@@ -134,7 +136,9 @@ class TimerComponentsTest {
     assertThat(whenDue("keys/fired")).isEqualTo("{\"order\":1}");
   }
 
-  /** Like the leaders of release 0.4.0, one with another codec leaves no record of its code. */
+  /**
+   * A leader with a custom codec leaves no record of its code, like the leaders of release 0.4.0.
+   */
   @Test
   void aTimerOfUnrecordedCodeFires() throws StorageException {
     Codec delegating =

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Half failures, shared nodes and stops in whole managed engines, with the default timeouts. */
+/**
+ * Tests how managed membership handles partly failed voters, voters that share a node, and stopping
+ * voters. It uses complete engines with the default timeouts.
+ */
 class VoterHealthTest {
   private static final int RESERVE_BYTES = 1 << 20;
   private static final Request PUT =
@@ -31,10 +34,10 @@ class VoterHealthTest {
   private final EngineCluster cluster = new EngineCluster(Seed.of(VoterHealthTest.class));
 
   enum Fault {
-    /** So full that a leader withholds puts if it can. */
+    /** The disk is so full that the leader withholds puts from the member if it can. */
     FULL,
     HUNG,
-    /** It gets heartbeats, and no entries. */
+    /** The member receives heartbeats, but no entries. */
     LAGGING
   }
 
@@ -331,7 +334,7 @@ class VoterHealthTest {
     cluster.loses = message -> false;
   }
 
-  /** Each second, the members look at their links, and a busy cluster gets a put. */
+  /** Advances time. Each second the members check their links, and a busy cluster gets a put. */
   private void pass(int seconds, boolean isBusy) throws StorageException {
     for (int second = 0; second < seconds; second++) {
       List<Reply.Link> links =

@@ -17,7 +17,10 @@ import io.balsa.storage.file.StorageException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Additions and commands have results of one type, and must not pass for each other. */
+/**
+ * Tests that counter additions and state machine commands are never mistaken for each other,
+ * although their results have the same type.
+ */
 class WriteKindsTest {
   private static final Once FIRST = new Once(SESSION, 1);
   private static final Once SECOND = new Once(SESSION, 2);

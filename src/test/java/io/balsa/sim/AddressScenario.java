@@ -6,7 +6,10 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.request.Reply.Warning;
 import java.util.Optional;
 
-/** Seeds that name only some instances, and advertised addresses that lead nowhere. */
+/**
+ * Tests managed clusters whose seeds list only some instances, or whose advertised addresses are
+ * unreachable.
+ */
 enum AddressScenario implements ManagedScenario {
   RETURNING_LEARNER_FINDS_A_LEADER_OUTSIDE_THE_SEEDS {
     @Override
@@ -42,7 +45,7 @@ enum AddressScenario implements ManagedScenario {
     }
   };
 
-  /** An instance that the seeds do not name takes a vote, and becomes the leader. */
+  /** Makes an instance that is not a seed a voter, and then the leader. */
   private static void leadOutsideTheSeeds(ManagedWorld world) {
     SimHost stranger = world.add();
     stranger.isSeed = false;

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The person of a {@link MembershipWorld}. Knows only what members and their logs say, and follows
- * the manual: removes members that are gone or refused, and adds their hosts again.
+ * Simulates the operator of a {@link MembershipWorld}. The operator knows only what members and
+ * their logs report. Following the manual, the operator removes dead or rejected members and adds
+ * their hosts again.
  */
 final class Administrator {
   private static final long TIMEOUT_MILLIS = 3_000;
@@ -36,7 +37,9 @@ final class Administrator {
     world.timeline.after(100 * Timeline.MILLIS, this::begin);
   }
 
-  /** Asks any member for the members. With two histories a person must choose first. */
+  /**
+   * Fetches the member list from any member. With two histories, an operator must choose one first.
+   */
   private void withMembers(BiConsumer<SimEngine, List<Reply.Member>> action) {
     List<SimProcess> running =
         world.running().stream()
@@ -118,7 +121,7 @@ final class Administrator {
     withMembers((asked, members) -> change(asked, new Request.MemberRemove(name, false)));
   }
 
-  /** Removes, demotes, swaps or promotes members at random, as a careless person does. */
+  /** Removes, demotes, swaps or promotes members at random, as a careless operator would. */
   void meddle(boolean thenLeaves) {
     withMembers(
         (asked, members) -> {

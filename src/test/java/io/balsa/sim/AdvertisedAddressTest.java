@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The warning of advertised addresses that do not lead to their members. */
+/** Tests the warning that a member is unreachable at its advertised address. */
 class AdvertisedAddressTest {
   private static final String PRIVATE_URL = "http://172.17.0.2:2380";
   private static final String SETTING = "initial-advertise-peer-urls";

@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Judges that a burst of calls costs messages and bytes in proportion to its size. */
+/** Checks that the messages and bytes that a burst of calls costs grow linearly with its size. */
 final class Bursts {
   private static final int SMALL = 200;
   private static final int FACTOR = 4;
-  // Of the cost of one call. A queue's square would make it four times as high.
+  // The allowed growth of the cost per call. A cost quadratic in the queue length would give 4.
   private static final double GROWTH_MAX = 2;
 
   private record Cost(long messages, long bytes) {}
@@ -41,7 +41,7 @@ final class Bursts {
     return figures.toString();
   }
 
-  /** Null if the workload has no such calls. */
+  /** Measures one burst; returns null if the workload has no such calls. */
   private static Cost cost(
       long seed, OpenLoop.Scenario scenario, GoodputFlaw flaw, boolean waits, int size) {
     Workload workload = scenario.workload();
@@ -56,7 +56,7 @@ final class Bursts {
       return null;
     }
     cluster.millisUntil(Future.join(burst));
-    cluster.advance(workload.deadlineMillis); // Releases, and all that is repeated.
+    cluster.advance(workload.deadlineMillis); // Include the releases and all retries.
     return new Cost(link.messages(), link.bytes());
   }
 }

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Leaves one key for each command and timer. The simulated members decide how long that takes. */
+/**
+ * A state machine for overload tests that writes one key for each command and timer. The simulated
+ * members decide how long each execution takes.
+ */
 final class BusyMachine implements Machine<BusyMachine.Work, Integer> {
   static final MachineType<Work, Integer> TYPE = MachineType.of("busy", Work.class, Integer.class);
 
@@ -21,7 +24,9 @@ final class BusyMachine implements Machine<BusyMachine.Work, Integer> {
     }
   }
 
-  /** A cluster in which this machine is active, and each of its runs takes so long. */
+  /**
+   * Returns a cluster in which this machine is active and each execution takes {@code runMillis}.
+   */
   static ClientCluster cluster(long seed, long runMillis) {
     Application application =
         new Application(

@@ -15,7 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Shipped clients and three healthy simulated members in virtual time, all on the test's thread.
+ * Runs production clients against three healthy simulated members, in virtual time and on the
+ * test's thread.
  *
  * <p>Time passes only in the methods that wait, and each returns directly after the event that it
  * waits for. The clients' clock does not drift, so their timers fire exactly. The seed decides the
@@ -38,7 +39,7 @@ public final class ClientCluster {
     this(seed, null);
   }
 
-  /** The same with a machine; null for none. */
+  /** Starts a cluster with the application's state machine, or without one if it is null. */
   ClientCluster(long seed, Application application) {
     random = new Random(seed);
     cluster = Simulation.ofNoFaults(seed, ampleOptions(), application);
@@ -58,7 +59,7 @@ public final class ClientCluster {
     return cluster.running().stream().map(member -> EngineInsight.status(member.replica()));
   }
 
-  /** No limit of the members slows a call down or compacts the history. */
+  /** Returns options with limits so high that no call is slowed and no history is compacted. */
   static SimOptions ampleOptions() {
     return new SimOptions(
         /* members= */ 3,
@@ -86,7 +87,7 @@ public final class ClientCluster {
     return link;
   }
 
-  /** The same with the default request timeout, over a network as {@link ClientLink#shape}. */
+  /** Returns a link with the default request timeout, shaped by {@link ClientLink#shape}. */
   ClientLink link(long roundTripMillis, long bytesPerSecond) {
     long timeoutMillis = new BalsaClientOptions().getRequestTimeoutMillis();
     ClientLink link =
@@ -97,7 +98,7 @@ public final class ClientCluster {
     return link;
   }
 
-  /** A link without faults to one member only, as that of an application which embeds it. */
+  /** Returns a fault-free link to a single member, as an application that embeds the member has. */
   Link linkTo(SimMember member) {
     ClientLink link =
         new ClientLink(
@@ -112,7 +113,7 @@ public final class ClientCluster {
     return link;
   }
 
-  /** A client with the default request timeout that is so far from the members. */
+  /** Returns a client with the default request timeout and the given round-trip time. */
   public BalsaClient distantClient(long roundTripMillis) {
     return client(link(roundTripMillis, 0));
   }
@@ -129,7 +130,7 @@ public final class ClientCluster {
     return InternalClient.over(scheduler, link);
   }
 
-  /** A verticle in the process of those clients. */
+  /** Returns a new verticle in the clients' process. */
   public SimVerticle verticle() {
     return new SimVerticle(scheduler);
   }
@@ -183,7 +184,7 @@ public final class ClientCluster {
     return (timeline.now() - start) / Timeline.MILLIS;
   }
 
-  /** The same until the future completes, whatever its outcome. */
+  /** Runs until the future succeeds or fails, and returns the elapsed milliseconds. */
   public long millisUntil(Future<?> future) {
     return millisUntil("the future completes", future::isComplete);
   }

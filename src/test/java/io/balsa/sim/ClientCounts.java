@@ -5,7 +5,10 @@ import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Judges a counter: each acknowledged increment counts once, and no refused one. */
+/**
+ * Checks that a counter includes each acknowledged increment exactly once, and no rejected
+ * increment.
+ */
 final class ClientCounts {
   private final ClientWorld world;
   private final Set<Long> sums = new HashSet<>();

@@ -23,7 +23,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without a majority, each call ends within its deadline of docs/errors.md, in simulated time. */
+/**
+ * Tests in simulated time that each call ends within its deadline from docs/errors.md when the
+ * cluster has no majority.
+ */
 class ClientDeadlinesTest {
   private static final long TIMEOUT_MILLIS = ClientLink.TIMEOUT_MILLIS;
   private static final long SESSION_MILLIS = 20_000;

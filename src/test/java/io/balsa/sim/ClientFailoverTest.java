@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the shipped client gives a connection up, and what happens to the calls on it. */
+/**
+ * Tests when the client abandons a connection, and what happens to the calls on that connection.
+ */
 class ClientFailoverTest {
   private static final String KEY = "balsa/k";
   private static final long FROZEN_NANOS = 100 * Timeline.SECONDS;
@@ -22,7 +24,7 @@ class ClientFailoverTest {
 
   private final long seed = Seed.of(ClientFailoverTest.class);
 
-  /** Its only connection leads to a follower, so that a pause causes no election. */
+  /** Connects the client to a follower only, so that pausing that member causes no election. */
   private LinkWorld atAFollower(int endpoints) {
     LinkWorld world = new LinkWorld(seed, endpoints);
     do {

@@ -17,7 +17,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Mistakes of a client, planted between its protocols and their link. */
+/**
+ * Deliberate client bugs that prove that the simulation's checks can fail. They are injected
+ * between the client's protocols and its link to the cluster.
+ */
 enum ClientFlaw {
   NONE(""),
   /** A session repeats an addition without its idempotency key. */
@@ -30,16 +33,18 @@ enum ClientFlaw {
   TRUSTS_SENT_RENEWALS("was not told|was told only"),
   /** A holder observes only its lease. */
   IGNORES_ITS_KEY("does not know"),
-  /** A request for a lock takes the answer "waiting" for "first". */
+  /** A lock request mistakes the response "waiting" for "first". */
   STOPS_WAITING("was not told|token"),
   /** A reader, or a request for a permit, overlooks the first key that it reads. */
   OVERLOOKS_A_KEY("was not told|token"),
   /** Each attempt of a session gets a deadline of its own. */
   RESTARTS_ITS_DEADLINE("took"),
-  /** A shutdown releases a hold as it cancels the work. {@link Rollouts} plants it. */
+  /**
+   * A shutdown releases a lock as soon as it cancels the work. {@link Rollouts} injects this bug.
+   */
   RELEASES_AT_CANCELLATION("two holders");
 
-  /** A pattern for the violation that shows it. */
+  /** A regular expression for the violation that this bug must cause. */
   final String symptom;
 
   ClientFlaw(String symptom) {

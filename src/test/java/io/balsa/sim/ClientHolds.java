@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Judges who holds the locks: never more than allowed that have not been told, and tokens that
- * rise.
+ * Checks mutual exclusion and rising fencing tokens for the locks of simulated clients. A lock must
+ * never have more holders than its limit, not counting holders that were notified of losing it.
  */
 final class ClientHolds {
-  // A tenth of the time to live, less what the drift of a clock takes from nine tenths.
+  // A tenth of the TTL, minus the clock drift that can build up over the other nine tenths.
   private static final long MARGIN_NANOS = ClientProcess.TTL_SECONDS * Timeline.SECONDS * 6 / 100;
 
   /** The process of a client. */
   record Holder(String name, ClientScheduler scheduler) {}
 
-  /** One hold, as its holder sees it. */
+  /** One acquired lock, as its holder sees it. */
   static final class Hold {
     final Holder holder;
     private final String key;
@@ -53,16 +53,16 @@ final class ClientHolds {
   private final Timeline timeline;
   private final Verdict verdict;
   private final Map<String, List<Hold>> holds = new TreeMap<>();
-  private final Set<String> broken = new HashSet<>(); // Keys and leases, by an operator.
+  private final Set<String> broken = new HashSet<>(); // Keys and leases that an operator removed.
   long losses;
-  long shared; // Grants beside another holder.
+  long shared; // Grants made while the lock had another holder.
 
   ClientHolds(Timeline timeline, Verdict verdict) {
     this.timeline = timeline;
     this.verdict = verdict;
   }
 
-  /** The holder has asked for at most {@code limit} holders at a time. */
+  /** Records and checks a grant of a lock that allows at most {@code limit} holders at a time. */
   Hold granted(String name, int limit, Holder holder, String key, long token, Future<Void> ended) {
     Hold hold = new Hold(holder, key, token, limit, timeline.now());
     ended.onFailure(
@@ -105,7 +105,7 @@ final class ClientHolds {
         beside.stream().map(before -> describe(before, now)).toList());
   }
 
-  /** Whether its holder may be at work by no fault of its own. */
+  /** Returns whether the earlier holder may legitimately still be working under the lock. */
   private static boolean isStillHeld(Hold before, Hold now) {
     long noticed = before.toldNanos < 0 ? now.sinceNanos : before.toldNanos;
     boolean couldKnow = before.holder.scheduler().pausedUntil() < noticed - Timeline.MILLIS;
@@ -127,17 +127,17 @@ final class ClientHolds {
     hold.isReleased = true;
   }
 
-  /** Those that their holders believe in. */
+  /** Returns the locks that their holders believe they still own. */
   List<Hold> believed() {
     return holds.values().stream().flatMap(List::stream).filter(Hold::isBelieved).toList();
   }
 
-  /** The cluster has another history, in which the present holders may have no key. */
+  /** Records a restore, after which the current holders' keys may no longer exist. */
   void restored() {
     believed().forEach(hold -> broken.add(hold.key));
   }
 
-  /** An operator deletes this key or revokes this lease. */
+  /** Records that an operator deletes this key or revokes this lease. */
   void broken(String keyOrLease) {
     broken.add(keyOrLease);
   }

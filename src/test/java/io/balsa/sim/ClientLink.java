@@ -41,8 +41,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Simulated connections beneath the shipped retries and failover. Each endpoint is a load balancer,
- * which gives a new connection to any member that runs. Calls and watches share a connection.
+ * Simulates a client's connections, beneath the production retry and failover code. Each endpoint
+ * acts as a load balancer that routes a new connection to any running member. Calls and watches
+ * share a connection.
  */
 final class ClientLink extends FailoverLink<ClientLink.Connection> {
   static final long TIMEOUT_MILLIS = 3_000;
@@ -79,9 +80,9 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   private LongSupplier nextPlainDelayNanos = () -> 0;
 
   /**
-   * Without a cluster yet.
+   * Creates a link that is not yet connected to a cluster.
    *
-   * @param meetsOldMembers whether the requests that came after release 0.2.0 are refused
+   * @param meetsOldMembers whether the requests introduced after release 0.2.0 are rejected
    */
   ClientLink(
       Timeline timeline,
@@ -92,7 +93,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     this(timeline, scheduler, name, seed, meetsOldMembers, TIMEOUT_MILLIS);
   }
 
-  /** The same with another request timeout. */
+  /** Creates a link with a custom request timeout. */
   ClientLink(
       Timeline timeline,
       ClientScheduler scheduler,
@@ -103,7 +104,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     this(timeline, scheduler, name, seed, meetsOldMembers, timeoutMillis, ENDPOINTS);
   }
 
-  /** The same with another number of endpoints. */
+  /** Creates a link with a custom request timeout and number of endpoints. */
   ClientLink(
       Timeline timeline,
       ClientScheduler scheduler,
@@ -126,19 +127,19 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     this.meetsOldMembers = meetsOldMembers;
   }
 
-  /** From now on its endpoints lead to this cluster. */
+  /** Routes the endpoints to this cluster from now on. */
   void connectTo(Simulation world) {
     cut();
     cluster = world;
   }
 
-  /** From now on its endpoints lead to this member, which must keep running. */
+  /** Routes the endpoints to this member from now on. The member must keep running. */
   void connectTo(Simulation world, SimMember member) {
     connectTo(world);
     only = member;
   }
 
-  /** The members to which it has connections that take requests. */
+  /** Returns the members at the other end of the connections that accept requests. */
   List<SimMember> members() {
     return inUse.values().stream().map(Connection::member).toList();
   }
@@ -185,7 +186,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
       pass(rest, arrival);
     }
 
-    /** The same for bytes that are no message. */
+    /** Carries bytes without counting them as a message. */
     void pass(long size, Runnable arrival) {
       long nanos = bytesPerSecond == 0 ? 0 : size * Timeline.SECONDS / bytesPerSecond;
       freeAt = Math.max(freeAt, timeline.now()) + nanos;
@@ -212,7 +213,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     nextDelayNanos = nanos;
   }
 
-  /** The same for the next write without one. The delay is asked for when that is sent. */
+  /** Delays the next write without an idempotency key. The supplier is called when it is sent. */
   void delayNextPlainWrite(LongSupplier nanos) {
     nextPlainDelayNanos = nanos;
   }
@@ -307,7 +308,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     return closed;
   }
 
-  /** Null if no member runs. */
+  /** Returns a connection to the endpoint, or null if no member is running. */
   private Connection connectionTo(Endpoint endpoint) {
     Connection present = inUse.get(endpoint);
     if (present != null && (!present.isConnected() || present.isStuck())) {
@@ -332,7 +333,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     return ClientLimits.connectMillis(timeoutMillis(), ClientLimits.CONNECT_MILLIS_MAX);
   }
 
-  /** Runs on the client what the network has brought. */
+  /** Runs the handler of a network event on the client, once responses are no longer stalled. */
   private void receive(Runnable action) {
     timeline.at(answersStalledUntil, () -> scheduler.later(action));
   }
@@ -351,7 +352,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
       outcome.future().onComplete(done -> limit.cancel());
     }
 
-    /** Sends it as soon as there is an open connection. */
+    /** Sends the request as soon as a connection is open. */
     Attempt<T> start(Endpoint endpoint, Consumer<Connection> send) {
       Connection connection = connectionTo(endpoint);
       if (connection == null) {
@@ -472,7 +473,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     @Override
     void begin() {}
 
-    // ---- Its life
+    // ---- Life cycle
 
     /** Takes no time, unless the member is paused. */
     private void shakeHands() {
@@ -557,7 +558,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
     // ---- Bytes
 
-    /** Runs on the client what the member has sent. */
+    /** Runs the handler of a member's message on the client. */
     private void deliver(Runnable action) {
       receive(
           () -> {

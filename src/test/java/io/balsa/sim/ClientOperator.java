@@ -9,7 +9,9 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.protocol.HexId;
 import java.util.function.Consumer;
 
-/** An operator beside the shipped clients, who breaks locks, fills the quota and takes backups. */
+/**
+ * Simulates an operator who breaks locks, fills the quota and takes backups while the clients run.
+ */
 final class ClientOperator extends SimClient {
   static final long QUOTA_BYTES = 192 << 10; // The answers of a session take up to 12 KiB.
   private static final long TIMEOUT_MILLIS = 2_000;
@@ -45,7 +47,7 @@ final class ClientOperator extends SimClient {
         reply -> then.run());
   }
 
-  /** Tries once. */
+  /** Tries once to delete the key. */
   void delete(String key) {
     askAny(deletion(key), reply -> {});
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Calls arrive faster than a client's link or its limit of calls in flight can carry them. */
+/** Tests a client whose calls arrive faster than its bandwidth or its in-flight limit allows. */
 class ClientOverloadTest {
   private static final String KEY = "balsa/k";
   private static final String VALUE = "v".repeat(3_600); // About 5,000 bytes on the wire.

@@ -30,7 +30,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** An application on the shipped client: it locks, leads, counts and mirrors, over and over. */
+/**
+ * Simulates an application that uses the production client's locks, leader elections, counters and
+ * mirrors in a loop.
+ */
 final class ClientProcess {
   private static final String LOCK = "job";
   private static final String ELECTION = "scheduler";
@@ -159,7 +162,7 @@ final class ClientProcess {
     served.clear();
   }
 
-  /** What has not succeeded since {@link #forgetProgress}. */
+  /** Returns the kinds of calls that have not succeeded since {@link #forgetProgress}. */
   Stream<String> unserved() {
     return (world.hasSharedLocks()
             ? Stream.of(LOCK, ELECTION, COUNTER, READ, SEMAPHORE)
@@ -180,7 +183,7 @@ final class ClientProcess {
     newestLeader = token;
   }
 
-  /** A lock of its own keeps the shared lease alive, so that an orphaned key stays. */
+  /** Holds a private lock to keep the shared lease alive, so that orphaned keys do not expire. */
   private void anchor() {
     client
         .lock(name, options)
@@ -317,7 +320,7 @@ final class ClientProcess {
     }
   }
 
-  /** Judges that a call ends within the request timeout and so much more. */
+  /** Checks that a call ends within the request timeout plus {@code moreMillis}. */
   private <T> Future<T> timed(String what, long moreMillis, Future<T> call) {
     long since = world.timeline.now() - scheduler.pausedNanos();
     double limit = (ClientLink.TIMEOUT_MILLIS + moreMillis + 10) / (1 - ClientScheduler.DRIFT_MAX);

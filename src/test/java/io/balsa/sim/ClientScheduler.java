@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The process of a shipped client: one event loop, with a clock that drifts, and pauses. */
+/** Simulates a client's process: a single event loop that can pause, with a clock that drifts. */
 final class ClientScheduler implements Scheduler {
   static final double DRIFT_MAX = 0.03;
 
@@ -28,7 +28,7 @@ final class ClientScheduler implements Scheduler {
   private LongSupplier hostPausedUntil = () -> Long.MIN_VALUE;
   private long pausedNanos;
   private long wallOffsetMillis;
-  private SimVerticle verticle; // Null unless the code of one is running.
+  private SimVerticle verticle; // Null unless a verticle's code is running.
   private Runnable onTimer = () -> {};
 
   ClientScheduler(Timeline timeline, long seed) {
@@ -57,7 +57,9 @@ final class ClientScheduler implements Scheduler {
     }
   }
 
-  /** It also pauses with the process that embeds it, which gives the end of its last pause. */
+  /**
+   * Pauses the client with its host process. The supplier gives the end of the host's last pause.
+   */
   void pauseWith(LongSupplier processPausedUntil) {
     hostPausedUntil = processPausedUntil;
   }
@@ -82,7 +84,7 @@ final class ClientScheduler implements Scheduler {
     return EPOCH_MILLIS + wallOffsetMillis + timeline.now() / Timeline.MILLIS;
   }
 
-  /** Sets the wall clock off by so much. */
+  /** Sets the wall clock's offset. */
   void offsetWall(long millis) {
     wallOffsetMillis = millis;
   }
@@ -92,7 +94,7 @@ final class ClientScheduler implements Scheduler {
     return random;
   }
 
-  /** The length of the real name would decide when a segment is full. */
+  /** Returns a fixed name, because the real name's length would affect when a segment is full. */
   @Override
   public Future<String> processName() {
     return Future.succeededFuture("simulated");
@@ -103,7 +105,7 @@ final class ClientScheduler implements Scheduler {
     return verticle == null;
   }
 
-  /** Calls code as that of a verticle. */
+  /** Runs code in the context of a verticle. */
   <T> T within(SimVerticle caller, Supplier<T> code) {
     SimVerticle outer = verticle;
     verticle = caller;

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The shipped client under faults. {@code -Dsim.seed=N} repeats one seed, {@code -Dsim.minutes=M}
- * tries fresh seeds for so long.
+ * Tests the production client under simulated faults. {@code -Dsim.seed=N} repeats one seed, and
+ * {@code -Dsim.minutes=M} tries fresh seeds for M minutes.
  */
 class ClientSimulationTest {
   private static final int SEEDS_MAX = 60;
@@ -88,7 +88,7 @@ class ClientSimulationTest {
     assertThat(world.rollouts.overdue).isPositive();
   }
 
-  /** The seeds before it find nothing and take a second each. */
+  /** Returns the seed to start at. Earlier seeds miss the bug and take a second each. */
   private static long firstSeed(ClientFlaw flaw) {
     return switch (flaw) {
       case TRUSTS_SENT_RENEWALS -> 9;

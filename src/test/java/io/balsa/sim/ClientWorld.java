@@ -18,12 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Shipped clients against simulated members. Beside the members' faults, clients pause, their
- * clocks drift, their connections stall in one direction or both, and an operator breaks locks and
- * fills the quota. Every fourth seed has only broken locks, so that a holder must know of it within
- * a second. Every third ends with a restore, and every fifth has the cluster version of 0.3.0.
- * Those with a remainder of 2 or 5 by 7 add readers and a semaphore, and those with 3, 5 or 6 the
- * scoped calls and {@link Rollouts}.
+ * Runs production clients against simulated members while both suffer faults. Clients pause, their
+ * clocks drift, and their connections stall in one direction or both. An operator breaks locks and
+ * fills the quota.
+ *
+ * <p>The seed selects the variant. In every fourth seed, broken locks are the only fault, so a
+ * holder must notice its loss within a second. Every third seed ends with a restore, and every
+ * fifth uses the cluster version of 0.3.0. Seeds that are 2 or 5 modulo 7 add readers and a
+ * semaphore. Seeds that are 3, 5 or 6 modulo 7 add the scoped calls and {@link Rollouts}.
  */
 final class ClientWorld {
   private static final int OLD_RELEASE = 3;
@@ -86,7 +88,8 @@ final class ClientWorld {
           new ClientProcess(this, "p" + i, random.nextLong(), isOld && random.nextBoolean()));
     }
     processes.forEach(process -> process.link.connectTo(cluster));
-    // Few kinds in each run: a lost lease would remove the keys that another kind has orphaned.
+    // Each run uses few kinds of faults, because a lost lease would remove the keys that another
+    // fault has orphaned.
     disturbances.add(isCalm ? Disturbance.BREAK_LOCK : Disturbance.DELAY_WRITE);
     Stream.of(Disturbance.values())
         .filter(
@@ -116,7 +119,7 @@ final class ClientWorld {
     return seed % 7 == 3 || seed % 7 >= 5;
   }
 
-  /** A job's run begins: while it holds the lock, its period must be open. */
+  /** Checks the start of a job run. While the run holds the lock, its period must be open. */
   void billing(ClientProcess process, JobRun run) {
     Map<String, String> job = stored("balsa/job/");
     String done = job.get("balsa/job/billing/done");
@@ -157,7 +160,7 @@ final class ClientWorld {
     runUntil(
         SETTLE_SECONDS_MAX + ROLLOUT_SECONDS_MAX,
         () -> rollouts.haveAllClosed() ? List.of() : List.of("a shutdown never ends"));
-    // The longest stall, or a write of ballast that it has held back.
+    // Wait out the longest stall, which may also have delayed a write that fills the quota.
     timeline.runUntil(timeline.now() + ClientLink.STALL_MILLIS_MAX * Timeline.MILLIS);
     operator.free();
     if (seed % 3 == 0) {

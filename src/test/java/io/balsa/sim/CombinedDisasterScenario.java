@@ -6,8 +6,8 @@ import io.balsa.engine.request.Reply;
 import java.util.List;
 
 /**
- * Two circumstances meet: a disaster, and a stale survivor, a power cut or an operator's change of
- * mind.
+ * Tests disasters that coincide with a second problem: a stale survivor, a power cut, or an
+ * operator's change of mind.
  */
 enum CombinedDisasterScenario implements ManagedScenario {
   SURVIVOR_IS_OLDER_THAN_THE_BACKUP {
@@ -79,7 +79,7 @@ enum CombinedDisasterScenario implements ManagedScenario {
   },
 
   /**
-   * The setting was in place all along, so nobody has decided against the old members' newer
+   * The setting was in place all along, so no operator has chosen to discard the old members' newer
    * writes.
    */
   ALL_RESTART_WHILE_OLD_MEMBERS_WAIT_AFTER_A_RESTORE {

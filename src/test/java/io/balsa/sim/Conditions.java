@@ -15,26 +15,29 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * How the members of a {@link ManagedWorld} really are, and for how long they have been so. It goes
- * by the faults and by what members have applied, never by what a leader thinks of them. The judges
- * of votes and statuses ask it.
+ * Tracks the true health of each member of a {@link ManagedWorld}, and how long it has lasted.
+ * {@link VoteMoves} and {@link Statuses} check the cluster against this ground truth. It is derived
+ * from the injected faults and the applied entries, never from a leader's opinion.
  */
 final class Conditions {
   // Longer than the gaps between the renewals of a lease.
   private static final long COMMIT_GAP_NANOS_MAX = 2_500 * Timeline.MILLIS;
   private static final long LEASE_NANOS = ClientProcess.TTL_SECONDS * Timeline.SECONDS;
 
-  /** Of one member. */
+  /** The health of one member. */
   enum Condition {
     WELL,
     FULL,
     HUNG,
-    /** Its disk is slow, but it keeps up. */
+    /** The member's disk is slow, but the member keeps up. */
     SLOW,
     STOPPING,
     /** No engine runs as this member. */
     GONE,
-    /** It pauses, is cut off from a host, or catches up. A leader may think anything of it. */
+    /**
+     * The member is paused, partitioned from a host, or catching up. A leader may consider it
+     * either healthy or failed.
+     */
     UNSURE;
 
     boolean isFailed() {
@@ -50,13 +53,16 @@ final class Conditions {
     String node = "";
     Condition condition = Condition.GONE;
 
-    /** For how long it has been in that condition. */
+    /** How long the member has been in its current condition. */
     long lastedNanos;
 
-    /** For how long it has had no trouble that the others lacked, while entries were committed. */
+    /**
+     * How long the member has been healthy, or no worse than all others, while entries were
+     * committed.
+     */
     long untroubledNanos;
 
-    /** When it last had a fault that left it running. */
+    /** When the member last had a fault that left it running. */
     long troubledNanos = Long.MIN_VALUE;
 
     private SimProcess process; // Null while it is gone.
@@ -66,7 +72,7 @@ final class Conditions {
       this.id = id;
     }
 
-    /** A hung disk may keep it from ever following a leader, which then takes it for silent. */
+    /** A member with a hung disk may never follow a leader, which then considers it silent. */
     boolean knowsLeader() {
       return engine != null && engine.raft().leader() != Message.NOBODY;
     }
@@ -126,7 +132,8 @@ final class Conditions {
   }
 
   /**
-   * A node with so many of the voters that count that its loss would end a quorum of three or more.
+   * Finds a node whose loss would break the quorum of three or more voters. Only voters that match
+   * the predicate count as being on the node.
    */
   Optional<String> criticalNode(Predicate<Member> counts) {
     List<Member> voters = of(configuration.voters());
@@ -138,14 +145,17 @@ final class Conditions {
   }
 
   /**
-   * For how long one managed leader has been committing, without a pause, a cut, a wrong address or
-   * a slow disk anywhere.
+   * Returns how long one managed leader has been committing, with no pause, partition, wrong
+   * address or slow disk anywhere.
    */
   long ledNanos() {
     return lookedNanos - ledSince;
   }
 
-  /** The same, while neither the configuration nor a member's condition has changed. */
+  /**
+   * Like {@link #ledNanos}, but also restarts when the configuration or a member's condition
+   * changes.
+   */
   long unchangedNanos() {
     return Math.min(ledNanos(), lookedNanos - unchangedSince);
   }
@@ -158,7 +168,7 @@ final class Conditions {
         || process.disk.hasRelatives;
   }
 
-  /** Call it at short intervals. */
+  /** Samples the members' conditions. Must be called at short intervals. */
   void look() {
     long now = world.timeline.now();
     long passedNanos = now - lookedNanos;
@@ -280,7 +290,7 @@ final class Conditions {
     return process.host.diskTrouble.isSlow();
   }
 
-  /** Whether all that run have the same trouble with their disks. */
+  /** Returns whether all running members have the same disk fault as this member. */
   private boolean isAsAllOthers(Member member) {
     Condition own = member.condition;
     return (own == Condition.FULL || own == Condition.HUNG || own == Condition.SLOW)
@@ -305,7 +315,7 @@ final class Conditions {
     term = termNow;
   }
 
-  /** How many more of the voters that count may fail; negative without a quorum. */
+  /** Returns how many more of the matching voters may fail; negative without a quorum. */
   int spareVoters(Predicate<Member> counts) {
     int spare = spareVoters(configuration.voters(), counts);
     return configuration.isJoint()

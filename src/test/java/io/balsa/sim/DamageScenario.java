@@ -6,7 +6,10 @@ import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.request.Reply.Warning;
 import java.util.List;
 
-/** A disk that has lost anything makes a new member. */
+/**
+ * Tests managed clusters with wiped, corrupt, rolled-back or cloned disks. An instance whose disk
+ * has lost any data must rejoin as a new member.
+ */
 enum DamageScenario implements ManagedScenario {
   AN_ERROR_RESTARTS_THE_MEMBER_FROM_ITS_DISK {
     @Override
@@ -66,7 +69,10 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** Only a learner has met the run that the copy lacks, and it returns after the election. */
+  /**
+   * Only a learner remembers the start that the copied disk lacks, and that learner returns after
+   * the election.
+   */
   COPY_THAT_HAS_VOTED_RAISES_A_WARNING {
     @Override
     public void play(ManagedWorld world) {
@@ -95,7 +101,7 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** The original cannot lead, but may at any time. */
+  /** The original cannot lead while its disk hangs, but may become leader at any time. */
   CLONE_OF_A_SOLE_VOTER_WHOSE_DISK_HANGS {
     @Override
     public void play(ManagedWorld world) {
@@ -109,7 +115,7 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** It became the only voter by a change in its log, and DNS does not list it yet. */
+  /** The original became the only voter by a change in its log, and DNS does not list it yet. */
   CLONED_SUCCESSOR_OF_A_SOLE_VOTER {
     @Override
     public void play(ManagedWorld world) {
@@ -125,7 +131,7 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** The copy is of a time when it needed nobody to commit. */
+  /** The copy dates from when the member could commit alone. */
   DISK_IS_REVERTED_TO_THAT_OF_A_SOLE_VOTER {
     @Override
     public void play(ManagedWorld world) {
@@ -138,7 +144,7 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** Its learner proves that the copy is old, and the majority is lost. */
+  /** The learner proves that the voter's disk is an old copy, so the majority is lost. */
   REVERTED_SOLE_VOTER_SERVES_NOBODY {
     @Override
     public void play(ManagedWorld world) {
@@ -156,7 +162,7 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** The copy is of a time with three voters, so it runs, but cannot lead. */
+  /** The copy dates from when there were three voters, so it runs but cannot lead. */
   SOLE_VOTER_RESTARTS_BESIDE_AN_OLDER_COPY {
     @Override
     public void play(ManagedWorld world) {
@@ -226,7 +232,7 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
-  /** Instances made from one image, which was taken while they agreed on a founding. */
+  /** Instances share a disk image that was taken while they were agreeing on a bootstrap plan. */
   CLONED_CANDIDATE {
     @Override
     public void play(ManagedWorld world) {

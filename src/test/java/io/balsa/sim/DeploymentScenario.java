@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Deployments need no script: the platform goes by readiness alone. */
+/**
+ * Tests rollouts, restarts and scaling of managed clusters. They must work without scripts, on a
+ * platform that relies only on readiness probes.
+ */
 enum DeploymentScenario implements ManagedScenario {
   /** An application writes as soon as its member has started. */
   FIRST_WRITE_OF_A_NEW_INSTANCE_IS_APPLIED {
@@ -174,7 +177,7 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
-  /** A stopping learner takes no vote. */
+  /** A stopping learner is not promoted. */
   SEVEN_TO_THREE {
     @Override
     public void play(ManagedWorld world) {
@@ -245,7 +248,7 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
-  /** The quorum ends, and comes back with the disks. */
+  /** The quorum is lost, and returns when the instances restart on their disks. */
   STOPS_BELOW_MIN_INSTANCES_KEEP_THE_VOTERS {
     @Override
     public void play(ManagedWorld world) {
@@ -272,7 +275,9 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
-  /** At once or one after another, while writes go on, and perhaps after a voter has failed. */
+  /**
+   * Instances stop together or one by one while writes continue, possibly after a voter has failed.
+   */
   LAST_BACKUP_HAS_EVERY_ACKNOWLEDGED_WRITE {
     @Override
     public void play(ManagedWorld world) {
@@ -435,8 +440,9 @@ enum DeploymentScenario implements ManagedScenario {
   }
 
   /**
-   * Also fails if a voter takes a last backup. Where most voters stop at once, one rightly may: it
-   * can learn of the other stops before the shrinking that follows them.
+   * Like {@link #answersEveryWrite}, but also fails if a voter takes a shutdown backup. Such a
+   * backup is legitimate when most voters stop at once, because a voter can learn of the other
+   * stops before the voter set shrinks.
    */
   private static void withoutDisruption(ManagedWorld world, Runnable deployment) {
     answersEveryWrite(world, deployment);

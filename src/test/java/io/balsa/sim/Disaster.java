@@ -7,7 +7,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What the cluster of a {@link RandomDisasters} cannot survive by itself, and what people do wrong.
+ * The failures that a cluster cannot survive without an operator, and the operator mistakes, that
+ * {@link RandomDisasters} injects.
  */
 enum Disaster {
   TOTAL_LOSS {
@@ -79,7 +80,7 @@ enum Disaster {
     }
   },
 
-  /** A person names any file, and leaves the order in place. */
+  /** An operator restores an arbitrary file, and leaves the restore request in the settings. */
   TOTAL_LOSS_AND_ANY_FILE {
     @Override
     void strike(ManagedWorld world, ObedientOperator operator) {
@@ -95,7 +96,7 @@ enum Disaster {
     }
   },
 
-  /** A person prefers an empty cluster to none, and has forgotten the last order. */
+  /** An operator prefers an empty cluster to none, and has forgotten the last restore request. */
   TOTAL_LOSS_UNDER_FOUND_ALWAYS {
     @Override
     void strike(ManagedWorld world, ObedientOperator operator) {
@@ -114,7 +115,7 @@ enum Disaster {
     return List.copyOf(voters.subList(0, voters.size() / 2 + 1));
   }
 
-  /** The platform starts as many empty instances. */
+  /** Destroys the instances, and starts the same number of empty ones. */
   private static void replace(ManagedWorld world, List<SimHost> lost, boolean theyReturn) {
     lost.forEach(world::destroy);
     world.add(lost.size());

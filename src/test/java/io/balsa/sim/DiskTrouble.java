@@ -1,6 +1,9 @@
 package io.balsa.sim;
 
-/** The half failures of a {@link SimHost}'s disk. They outlast its processes and its data. */
+/**
+ * Makes the disk of a {@link SimHost} full, hung or slow. These faults persist across process
+ * restarts and replacements of the data.
+ */
 final class DiskTrouble {
   /** Longer than any run. */
   static final long LASTING_NANOS = 24 * 3_600 * Timeline.SECONDS;
@@ -8,10 +11,10 @@ final class DiskTrouble {
   private final SimHost host;
   private final Timeline timeline;
   private long fullUntil;
-  private long freeBytes; // While it is full.
+  private long freeBytes; // Applies while the disk is full.
   private long hungUntil;
   private long slowUntil;
-  private long syncNanos; // While it is slow.
+  private long syncNanos; // Applies while the disk is slow.
 
   DiskTrouble(SimHost host) {
     this.host = host;
@@ -39,12 +42,12 @@ final class DiskTrouble {
     }
   }
 
-  /** No call of a running engine returns. */
+  /** Blocks all disk calls of a running engine for the given time. */
   void hang(long nanos) {
     hungUntil = timeline.now() + nanos;
   }
 
-  /** Each sync takes so much longer. */
+  /** Adds {@code bySyncNanos} to each sync for the given time. */
   void slowDown(long nanos, long bySyncNanos) {
     slowUntil = timeline.now() + nanos;
     syncNanos = bySyncNanos;
@@ -72,7 +75,7 @@ final class DiskTrouble {
     return isFull() || isHung() || isSlow();
   }
 
-  /** What a sync that begins now takes beyond the ordinary. */
+  /** Returns the extra latency of a sync that begins now. */
   long syncNanos() {
     return isSlow() ? syncNanos : 0;
   }

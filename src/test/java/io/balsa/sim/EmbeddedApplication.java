@@ -19,9 +19,11 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * The application of a managed instance, on the shipped client. It pauses and ends with its
- * member's engine. It holds a lock of its own throughout, and competes with the other instances for
- * a second one, for a job and for a few keys, which it also watches.
+ * Simulates an application that embeds a managed member and uses the production client. It pauses
+ * and ends with its member's engine.
+ *
+ * <p>The application holds a private lock throughout. It competes with the other instances for a
+ * second lock, for a job, and for a few keys that it also watches.
  */
 final class EmbeddedApplication {
   private static final int KEYS = 2;
@@ -94,7 +96,7 @@ final class EmbeddedApplication {
             });
   }
 
-  /** Its other holds share the lease of this one. */
+  /** Handles the loss of the private lock, whose lease the application's other locks share. */
   private void lost(Throwable why) {
     world.count("lock lost");
     world.note(holder.name() + " has lost its locks");

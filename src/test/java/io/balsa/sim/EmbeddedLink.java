@@ -23,8 +23,8 @@ import io.vertx.core.Promise;
 import java.util.function.UnaryOperator;
 
 /**
- * Takes the place of {@code LocalLink} and the event bus: each call goes once to the engine in the
- * caller's own process.
+ * Replaces {@code LocalLink} and the event bus in simulations. It sends each call once to the
+ * engine in the caller's own process.
  */
 final class EmbeddedLink implements Link {
   private static final Requests.Limits LIMITS = new Requests.Limits(1 << 20, 128);
@@ -35,7 +35,9 @@ final class EmbeddedLink implements Link {
   private final UnaryOperator<Request> flaw;
 
   /**
-   * @param flaw gives a request as the engine gets it
+   * Creates a link to the engine.
+   *
+   * @param flaw rewrites each request before the engine receives it, to inject a bug
    */
   EmbeddedLink(SimEngine engine, ClientScheduler scheduler, UnaryOperator<Request> flaw) {
     this.engine = engine;

@@ -7,7 +7,10 @@ import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Request;
 import java.util.List;
 
-/** Votes follow the living, and short timers do only what can be undone. */
+/**
+ * Tests that a managed cluster replaces failed voters with live members, and that short timeouts
+ * trigger only reversible changes.
+ */
 enum FailureScenario implements ManagedScenario {
   SPARE_TAKES_OVER_WITHIN_A_MINUTE {
     @Override

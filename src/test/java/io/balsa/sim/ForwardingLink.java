@@ -4,7 +4,10 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.link.Link;
 import io.vertx.core.Future;
 
-/** Leaves everything but {@code send} to another link. */
+/**
+ * Delegates every method except {@code send} to another link, so that subclasses can intercept
+ * calls.
+ */
 abstract class ForwardingLink implements Link {
   final Link link;
 

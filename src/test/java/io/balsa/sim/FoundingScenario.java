@@ -8,7 +8,7 @@ import io.balsa.engine.membership.probe.Candidate;
 import java.util.List;
 import java.util.Optional;
 
-/** Founding is deliberate, and happens once. */
+/** Tests that managed instances bootstrap a cluster only when permitted, and only once. */
 enum FoundingScenario implements ManagedScenario {
   FIRST_DEPLOYMENT {
     @Override
@@ -130,7 +130,7 @@ enum FoundingScenario implements ManagedScenario {
     }
   },
 
-  /** Each instance may found alone, and sees at first nobody or only the others. */
+  /** Each instance may bootstrap alone, and at first discovers nobody or only the others. */
   LAGGING_DNS {
     @Override
     public void play(ManagedWorld world) {

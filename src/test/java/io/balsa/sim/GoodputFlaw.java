@@ -11,7 +11,10 @@ import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** Mistakes that harm only goodput, planted between a client's protocols and their link. */
+/**
+ * Deliberate client bugs that harm only goodput, to prove that {@link GoodputTest} can fail. They
+ * are injected between the client's protocols and its link to the cluster.
+ */
 enum GoodputFlaw {
   NONE,
   /** The keys of holders and waiters are created one after another. */

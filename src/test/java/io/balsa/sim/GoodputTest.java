@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Whether enough succeeds when calls arrive faster than they are served. The seed decides each
- * round trip, and which links are narrow. {@code -Dsim.minutes=M} tries fresh seeds for so long.
+ * Tests that enough calls succeed when they arrive faster than they can be served. The seed decides
+ * the round-trip times, and which links have limited bandwidth. {@code -Dsim.minutes=M} tries fresh
+ * seeds for M minutes.
  */
 @Tag("slow")
 class GoodputTest {

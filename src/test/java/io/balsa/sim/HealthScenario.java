@@ -7,7 +7,10 @@ import io.balsa.engine.request.Reply.Warning;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A vote goes to a member that works, and the votes survive the next failure. */
+/**
+ * Tests that a managed cluster chooses healthy members as voters, so that its quorum survives the
+ * next failure.
+ */
 enum HealthScenario implements ManagedScenario {
   FULL_VOTER_SWAPS_WITH_A_LEARNER {
     @Override
@@ -140,7 +143,7 @@ enum HealthScenario implements ManagedScenario {
     }
   },
 
-  /** A follower sees a learner's process end, but hears nothing from the next one. */
+  /** A follower sees a learner's process end, but gets no message from the restarted process. */
   TWO_VOTERS_STOP_DURING_A_CUT_AFTER_THE_LEARNERS_RESTARTED {
     @Override
     public void play(ManagedWorld world) {
@@ -151,7 +154,7 @@ enum HealthScenario implements ManagedScenario {
     }
   },
 
-  /** Its pauses are too short to cost it the vote. */
+  /** The leader's pauses are too short to get it demoted. */
   LEADER_KEEPS_PAUSING {
     @Override
     public void play(ManagedWorld world) {

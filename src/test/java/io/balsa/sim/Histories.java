@@ -18,20 +18,26 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The judge of {@link HostWorld}: there is one history, one process for each member id, and no
- * acknowledged write is lost. It goes by what has happened, never by what members have stored about
- * it.
+ * Checks the safety of a {@link HostWorld}: there is one history of committed entries, each member
+ * id belongs to one process, and no acknowledged write is lost. The checks rely on the simulator's
+ * record of events, never on what members have stored.
  */
 final class Histories {
-  /** What no member can prevent. The manual names each. */
+  /** The failures that no member can prevent. The manual documents each of them. */
   enum Limit {
-    /** Empty founders reach no member with data. The histories must still never mix. */
+    /**
+     * Empty instances bootstrap a second cluster because they reach no member with data. The
+     * histories must still never mix.
+     */
     BLIND_FOUNDING,
-    /** An emptied disk or a copy calls a member that never heard the run which it lacks. */
+    /**
+     * A process on a wiped or copied disk connects to a peer that never saw the start that the disk
+     * lacks.
+     */
     NO_WITNESS,
-    /** A copy of a running member calls a peer that the original does not answer. */
+    /** A clone of a running member connects to a peer that gets no response from the original. */
     SILENT_ORIGINAL,
-    /** The only voter runs on a copy: it needs nobody to hear it. */
+    /** The only voter runs on a copied disk, and can commit without any peer accepting it. */
     ONLY_VOTER,
     /** Too few voters have kept their disks. */
     LOST_MAJORITY,
@@ -39,7 +45,7 @@ final class Histories {
     INTERRUPTED_CHANGE
   }
 
-  /** The run has met a {@link Limit}, and nothing is promised beyond it. */
+  /** Ends a simulation that has reached a {@link Limit}, beyond which nothing is guaranteed. */
   static final class Excluded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -51,12 +57,13 @@ final class Histories {
     }
   }
 
-  /** The committed entries of one founding. */
+  /** The committed entries of one cluster, from its bootstrap on. */
   static final class History {
     final Map<Long, Entry> entries = new HashMap<>();
     final List<Bytes> acknowledged = new ArrayList<>();
-    final Map<Bytes, Long> sentAt = new HashMap<>(); // Of those, and of any after it was replaced.
-    long revision; // The highest that a client was given.
+    // When each acknowledged write was sent, including writes after this history was replaced.
+    final Map<Bytes, Long> sentAt = new HashMap<>();
+    long revision; // The highest revision returned to a client.
   }
 
   private record Seat(long cluster, long member) {
@@ -71,9 +78,10 @@ final class Histories {
   private final Map<Seat, SimDisk> admitted = new HashMap<>();
   private final Map<Seat, SimProcess> lastHeard = new HashMap<>();
   private final Map<SimProcess, Map<Long, SimProcess>> heardBy = new HashMap<>();
-  // The last run that was heard or has committed alone, by the first run on its disk.
+  // The last process that a peer accepted or that committed alone, keyed by the first process that
+  // ran on its disk.
   private final Map<SimProcess, SimProcess> lastActive = new HashMap<>();
-  private History restored; // Null unless it waits for its first entry.
+  private History restored; // Null unless a restored history awaits its first entry.
   private long restoredCluster;
 
   /** Whether the run goes on beyond {@link Limit#NO_WITNESS}. */
@@ -83,21 +91,22 @@ final class Histories {
     this.world = world;
   }
 
-  /** Without those that a restore has replaced. */
+  /** Returns the histories that no restore has replaced. */
   List<History> living() {
     return living;
   }
 
   /**
-   * The cluster was stopped for good. The next one has this many of its acknowledged writes.
+   * Replaces a permanently stopped cluster with a successor that keeps its first {@code writes}
+   * acknowledged writes.
    *
-   * @param cluster the id of the next one; 0 for any
+   * @param cluster the successor's id; 0 for any
    */
   void restore(History from, int writes, long cluster) {
     restore(from, from.acknowledged.subList(0, writes), cluster);
   }
 
-  /** The same with these of its acknowledged writes. */
+  /** Replaces a stopped cluster with a successor that keeps the given acknowledged writes. */
   void restore(History from, List<Bytes> writes, long cluster) {
     long highest =
         living.stream().mapToLong(each -> each.revision).reduce(from.revision, Math::max);
@@ -140,9 +149,10 @@ final class Histories {
   }
 
   /**
-   * A member is about to take the messages of a process.
+   * Checks a listener that is about to accept messages from the caller.
    *
-   * @param isBesideRival whether another process of that member has a working stream to it
+   * @param isBesideRival whether another process with the caller's member id has a working stream
+   *     to the listener
    */
   void heard(SimProcess listener, SimProcess caller, boolean isBesideRival) {
     Identity identity = caller.engine.identity;
@@ -172,14 +182,15 @@ final class Histories {
     }
   }
 
-  /** A managed member is no witness of a learner that its cluster has forgotten. */
+  /** Records that a managed member no longer remembers a learner that its cluster has forgotten. */
   void forgot(SimProcess listener, long member) {
     heardBy.computeIfAbsent(listener, any -> new HashMap<>()).remove(member);
     listener.disk.witnessed.remove(member);
   }
 
   /**
-   * Whether two processes with one id are in different foundings, and the listener in the first.
+   * Returns whether two processes with one id belong to separately bootstrapped clusters, with the
+   * listener in the caller's cluster.
    */
   private static boolean areApart(SimProcess listener, SimProcess caller, SimProcess other) {
     History its = other.disk.history;
@@ -264,7 +275,7 @@ final class Histories {
     write(process, key, reply -> {});
   }
 
-  /** The same, and passes the reply on. */
+  /** Writes a new key through a member, and passes the reply to the callback. */
   void write(SimProcess process, Bytes key, Consumer<Reply> then) {
     History history = process.disk.history;
     if (history == null) {

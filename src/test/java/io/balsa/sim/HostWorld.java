@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Hosts with addresses and disks, whose processes become a cluster through the shipped code. {@link
- * Histories} judges them.
+ * Simulates hosts with addresses and disks, whose processes form a cluster by running the
+ * production code. {@link Histories} checks the result.
  *
- * <p>{@link Simulation} has one history and one process for each id by construction. Here those are
- * the question, so these worlds have hosts instead of members.
+ * <p>{@link Simulation} has one history and one process for each member id by construction. Here
+ * those properties are under test, so the model has hosts instead of members.
  */
 abstract class HostWorld {
   static final String TOKEN = "simulated";
@@ -36,9 +36,9 @@ abstract class HostWorld {
   final List<SimHost> hosts = new ArrayList<>();
   final Histories histories = new Histories(this);
   final Map<String, Integer> counts = new TreeMap<>();
-  long questions; // To peers, outside their streams.
+  long questions; // Counts the requests to peers outside their streams.
 
-  /** What processes have said that they wait for. */
+  /** The reasons for waiting that processes have reported. */
   final Set<String> logged = new TreeSet<>();
 
   /** Whether hosts have ever had different secrets. */
@@ -47,7 +47,7 @@ abstract class HostWorld {
   /** Whether a disk was emptied, reverted or cloned. */
   boolean hasLostDisks;
 
-  /** Whether processes have competed for a name, or for founding. */
+  /** Whether processes have competed for a name, or to bootstrap the cluster. */
   boolean hasRivals;
 
   /** How long the transfer of a snapshot takes. */
@@ -78,13 +78,13 @@ abstract class HostWorld {
   /** Completes the options of a replica that is about to start. */
   abstract void configure(SimProcess process, ReplicaOptions options);
 
-  /** Judges a process that has become a member, after {@link Histories#admitted}. */
+  /** Checks a process that has become a member, after {@link Histories#admitted}. */
   abstract void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken);
 
-  /** Judges a member after each turn of its replica. */
+  /** Checks a member after each turn of its replica. */
   abstract void applied(SimProcess process);
 
-  /** An input as the consensus of a process gets it. */
+  /** Lets an injected bug alter an input before a process's Raft loop receives it. */
   RaftInput toRaft(SimProcess process, RaftInput input) {
     return flaw.toRaft(input);
   }
@@ -113,7 +113,7 @@ abstract class HostWorld {
 
   // ---- Network
 
-  /** Null if no process has the address. */
+  /** Returns the process at this address, or null if there is none. */
   SimProcess processAt(String url) {
     for (SimHost host : hosts) {
       boolean isItsName = host.answersAsAdvertised && host.advertised.equals(Optional.of(url));
@@ -163,9 +163,9 @@ abstract class HostWorld {
     return (50 + random.nextInt(2_000 * slowness)) * Timeline.MICROS;
   }
 
-  // ---- Chance and records
+  // ---- Randomness and records
 
-  /** Up to so many milliseconds, in nanoseconds. */
+  /** Returns a random duration below {@code max} milliseconds, in nanoseconds. */
   long millis(int max) {
     return random.nextLong(max * Timeline.MILLIS);
   }

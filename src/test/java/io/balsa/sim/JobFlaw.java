@@ -11,7 +11,10 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Mistakes of a job's client, planted in the transactions that write its record. */
+/**
+ * Deliberate bugs in the job client that prove that the simulation's checks can fail. Most are
+ * injected into the transactions that write a job's record.
+ */
 enum JobFlaw {
   NONE(""),
   /** After a failure, the missed periods are counted from the next one on. */
@@ -34,7 +37,7 @@ enum JobFlaw {
    */
   WAITS_FOR_THE_OLD_PERIODS_END("no warning or pause explains a gap");
 
-  /** A pattern for the violation that shows it. */
+  /** A regular expression for the violation that this bug must cause. */
   final String symptom;
 
   JobFlaw(String symptom) {
@@ -65,7 +68,7 @@ enum JobFlaw {
           .map(call.remote().result());
     }
 
-    /** Null unless it is a transaction that puts a record. */
+    /** Returns the call's transaction if it writes a job record, and null otherwise. */
     private static Txn recordWrite(LinkCall<?> call) {
       if (call.kind() != RequestKind.TXN) {
         return null;

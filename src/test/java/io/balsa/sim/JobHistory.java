@@ -10,8 +10,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What one cluster has committed to the keys of jobs. The history of a restored cluster begins with
- * that of its predecessor, up to the backup.
+ * Looks up what one simulated cluster has committed to the keys of jobs. A restored cluster's
+ * history begins with its predecessor's history, up to the backup.
  */
 final class JobHistory {
   /** A write of the key {@code done}. */
@@ -19,7 +19,7 @@ final class JobHistory {
 
   /** A write of the key {@code record}. */
   record Stored(long revision, JsonObject json) {
-    /** That of the run under way; 0 for none. */
+    /** Returns the token of the run in progress, or 0 if there is none. */
     long token() {
       return json.getLong("token", 0L);
     }
@@ -38,7 +38,7 @@ final class JobHistory {
   private final JobHistory earlier; // Null unless the cluster is restored.
   private final long firstRevision;
 
-  /** Of a cluster that has not started yet. */
+  /** Creates the history of a cluster that has not started yet. */
   JobHistory(Oracle oracle, JobHistory earlier) {
     this.oracle = oracle;
     this.earlier = earlier;
@@ -92,7 +92,7 @@ final class JobHistory {
         .toList();
   }
 
-  /** Of a key that is never deleted, the oldest first. */
+  /** Returns all versions of a key that is never deleted, oldest first. */
   private List<KeyValue> versions(String key) {
     List<KeyValue> versions = new ArrayList<>();
     for (KeyValue item = item(key, revision());

@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A process whose verticle runs each job by {@code schedule}, by {@code runIfDue}, or by both. */
+/**
+ * Simulates an application process whose verticle runs each job through {@code schedule}, {@code
+ * runIfDue}, or both.
+ */
 final class JobInstance {
   private static final int TRIGGER_MILLIS_MAX = 1_500;
   // The last runner's head start, the pause after a cancellation, and the drift of a long timer.
   private static final long IDLE_MILLIS_MAX = 3_000;
 
-  /** A client has begun no run of a job between two moments, although it was free to. */
+  /** An interval in which a client began no run of a job, although it was free to. */
   record Idleness(
       JobPlan job,
       JobInstance instance,
@@ -53,7 +56,7 @@ final class JobInstance {
     }
   }
 
-  // ---- Ends
+  // ---- Shutdowns and crashes
 
   /** Undeploys the verticle, and then deploys another. */
   void redeploy() {
@@ -80,7 +83,7 @@ final class JobInstance {
     callers.clear();
   }
 
-  /** Requests that it has sent may still arrive. */
+  /** Crashes the process. Requests that it has already sent may still arrive. */
   void crash() {
     isGone = true;
     troubles.add(0);
@@ -88,7 +91,7 @@ final class JobInstance {
     link.cut();
   }
 
-  /** What one deployment does for one job. */
+  /** Runs one job for one deployment of the verticle. */
   private final class Caller {
     private final JobPlan plan;
     private final SimVerticle context;

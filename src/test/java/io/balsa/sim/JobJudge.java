@@ -14,14 +14,19 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Judges one job in one history, from what was committed and what the work saw. It shares no code
- * with the client, and takes from a record only the starts of the calendar and of runs, and the
- * missed periods.
+ * Checks that one simulated job ran when it should have, by comparing the committed history with
+ * what the job's work observed.
+ *
+ * <p>The check shares no code with the client. From the job's stored record it reads only the start
+ * of the calendar, the starts of runs, and the missed periods.
  */
 final class JobJudge {
-  /** A committed start of a run. Its work is null if that never began. */
+  /** A committed start of a run. {@code work} is null if the work never began. */
   private record Start(long revision, long period, JobWork work) {
-    /** A shutdown may have withdrawn the others, and so may a client that could not begin. */
+    /**
+     * Returns whether this start must count as an attempt. Other starts may have been withdrawn by
+     * a shutdown, or by a client that could not begin.
+     */
     boolean mustCount() {
       return work != null && !work.isShutDown;
     }
@@ -63,7 +68,10 @@ final class JobJudge {
         works.stream().filter(work -> work.token == stored.token()).findFirst().orElse(null));
   }
 
-  /** The periods that a write adds are consecutive, and it names the last. */
+  /**
+   * Counts the missed periods that a write adds. They are consecutive, and the record names the
+   * last.
+   */
   private void countMissed(Stored stored, long added) {
     long period = stored.json().getLong("lastMissed", 0L);
     for (long i = 0; i < added; i++) {

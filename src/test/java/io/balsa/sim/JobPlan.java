@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * A simulated job: its options, and its periods as the judge computes them.
+ * Holds a simulated job's options, and computes its periods for {@link JobJudge}.
  *
  * @param seconds the seconds of each minute at which a period starts
  * @param maxAttempts 0 for no limit
@@ -79,7 +79,7 @@ record JobPlan(
     return second * 1_000;
   }
 
-  /** Whether a period may have another attempt after so many. */
+  /** Returns whether a period may have another attempt after the given number. */
   boolean allowsMoreThan(long attempts) {
     return maxAttempts == 0 || attempts < maxAttempts;
   }

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The shipped client's jobs under faults. {@code -Dsim.seed=N} repeats one seed, {@code
- * -Dsim.minutes=M} tries fresh seeds for so long.
+ * Tests the production client's jobs under simulated faults. {@code -Dsim.seed=N} repeats one seed,
+ * and {@code -Dsim.minutes=M} tries fresh seeds for M minutes.
  */
 class JobSimulationTest {
   private static final int SEEDS_MAX = 60;
@@ -46,7 +46,7 @@ class JobSimulationTest {
   @Test
   @Tag("extended")
   void oneSeedGivesOneRunWithEveryOutcome() {
-    long seed = 12; // It has a restore.
+    long seed = 12; // This seed includes a restore.
     JobWorld first = new JobWorld(seed, JobFlaw.NONE);
     JobWorld second = new JobWorld(seed, JobFlaw.NONE);
 
@@ -64,7 +64,7 @@ class JobSimulationTest {
     assertThat(violation(846_163_887, JobFlaw.NONE)).isEmpty();
   }
 
-  /** It finds the flaw early in its run. */
+  /** Returns a seed that exposes the bug early in its run. */
   private static long firstSeed(JobFlaw flaw) {
     return switch (flaw) {
       case MISSES_A_LATE_SUCCESS -> 3;

@@ -7,7 +7,10 @@ import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.Random;
 
-/** One run of an application's work, and what it saw. It may fail, be slow, or stop early. */
+/**
+ * Simulates the application's work in one job run, and records what the work observed. The work may
+ * fail, be slow, or stop early.
+ */
 final class JobWork {
   static final int MILLIS_MAX = 12_000;
   private static final int POLL_MILLIS = 150;
@@ -21,11 +24,11 @@ final class JobWork {
   }
 
   enum Outcome {
-    /** It is under way, or its process has crashed. */
+    /** The work is in progress, or its process has crashed. */
     NONE,
     COMPLETED,
     FAILED,
-    /** It learnt of a cancellation, and left something undone. */
+    /** The work noticed a cancellation, and left something undone. */
     STOPPED
   }
 
@@ -37,11 +40,11 @@ final class JobWork {
   final long token;
   final String lockKey;
   final JobWorld.Moment begin;
-  final long wallMillis; // At its beginning, by its own clock.
+  final long wallMillis; // The start time, by the instance's own clock.
   JobWorld.Moment end; // Null while its outcome is none.
   Outcome outcome = Outcome.NONE;
-  boolean isShutDown; // A shutdown began before its end.
-  boolean isShutDownFirst; // And before the timeout, and before the work was told anything.
+  boolean isShutDown; // A shutdown began before the work ended.
+  boolean isShutDownFirst; // The shutdown preceded the timeout and any cancellation notice.
 
   private final JobWorld world;
   private final SimVerticle verticle;
@@ -66,7 +69,10 @@ final class JobWork {
     this.wallMillis = verticle.wallMillis();
   }
 
-  /** Without faults it is quick, and fails once in each period that allows a second attempt. */
+  /**
+   * Runs the work. Without faults it is quick, and fails once in each period that allows a second
+   * attempt.
+   */
   Future<Void> perform(JobRun run) {
     boolean isSlow = world.isDisturbed() && random.nextInt(3) == 0;
     boolean fails =
@@ -125,7 +131,7 @@ final class JobWork {
     }
   }
 
-  /** Its client is about to be closed, or its verticle undeployed. */
+  /** Records that the work's client is about to be closed, or its verticle undeployed. */
   void shutDown() {
     if (outcome == Outcome.NONE && !isShutDown) {
       isShutDown = true;
@@ -137,12 +143,14 @@ final class JobWork {
     return toldNanos >= 0;
   }
 
-  /** Whether it was told of a cancellation that neither a shutdown nor its timeout explains. */
+  /**
+   * Returns whether the work saw a cancellation that neither a shutdown nor its timeout explains.
+   */
   boolean isToldEarly() {
     return isTold() && !isShutDown && !mayHaveTimedOut(toldNanos);
   }
 
-  /** Whether it paid attention, and still worked beyond its timeout. */
+  /** Returns whether the work watched for cancellation, and still ran beyond its timeout. */
   boolean isToldLate() {
     long millis = millisUntil(isTold() ? toldNanos : end.nanos());
     return attention != Attention.NONE
@@ -159,7 +167,7 @@ final class JobWork {
     return (nanos - begin.nanos()) / Timeline.MILLIS;
   }
 
-  /** Whether it has ended, and no fault kept its client from recording that. */
+  /** Returns whether the work has ended, and no fault kept its client from recording the end. */
   boolean isUndisturbed() {
     return end != null
         && instance.troubles.areNoneBetween(begin.nanos(), end.nanos() + Timeline.SECONDS);

@@ -9,17 +9,19 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Instances that run jobs on the shipped client: with fixed periods and calendars, with and without
- * limits, and with wall clocks that are up to 59 s apart. For half a minute the members have their
- * faults. Then, and for 50 s more, instances crash, pause, stall, and are closed or undeployed;
- * locks are broken; and the cluster or all instances are out for several periods. {@link JobJudge}
- * judges.
+ * Simulates instances that run jobs on the production client under faults. {@link JobJudge} checks
+ * the result. The jobs have fixed periods or calendars, with and without limits, and the wall
+ * clocks are up to 59 s apart.
  *
- * <p>A {@link ChangingJob} meets the same faults, and has its own check.
+ * <p>The members suffer faults for half a minute. During that time and for 50 s more, instances
+ * crash, pause, stall, and are closed or undeployed. Locks are broken, and the cluster or all
+ * instances go down for several periods. A {@link ChangingJob} suffers the same faults, and has its
+ * own check.
  *
- * <p>Every fourth seed has only crashes, rollouts and outages of the instances. Every fifth has the
- * cluster version of 0.3.0. Every third restores a backup midway. A restore forgets what was done
- * or missed since the backup, so the histories before and after it are each judged by themselves.
+ * <p>Every fourth seed has only crashes, rollouts and outages of the instances. Every fifth uses
+ * the cluster version of 0.3.0. Every third restores a backup midway. A restore forgets which
+ * periods were done or missed since the backup, so the histories before and after it are checked
+ * separately.
  */
 final class JobWorld {
   private static final int INSTANCES = 3;
@@ -113,7 +115,7 @@ final class JobWorld {
     return isDisturbed;
   }
 
-  /** The judges of the present history. */
+  /** Returns a checker for each job in the current history. */
   List<JobJudge> judges() {
     return jobs.stream().map(job -> new JobJudge(job, history, works)).toList();
   }

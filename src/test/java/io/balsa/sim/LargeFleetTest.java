@@ -8,7 +8,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What many instances cost each other. Each question to a peer takes a connection. */
+/**
+ * Tests how much load the instances of a large fleet put on each other. Each probe of a peer costs
+ * a connection.
+ */
 @Tag("slow")
 class LargeFleetTest {
   // From the fifth replacement on, a new instance needs the slot of a member that has stopped.

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** One shipped client with the default timeout, its link, and three members, in virtual time. */
+/**
+ * Runs one production client with the default timeout against three simulated members, in virtual
+ * time. Tests control the link between them.
+ */
 final class LinkWorld {
   static final long TIMEOUT_MILLIS = 7_000;
 

@@ -15,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What a lock waits for, in sequence. The members are so far apart that the time tells the number
- * of messages, and its remainder shows a wait for any timer.
+ * Counts the sequential fsyncs and network hops that lock operations wait for. The latency between
+ * members is so high that the elapsed time gives the number of hops. Any remainder reveals a wait
+ * for a timer.
  */
 class LockCommitsTest {
   private static final LockOptions HOURS = new LockOptions().setTtlSeconds(10_000);
@@ -31,8 +32,8 @@ class LockCommitsTest {
   /**
    * The cost of a step.
    *
-   * @param fsyncs of the leader; the followers' run in parallel
-   * @param hops from one member to another, so a round trip is two
+   * @param fsyncs the leader's fsyncs; the followers sync in parallel
+   * @param hops messages from one member to another, so a round trip is two
    */
   private record Cost(long fsyncs, long hops) {}
 
@@ -50,7 +51,10 @@ class LockCommitsTest {
     return client;
   }
 
-  /** The members forget recent requests, which would keep a commit index from waiting. */
+  /**
+   * Waits until the members forget recent requests, which would make them send commit indexes at
+   * once.
+   */
   private void settle() {
     cluster.advance(450);
   }
@@ -128,8 +132,8 @@ class LockCommitsTest {
   }
 
   /**
-   * Such a request can only follow its client's release. The next release goes first, and every
-   * second one shares its fsync with two requests.
+   * A lone caller's next request can only follow its own release. The next holder's release goes
+   * first, and every second release shares its fsync with two requests.
    */
   @Test
   void loneCallersThatAskAgainAtOnceCostThreeFsyncsForTwoHandOvers() {
@@ -140,7 +144,10 @@ class LockCommitsTest {
     assertThat(fsyncsOfAHundredHandOvers(holders)).isBetween(100L, 170L);
   }
 
-  /** Callers at each member hold for 1 ms and ask again. Returns the members of the holders. */
+  /**
+   * Lets callers at each member hold the lock for 1 ms and request it again. Returns each holder's
+   * member.
+   */
   private List<Integer> contend(int callers) {
     List<Integer> holders = new ArrayList<>();
     List<BalsaClient> clients = List.of(at(0), at(1), at(2));

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Shipped clients of a machine whose commands take 50 ms. */
+/** Tests clients that overload a state machine whose commands take 50 ms each. */
 class MachineOverloadTest {
   private final ClientCluster cluster = BusyMachine.cluster(Seed.of(MachineOverloadTest.class), 50);
   private int ids;
@@ -28,7 +28,7 @@ class MachineOverloadTest {
     return IntStream.range(0, size).mapToObj(i -> submit(client)).toList();
   }
 
-  /** As an HTTP client sends it. */
+  /** Submits a command as a plain HTTP client would. */
   private Future<?> submitWithoutSession(Link link) {
     byte[] command = BusyMachine.TYPE.codec().encode(new Work(++ids));
     return link.send(LinkCalls.submit(BusyMachine.TYPE.name(), command));

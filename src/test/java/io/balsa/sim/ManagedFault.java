@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** What happens to the instances of a {@link RandomLife}. */
+/** The faults and deployment events that {@link RandomLife} injects into managed instances. */
 enum ManagedFault {
   KILL((world, host) -> host.restart()),
 
@@ -71,7 +71,7 @@ enum ManagedFault {
         }
       }),
 
-  /** Its instances never return, and their successors may get their addresses. */
+  /** A node's instances never return, and their successors may get their addresses. */
   NODE_LOSS(
       (world, host) -> {
         if (mayLose(world)) {
@@ -142,7 +142,7 @@ enum ManagedFault {
 
   SLOW_DISK((world, host) -> host.diskTrouble.slowDown(world.millis(30_000), world.millis(1_500))),
 
-  /** As with shared storage, or with disks of one size. */
+  /** All disks get the same fault, as happens with shared storage or disks of equal size. */
   ALL_DISKS_ALIKE(
       (world, host) -> {
         long nanos = world.millis(30_000);
@@ -186,7 +186,7 @@ enum ManagedFault {
         world.hosts.forEach(each -> each.isSeed = each != omitted);
       }),
 
-  /** A person corrects it at the end. */
+  /** An instance advertises an unreachable address, until an operator corrects it at the end. */
   UNREACHABLE_ADDRESS(
       (world, host) -> {
         host.advertised = Optional.of(world.newUrl());
@@ -214,14 +214,14 @@ enum ManagedFault {
     action.accept(world, host);
   }
 
-  /** In one of three zones, and on one of a few nodes, if the instances name theirs. */
+  /** Adds an instance in a random zone and on a random node, if the world uses zones and nodes. */
   static SimHost addAnywhere(ManagedWorld world) {
     String zone = world.hasZones ? world.any(List.of("a", "b", "c")) : "";
     int nodes = world.hasZones ? 2 : 4;
     return world.add(zone, world.hasNodes ? zone + "node" + world.random.nextInt(nodes) : "");
   }
 
-  /** Pauses an instance so many times, with two to three seconds between the pauses. */
+  /** Pauses an instance repeatedly, with two to three seconds between the pauses. */
   static void keepPausing(ManagedWorld world, SimHost host, int times, long pauseNanos) {
     if (times > 0 && host.process != null) {
       host.process.pause(pauseNanos);
@@ -247,7 +247,10 @@ enum ManagedFault {
     return world.wanted().stream().filter(SimHost::isReady).count();
   }
 
-  /** Mostly not unless a voter can be spared: a run that loses its majority proves little. */
+  /**
+   * Usually allows a loss only if a voter can be spared, because a run that loses its majority
+   * proves little.
+   */
   private static boolean mayLose(ManagedWorld world) {
     long sound = world.voterHosts().stream().filter(SimHost::isReady).count();
     return 2 * (sound - 1) > world.votes.configuration().voters().size()

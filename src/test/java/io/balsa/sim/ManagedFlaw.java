@@ -15,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A mistake in managed mode made on purpose, and the scenario and symptom that must show it. */
+/**
+ * Deliberate bugs in managed membership that prove that the simulation's checks can fail. Each
+ * names the scenario that must expose it, and the expected failure message.
+ */
 enum ManagedFlaw {
   NONE(null, ""),
 
@@ -41,7 +44,7 @@ enum ManagedFlaw {
   /** A damaged member empties its directory, and keeps its id. */
   HEALS_UNDER_OLD_ID(DamageScenario.CORRUPT_DISK, "on another data directory"),
 
-  /** A sole voter starts without asking its seeds. */
+  /** A sole voter starts without probing its seeds. */
   SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "beside a witness") {
     @Override
     StartupLogState logState(StartupLogState real) {
@@ -95,7 +98,7 @@ enum ManagedFlaw {
     }
   },
 
-  /** A member that returns does not remember its last order, nor its last write. */
+  /** A returning member remembers neither its last restore request nor its last write. */
   FORGETS_ITS_SERVICE(MistakeScenario.LEFTOVER_ORDER_RETIRES_NOBODY, "without a new order") {
     @Override
     StartupLogState logState(StartupLogState real) {
@@ -208,7 +211,7 @@ enum ManagedFlaw {
     this.symptom = symptom;
   }
 
-  /** The answers of a round as a joining process gets them. */
+  /** Lets the bug alter a probe round's responses before a joining process receives them. */
   Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
     return given;
   }
@@ -221,12 +224,12 @@ enum ManagedFlaw {
     return real;
   }
 
-  /** A request of an application as its member gets it. */
+  /** Lets the bug alter an application's request before its member receives it. */
   Request request(SimEngine engine, Request sent) {
     return sent;
   }
 
-  /** An input as the consensus of a process gets it. */
+  /** Lets the bug alter an input before a process's Raft loop receives it. */
   RaftInput toRaft(SimProcess process, RaftInput input) {
     return input;
   }

@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An application with a managed member, from its start to its exit: the {@link Host} of the shipped
- * {@link LifeCycle}. Each of its runs is a {@link ManagedProcess}.
+ * Simulates an application with a managed member from start to exit, as the {@link Host} of the
+ * production {@link LifeCycle}. The member can restart within the application, and each start is a
+ * {@link ManagedProcess}.
  */
 final class ManagedInstance implements Host {
   final LifeCycle cycle;
@@ -20,7 +21,10 @@ final class ManagedInstance implements Host {
   private Runnable exit; // Null until it begins to stop.
   private String refusal; // Null unless it has ended by itself.
 
-  /** Becomes the process of the host. Its first run has its port for so long before it answers. */
+  /**
+   * Becomes the host's process. The first run holds its port for {@code openNanos} before it
+   * responds.
+   */
   ManagedInstance(SimHost host, long openNanos) {
     this.host = host;
     this.cycle = new LifeCycle(this, host.managed.orElseThrow());
@@ -39,7 +43,7 @@ final class ManagedInstance implements Host {
     later(cycle::announceStop);
   }
 
-  /** The run has given everything back. */
+  /** Called when the current run has released all its resources. */
   void released() {
     if (host.managed.isEmpty()) { // Its settings are those of its next start.
       host.ended(null);
@@ -49,7 +53,7 @@ final class ManagedInstance implements Host {
     }
   }
 
-  /** Does something soon, whichever run is the present one by then. */
+  /** Schedules an action that runs even if the member has restarted by then. */
   void later(Runnable action) {
     after(0, action);
   }

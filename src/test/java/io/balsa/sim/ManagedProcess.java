@@ -27,7 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Carries out the steps of one {@link Run} of a {@link ManagedInstance}, on simulated parts. */
+/**
+ * Simulates one start of the member in a {@link ManagedInstance}. It implements the steps of a
+ * {@link Run} on a simulated disk and network.
+ */
 final class ManagedProcess extends SimProcess implements Run {
   static final String DAMAGED_TWICE = "damaged twice";
 
@@ -37,15 +40,15 @@ final class ManagedProcess extends SimProcess implements Run {
   private final ManagedWorld platform;
   private final ManagedInstance instance;
   private final long openNanos;
-  private ManagedProcess former; // The run before this one, until this one has opened; or null.
+  private ManagedProcess former; // The previous run, until this run has opened; or null.
   private Runnable afterOpening;
   private MemberStore store; // This and the next are null until the data is read.
   private MemberStart start;
   private boolean asks = true;
   private boolean isReleasing;
-  boolean hasTakenLastBackup; // Of the state with which its engine ends.
+  boolean hasTakenLastBackup; // Whether the engine's final state has been backed up.
 
-  /** A run that has its port for so long before it answers. */
+  /** Creates a run that holds its port for {@code openNanos} before it responds. */
   ManagedProcess(SimHost host, ManagedInstance instance, ManagedProcess former, long openNanos) {
     super(host);
     this.managed = host.managed.orElseThrow();
@@ -76,7 +79,7 @@ final class ManagedProcess extends SimProcess implements Run {
     instance.cycle.failed(this, new Failure(kind, cause));
   }
 
-  /** An error costs its engine a task. */
+  /** Simulates an {@link OutOfMemoryError} that makes the engine lose a task. */
   void loseTask() {
     later(0, () -> fail(Failure.Kind.ERROR, new OutOfMemoryError("simulated")));
   }
@@ -239,7 +242,7 @@ final class ManagedProcess extends SimProcess implements Run {
     instance.later(() -> then.accept(files().findGone()));
   }
 
-  // ---- Questions to peers
+  // ---- Probing peers
 
   @Override
   public void resume(Identity identity, Consumer<JoinStep> then) {

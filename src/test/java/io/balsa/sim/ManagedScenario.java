@@ -3,12 +3,15 @@ package io.balsa.sim;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Something that happens to a {@link ManagedWorld}, and what must come of it. */
+/** Plays a sequence of events in a {@link ManagedWorld}, and asserts how the cluster reacts. */
 interface ManagedScenario {
   /** Throws if the cluster misbehaves. */
   void play(ManagedWorld world);
 
-  /** Those with a name. Each must hold for every seed, and meets no {@link Histories.Limit}. */
+  /**
+   * Returns the named scenarios. Each must pass for every seed without reaching a {@link
+   * Histories.Limit}.
+   */
   static List<ManagedScenario> named() {
     return Stream.<ManagedScenario[]>of(
             FoundingScenario.values(),

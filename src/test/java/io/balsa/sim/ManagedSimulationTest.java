@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters with {@code membership=managed} under deployments and faults. {@code -Dsim.seed=N}
- * repeats one seed, {@code -Dsim.minutes=M} tries fresh seeds for so long.
+ * Tests clusters with {@code membership=managed} under simulated deployments and faults. {@code
+ * -Dsim.seed=N} repeats one seed, and {@code -Dsim.minutes=M} tries fresh seeds for M minutes.
  */
 class ManagedSimulationTest {
   private static final int FAILURES_MAX = 5;
@@ -62,7 +62,7 @@ class ManagedSimulationTest {
     holdsIn(LONG);
   }
 
-  /** Each seed has a random life, random disasters, and one of the scenarios. */
+  /** Each seed plays {@link RandomLife}, {@link RandomDisasters}, and one named scenario. */
   @Test
   @Tag("extended")
   void freshSeeds() {

@@ -36,9 +36,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Instances with {@code membership=managed} on a platform that starts, stops and probes them, and
+ * Simulates a platform that starts, stops and probes instances with {@code membership=managed}, and
  * lists them in DNS. Clients write throughout, each instance runs an {@link EmbeddedApplication},
- * and nobody administers the cluster. A {@link ManagedScenario} says what happens.
+ * and nobody administers the cluster. A {@link ManagedScenario} drives the events.
  */
 final class ManagedWorld extends HostWorld {
   static final long DAY_MILLIS = 24 * 60 * 60 * 1_000L;
@@ -69,13 +69,13 @@ final class ManagedWorld extends HostWorld {
   Optional<RestoreRequest> restore = Optional.empty();
   Optional<RecoveryRequest> recovery = Optional.empty();
 
-  /** For up to so long, DNS gives answers that are out of date. */
+  /** The longest time for which DNS returns stale results. */
   long dnsLagNanos;
 
   /** The longest time between two writes; 0 for no writes, and no new calls of applications. */
   int writeGapMillis = 600;
 
-  /** Of the writes through ready instances that have not begun to stop. */
+  /** The highest latency of a write through a ready instance that had not begun to stop. */
   long longestWriteNanos;
 
   final List<Reply> failedWrites = new ArrayList<>();
@@ -86,7 +86,7 @@ final class ManagedWorld extends HostWorld {
   private final Map<String, List<String>> listed = new TreeMap<>(); // The manual founders.
   private final Map<SimHost, EmbeddedApplication> applications = new HashMap<>();
   private final Map<Histories.History, Observations> observations = new LinkedHashMap<>();
-  private long clusterId; // Of the last founding.
+  private long clusterId; // The id of the most recently bootstrapped cluster.
   private int names;
   private int awaited; // Instances that are about to return.
   private int writes;
@@ -149,7 +149,7 @@ final class ManagedWorld extends HostWorld {
     return Stream.generate(this::add).limit(count).toList();
   }
 
-  /** Starts so many instances, and waits until the cluster is at its target. */
+  /** Starts {@code count} instances, and waits until the cluster has settled. */
   List<SimHost> deploy(int count) {
     List<SimHost> added = add(count);
     settle();
@@ -200,13 +200,13 @@ final class ManagedWorld extends HostWorld {
         });
   }
 
-  /** The same as {@link #destroy}, and what it has sent does not arrive. */
+  /** Like {@link #destroy}, but also drops the instance's messages in flight. */
   void lose(SimHost host) {
     cut(host, hosts, Timeline.SECONDS);
     destroy(host);
   }
 
-  /** The instances that fail with the node of this one. */
+  /** Returns the instances that fail together with this host's node. */
   List<SimHost> onNodeOf(SimHost host) {
     String node = host.managed.orElseThrow().node();
     return node.isEmpty()
@@ -220,7 +220,7 @@ final class ManagedWorld extends HostWorld {
     List.copyOf(restarted).forEach(host -> host.restart(millis(20_000), millis(300)));
   }
 
-  /** Restarts instances at new addresses, or each at that of the next. */
+  /** Restarts instances at new addresses, or rotates their addresses among them. */
   void move(List<SimHost> moved, boolean isRotated) {
     List<String> urls = moved.stream().map(host -> isRotated ? host.url : newUrl()).toList();
     for (int i = 0; i < moved.size(); i++) {
@@ -349,7 +349,7 @@ final class ManagedWorld extends HostWorld {
     timeline.after(millis(writeGapMillis > 0 ? writeGapMillis : 1_000), this::write);
   }
 
-  /** Asks an instance, and waits for its reply. */
+  /** Sends a request to an instance, and waits for its reply. */
   Reply call(SimHost host, Request request) {
     List<Reply> replies = new ArrayList<>();
     host.engine().call(request, 5_000, replies::add);
@@ -357,7 +357,7 @@ final class ManagedWorld extends HostWorld {
     return replies.get(0);
   }
 
-  // ---- Judges
+  // ---- Checks
 
   @Override
   void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken) {
@@ -407,7 +407,7 @@ final class ManagedWorld extends HostWorld {
     votes.founded();
   }
 
-  /** A restore or a recovery has founded this cluster in place of the last one. */
+  /** Records that a restore or recovery has replaced the previous cluster with the given one. */
   void succeededBy(long cluster) {
     clusterId = cluster;
     votes.founded();
@@ -448,7 +448,7 @@ final class ManagedWorld extends HostWorld {
     timeline.after(SimMember.TICK_NANOS, () -> observe(looks + 1));
   }
 
-  /** Plays a scenario, and judges all that the applications have seen in it. */
+  /** Plays a scenario, and checks everything that the applications observed. */
   void play(ManagedScenario scenario) {
     scenario.play(this);
     observations.values().forEach(Observations::judge);
@@ -460,7 +460,9 @@ final class ManagedWorld extends HostWorld {
     timeline.runUntil(timeline.now() + seconds * Timeline.SECONDS);
   }
 
-  /** Lets enough time pass for the judges to demand what the present conditions call for. */
+  /**
+   * Advances time until the checks require the leader to have reacted to the current conditions.
+   */
   void runUntilDue() {
     run(1);
     comesTrue(
@@ -468,7 +470,7 @@ final class ManagedWorld extends HostWorld {
         () -> conditions.unchangedNanos() > moves.dueNanos() + Timeline.SECONDS);
   }
 
-  /** Waits until no move of a vote is due or under way. */
+  /** Waits until no change of voters is due or in progress. */
   void awaitDueMoves() {
     await(
         "the votes to rest",
@@ -484,7 +486,7 @@ final class ManagedWorld extends HostWorld {
     epochMillis += DAY_MILLIS;
   }
 
-  /** Lets time pass until something holds; false if it does not within so many seconds. */
+  /** Advances time until the condition holds; returns false on timeout. */
   boolean comesTrue(int seconds, BooleanSupplier holds) {
     long end = timeline.now() + seconds * Timeline.SECONDS;
     while (!holds.getAsBoolean()) {
@@ -500,7 +502,7 @@ final class ManagedWorld extends HostWorld {
     Violation.unless(comesTrue(seconds, holds), "waited %d s in vain for %s", seconds, what);
   }
 
-  /** Stops at the very event that makes something true. */
+  /** Runs the simulation, and stops directly after the event that makes the condition true. */
   void stepUntil(BooleanSupplier holds) {
     long end = timeline.now() + SETTLE_SECONDS_MAX * Timeline.SECONDS;
     while (!holds.getAsBoolean()) {
@@ -529,7 +531,7 @@ final class ManagedWorld extends HostWorld {
         settles(), "not back at the target after %d s: %s", SETTLE_SECONDS_MAX, whyUnsettled());
   }
 
-  /** The same; false if it does not get there. */
+  /** Like {@link #settle}, but returns false if the cluster does not reach its target. */
   boolean settles() {
     for (int second = 0; second < SETTLE_SECONDS_MAX; second++) {
       run(1);
@@ -557,7 +559,10 @@ final class ManagedWorld extends HostWorld {
     return areApplied && whyUnsettled().isEmpty();
   }
 
-  /** Empty if all instances are ready, and the living ones have the votes that they should. */
+  /**
+   * Returns why the cluster has not settled; empty if all instances are ready and the live members
+   * have the right roles.
+   */
   String whyUnsettled() {
     if (awaited > 0) {
       return "an instance has yet to return";
@@ -595,7 +600,7 @@ final class ManagedWorld extends HostWorld {
 
   // ---- The cluster
 
-  /** Whether its engine belongs to the cluster that was founded last. */
+  /** Returns whether the process belongs to the most recently bootstrapped cluster. */
   boolean isOfCluster(SimProcess process) {
     return process.engine.identity.clusterId() == clusterId;
   }
@@ -621,7 +626,7 @@ final class ManagedWorld extends HostWorld {
     return findLeader().orElseThrow();
   }
 
-  /** As the member knows it that has applied most. */
+  /** Returns the membership as seen by the member with the highest applied index. */
   Membership membership() {
     return running().stream()
         .map(each -> each.engine.state())

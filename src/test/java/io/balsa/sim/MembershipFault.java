@@ -4,7 +4,7 @@ import io.balsa.engine.ClusterVersion;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** What happens to the hosts of a {@link MembershipWorld}. */
+/** The faults and operator actions that a {@link MembershipWorld} injects into its hosts. */
 enum MembershipFault {
   KILL((world, host) -> host.restart()),
 
@@ -38,7 +38,7 @@ enum MembershipFault {
 
   MEDDLING((world, host) -> world.administrator.meddle(false)),
 
-  /** A change of the members, in the middle of which the member that it is about goes for good. */
+  /** A member leaves permanently in the middle of a membership change that concerns it. */
   DEPARTURE((world, host) -> world.administrator.meddle(true)),
 
   /** A member is removed while another has been down for a while. */
@@ -64,7 +64,7 @@ enum MembershipFault {
 
   ALL_NEW_ADDRESSES((world, host) -> world.move(world.wanted(), false)),
 
-  /** Each gets the address that another had. */
+  /** Each host gets another host's former address. */
   REUSED_ADDRESSES((world, host) -> world.move(world.wanted(), true)),
 
   /** Two new instances are put into the list of founders, instead of being added. */
@@ -74,7 +74,7 @@ enum MembershipFault {
 
   WIPE(Disks.LOST, (world, host) -> wipe(world, host)),
 
-  /** All founders but one lose their disks, while that one is slow or down. */
+  /** All founders but one lose their disks, while the remaining founder is slow or down. */
   WIPE_MAJORITY(
       Disks.LOST,
       (world, host) -> {
@@ -86,7 +86,10 @@ enum MembershipFault {
         host.restart(isSlow ? 0 : nanos, isSlow ? nanos : 0);
       }),
 
-  /** It goes down for long, and the others found anew with a founder that it has never met. */
+  /**
+   * A host has a long outage. The others lose their disks, and bootstrap again with a founder that
+   * the host has never seen.
+   */
   WIPE_WITNESS(
       Disks.LOST,
       (world, host) -> {
@@ -99,7 +102,7 @@ enum MembershipFault {
         }
       }),
 
-  /** A copy is taken while it is stopped, and put back after it has run again. */
+  /** A stopped host's disk is copied, and the copy is put back after the host has run again. */
   REVERT(
       Disks.LOST,
       (world, host) -> {
@@ -150,7 +153,7 @@ enum MembershipFault {
   }
 
   void happen(MembershipWorld world, SimHost host) {
-    // Releases up to 0.4.0 tell nothing of their directories.
+    // Releases up to 0.4.0 do not tell their peers about their data directories.
     if (!world.isUpgraded()
         && (disks == Disks.LOST || this == NAMESAKE || this == LONGER_FOUNDER_LIST)) {
       return;

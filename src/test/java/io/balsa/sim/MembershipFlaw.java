@@ -19,7 +19,10 @@ import io.balsa.storage.file.StorageException;
 import java.util.List;
 import java.util.TreeMap;
 
-/** A mistake in membership made on purpose, and the symptom by which it must be found. */
+/**
+ * Deliberate membership bugs that prove that the simulation's checks can fail. Each names the
+ * violation that it must cause.
+ */
 enum MembershipFlaw {
   NONE("", null),
 
@@ -43,7 +46,7 @@ enum MembershipFlaw {
     }
   },
 
-  /** The newest stream of a member replaces the older, whatever process it is of. */
+  /** A member's newest stream replaces the older one, even if it comes from another process. */
   NEWEST_STREAM_WINS("hears two processes", MembershipFault.CLONE) {
     @Override
     DirectoryHistory told(DirectoryHistory own) {
@@ -113,17 +116,17 @@ enum MembershipFlaw {
     this.symptom = symptom;
   }
 
-  /** Whether it could show in this world at all. */
+  /** Returns whether this bug can have a visible effect in the given world. */
   boolean canShow(MembershipWorld world) {
     return world.founderCount() > 1;
   }
 
-  /** An answer as a joining process gets it. */
+  /** Lets the bug alter a response before a joining process receives it. */
   PeerAnswer answer(PeerAnswer given) {
     return given;
   }
 
-  /** What a member tells its peers. */
+  /** Lets the bug alter the directory history that a member sends to its peers. */
   DirectoryHistory told(DirectoryHistory own) {
     return own;
   }

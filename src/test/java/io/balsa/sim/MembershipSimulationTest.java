@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Founding, joining and changes of the members under faults. {@code -Dsim.seed=N} repeats one seed,
- * {@code -Dsim.minutes=M} tries fresh seeds for so long.
+ * Tests bootstrapping, joining and membership changes under simulated faults. {@code -Dsim.seed=N}
+ * repeats one seed, and {@code -Dsim.minutes=M} tries fresh seeds for M minutes.
  */
 class MembershipSimulationTest {
   private static final int FAILURES_MAX = 5;

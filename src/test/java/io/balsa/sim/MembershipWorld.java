@@ -29,10 +29,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Hosts that start with empty disks and become a cluster through the shipped code, with listed
- * founders or with discovery. {@link MembershipFault}s happen, an {@link Administrator} meddles and
- * repairs, and {@link Histories} judges. When the faults stop, every host must be a ready member
- * again.
+ * Simulates a manually administered cluster. Hosts start with empty disks and run the production
+ * bootstrap code, with a static member list or with discovery.
+ *
+ * <p>{@link MembershipFault}s are injected, an {@link Administrator} changes and repairs the
+ * membership, and {@link Histories} checks safety. When the faults stop, every host must become a
+ * ready member again.
  */
 final class MembershipWorld extends HostWorld {
   private static final long FAULT_NANOS = 90 * Timeline.SECONDS;
@@ -66,9 +68,9 @@ final class MembershipWorld extends HostWorld {
 
   // ---- A run
 
-  /** Runs it to the end; returns the limit that has ended it early, if any. */
+  /** Runs the simulation, and returns the limit that ended it early, if any. */
   Optional<Limit> run() {
-    // Each run has few kinds of faults, so that some meet often.
+    // Each run uses few kinds of faults, so that the same kinds often coincide.
     List<MembershipFault> kinds = new ArrayList<>(List.of(MembershipFault.values()));
     Collections.shuffle(kinds, random);
     kinds.subList(3 + random.nextInt(6), kinds.size()).clear();
@@ -81,7 +83,7 @@ final class MembershipWorld extends HostWorld {
       host.restart(millis(isLate ? 60_000 : 1_000), millis(300));
     }
     if (kinds.contains(MembershipFault.WIPE_WITNESS) && !isDiscovered) {
-      any(hosts).restart(FAULT_NANOS, 0); // It is to meet nobody.
+      any(hosts).restart(FAULT_NANOS, 0); // No peer must get to know this host.
     }
     for (int spares = random.nextInt(3); spares > 0; spares--) {
       addHost();
@@ -179,7 +181,7 @@ final class MembershipWorld extends HostWorld {
             .filter(
                 each -> histories.living().contains(each.disk.history) && each.host.refusal == null)
             .toList();
-    if (sound.isEmpty()) { // Without a cause, founding must succeed.
+    if (sound.isEmpty()) { // Bootstrapping must succeed unless a fault prevents it.
       return !hasLostDisks && !hasRivals && hosts.stream().allMatch(SimHost::isWanted);
     }
     Set<Long> ids =
@@ -193,7 +195,7 @@ final class MembershipWorld extends HostWorld {
                     || 2 * voters.stream().filter(ids::contains).count() > voters.size());
   }
 
-  /** Two histories: where a member finds one of the other at a peer's address, it says so. */
+  /** Checks that a member reports a peer that belongs to the other of two histories. */
   private void judgeSplit() {
     timeline.runUntil(timeline.now() + 20 * Timeline.SECONDS);
     for (SimProcess process : running()) {
@@ -238,7 +240,7 @@ final class MembershipWorld extends HostWorld {
     if (wanted().size() < HOSTS_MAX) {
       SimHost host = newHost("n" + ++names, newestRelease());
       host.isNew = isDiscovered;
-      host.restart(); // A listed one is refused until it has been added.
+      host.restart(); // Without discovery, the host is rejected until it has been added.
     }
   }
 
@@ -351,7 +353,7 @@ final class MembershipWorld extends HostWorld {
     }
     InitialCluster cluster = initialCluster(founders).restoredFrom("backup" + timeline.now());
     histories.restore(history, acknowledged, cluster.clusterId());
-    // With discovery it is enough to restore one.
+    // With discovery, it is enough to restore one member.
     int restored = isDiscovered ? 1 + random.nextInt(founders.size()) : founders.size();
     for (MemberInfo founder : cluster.members().subList(0, restored)) {
       SimDisk disk = byName.get(founder.name()).disk;
@@ -411,7 +413,8 @@ final class MembershipWorld extends HostWorld {
   @Override
   void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken) {
     count(process.settings.bootstraps(step.identity().memberId()) ? "founded" : "joined");
-    // Only grants keep namesakes apart before they meet anybody, and only while disks are kept.
+    // Until processes with the same name contact a peer, only join grants keep them apart, and only
+    // while no disk is lost.
     boolean needsGrants = isDiscovered && founderCount() > 1;
     Violation.unless(
         !isIdTaken || !needsGrants || hasLostDisks,

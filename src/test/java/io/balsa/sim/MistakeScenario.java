@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Where settings and evidence disagree, an instance waits and says what to do. */
+/**
+ * Tests operator mistakes, such as a wrong or leftover restore setting. When its settings
+ * contradict what it observes, an instance must wait and tell the operator what to do.
+ */
 enum MistakeScenario implements ManagedScenario {
   DIRECTORY_IS_FOLLOWED_THROUGH_RESTORES_AND_RECOVERIES {
     @Override
@@ -52,7 +55,7 @@ enum MistakeScenario implements ManagedScenario {
     }
   },
 
-  /** A Deployment keeps an instance with the old order until a new one is ready. */
+  /** A Deployment keeps an instance with the old restore request until a new instance is ready. */
   ROLLOUT_CORRECTS_AN_ORDER {
     @Override
     public void play(ManagedWorld world) {
@@ -122,7 +125,7 @@ enum MistakeScenario implements ManagedScenario {
     }
   },
 
-  /** Nobody has decided against the writes that only the old voters have. */
+  /** No operator has chosen to discard the writes that only the old voters have. */
   LEFTOVER_ORDER_RETIRES_NOBODY {
     @Override
     public void play(ManagedWorld world) {
@@ -154,7 +157,7 @@ enum MistakeScenario implements ManagedScenario {
     }
   },
 
-  /** It lay on a leftover volume. */
+  /** The old member's data was on a leftover volume. */
   SINGLE_OLD_MEMBER_IS_TOLD_THE_ORDER {
     @Override
     public void play(ManagedWorld world) {
@@ -174,7 +177,7 @@ enum MistakeScenario implements ManagedScenario {
     }
   },
 
-  /** Not even an order that a person has made up is carried out. */
+  /** No recovery happens, even if an operator makes up a request for it. */
   SECRET_IS_REPLACED_IN_ONE_STEP {
     @Override
     public void play(ManagedWorld world) {
@@ -271,7 +274,7 @@ enum MistakeScenario implements ManagedScenario {
     }
   };
 
-  /** Returns the file. Later writes follow. */
+  /** Returns the backup's path. More writes follow the backup. */
   private static String deployAndBackUp(ManagedWorld world) {
     world.deploy(3);
     return backUp(world);
@@ -299,7 +302,7 @@ enum MistakeScenario implements ManagedScenario {
     return old;
   }
 
-  /** The old instances have had the present order all along, and return. */
+  /** The old instances have had the current restore request all along, and return. */
   private static List<SimHost> restoreBesideOldOrder(ManagedWorld world, int writeGapMillis) {
     Optional<RestoreRequest> order = world.restore;
     world.restore = Optional.empty();

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A person who reads what one instance says, and follows its advice to the letter. Where the advice
- * has a condition, such as "if they are lost for good", the person takes it to hold. Where it
- * offers a choice, the person wants the newest backup and the newest cluster.
+ * Simulates an operator who reads one instance's messages and follows their advice to the letter.
+ * The operator assumes that any condition in the advice holds, such as "if they are lost for good".
+ * Given a choice, the operator picks the newest backup and the newest cluster.
  */
 final class ObedientOperator {
   private static final int RESTORES_MAX = 3;
@@ -57,7 +57,7 @@ final class ObedientOperator {
     return new Rule(Pattern.compile(advice), action);
   }
 
-  /** An order whose date is so many days after today. */
+  /** Returns a restore request dated {@code days} days from today. */
   static Optional<RestoreRequest> orderFor(ManagedWorld world, String path, int days) {
     String date = RestoreRequest.dayOf(world.wallMillis()).plusDays(days).toString();
     return Optional.of(new RestoreRequest(path, endOf(date), true));
@@ -73,7 +73,7 @@ final class ObedientOperator {
     return new RestoreRequest(found.group(1), endOf(found.group(2)), true);
   }
 
-  /** Its warnings, or else why it waits. */
+  /** Returns the instance's warnings, or else its reason for waiting. */
   static String says(SimHost host) {
     if (host.process == null) {
       return "";

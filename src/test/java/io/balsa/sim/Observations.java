@@ -22,11 +22,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Judges what the {@link EmbeddedApplication}s have seen of one history: keys are linearizable,
- * watches tell each change once and in order, and no period of the job runs after it is done.
+ * Checks what the {@link EmbeddedApplication}s have observed in one cluster history. Keys must be
+ * linearizable, watches must deliver each change once and in order, and no job period may run after
+ * it is done.
  */
 final class Observations {
-  /** Of all names. A restored history begins without such keys. */
+  /** The prefix of all names. A restored history begins without keys under its prefix. */
   final String prefix;
 
   final ClientHolds holds;
@@ -48,7 +49,7 @@ final class Observations {
 
   // ---- Keys
 
-  /** Takes a call that has just been made. Its outcome is unknown until it has an answer. */
+  /** Records a call that has just been made. Its outcome is unknown until it has a response. */
   Future<?> record(String key, Action action, Future<Result> call) {
     long number = ++calls;
     long invoked = timeline.now();
@@ -85,7 +86,7 @@ final class Observations {
         : key;
   }
 
-  /** A writer or a watch was told of a change. */
+  /** Records a change that a writer or a watch has observed. */
   private void changed(long revision, String change) {
     String known = changes.putIfAbsent(revision, change);
     verdict.require(
@@ -139,7 +140,7 @@ final class Observations {
     }
   }
 
-  /** Takes a watch that is in place, and has told nothing yet. */
+  /** Registers a watch that is open and has delivered no event yet. */
   Watched watches(SimEngine engine, WatchStream stream) {
     Watched watched = new Watched(engine.identity.name(), stream);
     watches.add(watched);

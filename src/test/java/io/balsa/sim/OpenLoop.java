@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Drives one {@link Workload} at a multiple of its capacity, whatever the responses are, and judges
- * whether enough of it succeeds. Busy clients make the load; a bystander makes one call at a time.
+ * Drives one {@link Workload} at a multiple of its capacity without waiting for responses, and
+ * checks that enough calls succeed. Busy clients generate the load, while a bystander client makes
+ * one call at a time.
  */
 final class OpenLoop {
   static final double GOODPUT_MIN = 0.8;
@@ -23,7 +24,8 @@ final class OpenLoop {
   private static final int BUSY_CLIENTS = 3;
   private static final long STEADY_MILLIS = 20_000; // After one deadline, when queues are full.
   private static final long BYSTANDER_PAUSE_MILLIS = 3_000;
-  private static final long QUICK_MILLIS = 2_000; // Some turns of others, at the longest distance.
+  // Allows for a few turns of other clients, at the longest round-trip time.
+  private static final long QUICK_MILLIS = 2_000;
 
   /**
    * One run.
@@ -123,7 +125,7 @@ final class OpenLoop {
             done -> outcomes.add(new Outcome(client, startMillis, cluster.millis(), done.cause())));
   }
 
-  // ---- Judging
+  // ---- Checks
 
   private Stream<Outcome> outcomes(Predicate<Outcome> condition) {
     return outcomes.stream().filter(condition);

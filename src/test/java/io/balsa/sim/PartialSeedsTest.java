@@ -8,7 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member that reaches any other finds the leader, although DNS does not list that. */
+/**
+ * Tests that a member finds the leader through any other member, even if DNS does not list the
+ * leader.
+ */
 class PartialSeedsTest {
   private static final int FIND_SECONDS_MAX = 20;
 
@@ -111,7 +114,7 @@ class PartialSeedsTest {
     world.await("an absent learner", 60, () -> !world.membership().roster().absent().isEmpty());
   }
 
-  /** Makes an instance the leader that is no seed, and of which the member has never heard. */
+  /** Elects an instance that is not a seed and is unknown to the given member. */
   private void electStranger(SimHost away) {
     SimHost replaced = world.follower();
     SimHost stranger = world.add();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The warning of a leader whose process keeps pausing. */
+/** Tests the warning that the leader's process keeps pausing. */
 class PausingLeaderTest {
   private final ManagedWorld world =
       new ManagedWorld(Seed.of(PausingLeaderTest.class), ManagedFlaw.NONE);

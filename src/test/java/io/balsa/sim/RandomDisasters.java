@@ -5,14 +5,17 @@ import io.balsa.sim.Histories.Excluded;
 import java.util.List;
 
 /**
- * Random {@link Disaster}s, one after another, with one backup directory and with each order left
- * in place. After each, an {@link ObedientOperator} must get the cluster back by advice alone.
- * {@link Rescues} judges what is lost on the way.
+ * Injects a series of random {@link Disaster}s into a managed cluster. After each, an {@link
+ * ObedientOperator} must get the cluster back using only the instances' advice. {@link Rescues}
+ * checks which writes are lost.
+ *
+ * <p>All clusters share one backup directory, and each restore or recovery request stays in the
+ * settings.
  */
 final class RandomDisasters implements ManagedScenario {
   private static final int DISASTERS = 3;
   private static final int REPAIR_SECONDS_MAX = 400;
-  // Members with a leader look for strangers every 10 s.
+  // Members with a leader probe for foreign clusters every 10 s.
   private static final int UNWARNED_SECONDS_MAX = 25;
 
   private int unwarnedSeconds;
@@ -98,7 +101,7 @@ final class RandomDisasters implements ManagedScenario {
         .anyMatch(one -> world.hosts.stream().anyMatch(other -> world.isCut(one.url, other.url)));
   }
 
-  /** No two clusters serve without a warning once they can meet. */
+  /** Checks that two clusters that can reach each other do not both serve without a warning. */
   private void judgeWarnings(ManagedWorld world) {
     List<SimHost> ready = world.wanted().stream().filter(SimHost::isReady).toList();
     boolean isUnwarned =

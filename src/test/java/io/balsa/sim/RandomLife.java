@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Random settings and {@link ManagedFault}s, from the first empty disks on. When the faults stop,
- * the cluster must return to its target, unless the run has met a {@link Limit}.
+ * Runs a managed cluster with random settings and random {@link ManagedFault}s, starting from empty
+ * disks. When the faults stop, the cluster must become healthy again, unless the run has reached a
+ * documented {@link Limit}.
  */
 final class RandomLife implements ManagedScenario {
   private static final long FAULT_NANOS = 70 * Timeline.SECONDS;
@@ -47,7 +48,7 @@ final class RandomLife implements ManagedScenario {
   }
 
   private static void suffer(ManagedWorld world) {
-    // Each run has few kinds of faults, so that some meet often.
+    // Each run uses few kinds of faults, so that the same kinds often coincide.
     List<ManagedFault> kinds = new ArrayList<>(List.of(ManagedFault.values()));
     Collections.shuffle(kinds, world.random);
     kinds.subList(3 + world.random.nextInt(6), kinds.size()).clear();
@@ -72,7 +73,7 @@ final class RandomLife implements ManagedScenario {
     boolean hasData =
         world.hosts.stream()
             .anyMatch(host -> host.disk.clusterId != 0 || host.disk.healedMillis != 0);
-    if (hasData || world.wallMillis() >= world.foundsUntilMillis) { // Otherwise they must found.
+    if (hasData || world.wallMillis() >= world.foundsUntilMillis) { // Otherwise, must bootstrap.
       world
           .votes
           .limit()
@@ -84,7 +85,10 @@ final class RandomLife implements ManagedScenario {
     throw new Violation("not back at the target: " + world.whyUnsettled());
   }
 
-  /** A person ends the lasting faults, once the cluster has had its time to work around them. */
+  /**
+   * Ends the permanent faults as an operator would, once the cluster has had time to work around
+   * them.
+   */
   private static void repair(ManagedWorld world) {
     for (SimHost host : world.wanted()) {
       if (host.advertised.isPresent()) {
@@ -97,7 +101,7 @@ final class RandomLife implements ManagedScenario {
       world.note("a person repairs the disks");
       world.hosts.forEach(host -> host.diskTrouble.end());
     }
-    // Partial seeds must do, as long as they name a member.
+    // An incomplete seed list must be enough, as long as it names a member.
     if (world.hosts.stream().anyMatch(host -> !host.isSeed)
         && !world.comesTrue(20, () -> namesLedMember(world))) {
       world.note("a person completes the seeds");
@@ -109,7 +113,7 @@ final class RandomLife implements ManagedScenario {
     return world.wanted().stream().anyMatch(host -> host.isReady() && host.isSeed);
   }
 
-  /** A person empties the disks of removed members, and of those that were damaged twice. */
+  /** Wipes the disks of members that were removed or corrupted twice, as an operator would. */
   private static boolean replaceRefused(ManagedWorld world) {
     List<SimHost> refused = world.wanted().stream().filter(host -> host.refusal != null).toList();
     for (SimHost host : refused) {

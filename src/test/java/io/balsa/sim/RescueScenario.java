@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** One setting, given to all instances, brings a cluster back. It acts once. */
+/**
+ * Tests disaster recovery with the {@code recover} and {@code restore} settings. One setting, given
+ * to all instances, must bring the cluster back and must take effect only once.
+ */
 enum RescueScenario implements ManagedScenario {
   SURVIVORS_RESTART_WITH_THE_ORDER {
     @Override
@@ -73,7 +76,7 @@ enum RescueScenario implements ManagedScenario {
     }
   },
 
-  /** They are a majority of the old cluster. */
+  /** The returning voters are a majority of the old cluster. */
   LOST_VOTERS_RETURN_AFTER_THE_RECOVERY {
     @Override
     public void play(ManagedWorld world) {
@@ -107,7 +110,7 @@ enum RescueScenario implements ManagedScenario {
     }
   },
 
-  /** The order was copied while the better survivor was down. */
+  /** The recovery request was copied while the survivor with the longer log was down. */
   SHORTER_LOG_IS_NOT_RECOVERED {
     @Override
     public void play(ManagedWorld world) {
@@ -135,7 +138,7 @@ enum RescueScenario implements ManagedScenario {
     }
   },
 
-  /** The majority returns before the order is given, and is lost from sight again later. */
+  /** The majority returns before the recovery is requested, and later becomes unreachable again. */
   LEFTOVER_ORDER_IS_VOID {
     @Override
     public void play(ManagedWorld world) {
@@ -153,7 +156,7 @@ enum RescueScenario implements ManagedScenario {
     }
   },
 
-  /** A person takes an instance that is cut off for the only survivor. */
+  /** An operator mistakes a partitioned instance for the only survivor. */
   LIVING_CLUSTER_DOES_NOT_FOLLOW_A_MISTAKEN_RECOVERY {
     @Override
     public void play(ManagedWorld world) {
@@ -177,7 +180,7 @@ enum RescueScenario implements ManagedScenario {
     }
   },
 
-  /** Only one has the setting, and the others would rather start empty. */
+  /** Only one instance has the setting, and the others would bootstrap an empty cluster. */
   RESTORE_WINS_AGAINST_AN_EMPTY_FOUNDING {
     @Override
     public void play(ManagedWorld world) {
@@ -251,7 +254,7 @@ enum RescueScenario implements ManagedScenario {
     return hosts.subList(0, 3);
   }
 
-  /** Copies the order from a warning into the settings of the instances that are added. */
+  /** Copies the recovery request from a warning into the settings of future instances. */
   static RecoveryRequest order(ManagedWorld world) {
     world.run(15);
     RecoveryRequest order =

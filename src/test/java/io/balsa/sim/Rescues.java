@@ -31,8 +31,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The work on files behind the restores and recoveries of a {@link ManagedWorld}, and their judge.
- * It tells {@link Histories} what each must keep.
+ * Performs the file operations of restores and recoveries in a {@link ManagedWorld}, and checks
+ * that each was allowed. It tells {@link Histories} which writes the new cluster must keep.
  */
 final class Rescues {
   /** How a cluster began; {@code order} is empty for a recovery. */
@@ -47,7 +47,7 @@ final class Rescues {
 
   private final ManagedWorld world;
   private final List<Begun> begun = new ArrayList<>();
-  // The order in the settings when a member last knew a leader.
+  // The restore request in the settings when each member last knew a leader.
   private final Map<SimDisk, Optional<RestoreRequest>> ledUnder = new HashMap<>();
 
   private final Map<SimDisk, Optional<RecoveryRequest>> ledWithRecovery = new HashMap<>();
@@ -58,7 +58,7 @@ final class Rescues {
     this.world = world;
   }
 
-  /** Returns the new data. */
+  /** Restores a backup, and returns the disk with the new data. */
   SimDisk restore(ManagedProcess founder, JoinStep.Restore step) throws StorageException {
     SimBackups.Taken taken = world.volume.at(step.backup().detail());
     judgeRestore(founder, step.backup().ranking().orElseThrow(), taken);
@@ -81,7 +81,10 @@ final class Rescues {
     return disk;
   }
 
-  /** Only a person passes over a newer backup, once for each order, and is told. */
+  /**
+   * Checks that a newer backup is skipped only at an operator's request, once per request, and with
+   * a warning.
+   */
   private void judgeRestore(
       ManagedProcess founder, BackupOffer.RankingInfo rankingInfo, SimBackups.Taken taken) {
     String path = taken.facts().path();
@@ -109,7 +112,7 @@ final class Rescues {
         rankingInfo.request());
   }
 
-  /** Call it while a member knows a leader. */
+  /** Records that the member currently knows a leader. */
   void led(ManagedProcess process) {
     ledUnder.put(process.disk, process.managed.restore());
     ledWithRecovery.put(process.disk, process.managed.recovery());
@@ -149,7 +152,9 @@ final class Rescues {
         process.host.name);
   }
 
-  /** A member sets its data aside for a successor's. */
+  /**
+   * Checks which writes a member gives up when it sets its data aside to join a successor cluster.
+   */
   void judgeFollower(ManagedProcess process) {
     History history = process.disk.history;
     Optional<Begun> successor =
@@ -168,7 +173,7 @@ final class Rescues {
 
   private void judgeLoss(ManagedProcess process, Begun successor, Bytes key, long sentNanos) {
     String name = process.host.name;
-    // A member cannot tell when the writes were made that it has only caught up with.
+    // A member cannot know the time of a write that it received only while catching up.
     Violation.unless(
         sentNanos < successor.nanos()
             || process.disk.runs.stream().noneMatch(run -> run.wasReadyAt(sentNanos)),
@@ -187,12 +192,15 @@ final class Rescues {
         key);
   }
 
-  /** Returns the new data. The cluster must have all that any instance in reach has applied. */
+  /**
+   * Recovers from the survivor's log, and returns the disk with the new data. The new cluster must
+   * keep every write that a reachable instance has applied.
+   */
   SimDisk recover(SimProcess survivor, JoinStep.Recover step) throws StorageException {
     judgeRecovery(survivor);
     recoveredNanos.put(step.request(), world.timeline.now());
     History history = survivor.disk.history;
-    // The survivor has decided on the answers to its last rounds.
+    // The survivor based its decision on the responses to its last probe rounds.
     long askedNanos = world.timeline.now() - ASKED_NANOS;
     List<SimProcess> reached =
         Stream.concat(Stream.of(survivor), world.running().stream())

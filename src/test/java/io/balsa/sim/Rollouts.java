@@ -20,9 +20,11 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Instances that lead, run a job and lock, and are closed or undeployed at random moments. Their
- * work takes its time to stop, and some never does. Judges that no work overlaps another of its
- * name, unless it has lost its lease to a fault or has outlasted the limit.
+ * Checks that graceful shutdowns preserve mutual exclusion. Simulated instances lead an election,
+ * run a job and take a lock, and are closed or undeployed at random moments.
+ *
+ * <p>Their tasks are slow to stop, and some never stop. Two tasks of the same name must not
+ * overlap, unless one has lost its lease to a fault or has exceeded the shutdown's time limit.
  */
 final class Rollouts {
   private static final String LOCK = "import";
@@ -42,10 +44,10 @@ final class Rollouts {
   private final List<Work> running = new ArrayList<>();
   private boolean isOver;
   private int instances;
-  int stuckOneIn = 12; // Of cancelled works, those that never stop.
-  long untilNanos; // They go on until then, if the faults end sooner.
-  int awaited; // Works that have ended during their shutdown.
-  int overdue; // Works that a successor has overlapped after the limit.
+  int stuckOneIn = 12; // One in this many cancelled tasks never stops.
+  long untilNanos; // Rollouts continue until this time, even if the faults end sooner.
+  int awaited; // Tasks that ended during their shutdown.
+  int overdue; // Tasks that a successor overlapped after the time limit.
 
   private record Work(String name, Deployment deployment, Expiring hold) {}
 
@@ -61,7 +63,7 @@ final class Rollouts {
     }
   }
 
-  /** No instance follows those that run. */
+  /** Stops starting new instances. */
   void end() {
     isOver = true;
   }
@@ -74,7 +76,7 @@ final class Rollouts {
     return world.timeline.now() / Timeline.MILLIS;
   }
 
-  /** So much has passed at least when a client's timer of this length fires. */
+  /** Returns the minimum time that has passed when a client's timer of this length fires. */
   private static double atLeast(long millis) {
     return millis / (1 + ClientScheduler.DRIFT_MAX) - 2;
   }
@@ -90,7 +92,7 @@ final class Rollouts {
       link.connectTo(cluster);
       client = InternalClient.over(scheduler, link);
       instances++;
-      // It shares its lease with the verticles' holds.
+      // This lock shares its lease with the verticles' locks.
       client
           .lock(name, options)
           .compose(BalsaLock::ended)
@@ -127,7 +129,7 @@ final class Rollouts {
     final Instance instance;
     final SimVerticle verticle;
     long stoppedMillis = -1;
-    long graceMillis; // For how long the hold of overdue work stays.
+    long graceMillis; // How long an overdue task keeps its lock.
 
     Deployment(Instance instance) {
       this.instance = instance;

@@ -4,9 +4,9 @@ import io.balsa.kit.Seed;
 import java.util.Properties;
 
 /**
- * The consecutive seeds that a simulation test tries. By default they are a fixed number, so a fast
- * machine runs the same cases as a slow one. {@code -Dsim.minutes=M} goes on for that time instead,
- * and {@code -Dsim.seed=N} selects one seed.
+ * Decides which consecutive seeds a simulation test tries. By default their number is fixed, so a
+ * fast machine runs the same cases as a slow one. {@code -Dsim.minutes=M} runs for M minutes
+ * instead, and {@code -Dsim.seed=N} selects one seed.
  */
 final class SeedSeries {
   private final long first;
@@ -32,7 +32,7 @@ final class SeedSeries {
     return first;
   }
 
-  /** Whether it goes on for a time, and not for a number of seeds. */
+  /** Returns whether the series is limited by time rather than by a number of seeds. */
   boolean isTimed() {
     return isTimed;
   }

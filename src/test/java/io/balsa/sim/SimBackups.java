@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The backup files of a {@link ManagedWorld}. The shipped {@link BackupSelection} chooses among
- * them.
+ * Takes and stores the backup files of a {@link ManagedWorld}. The production {@link
+ * BackupSelection} chooses which of them to restore.
  */
 final class SimBackups {
   static final String DIRECTORY = "/backups";
@@ -35,10 +35,10 @@ final class SimBackups {
   /** A backup, and the writes that were acknowledged before it. */
   record Taken(BackupListing.ListedBackup facts, Bytes file, History history, List<Bytes> writes) {}
 
-  /** Those in the {@code backup-dir} that all instances share, the oldest first. */
+  /** The backups in the {@code backup-dir} that all instances share, oldest first. */
   final List<Taken> shared = new ArrayList<>();
 
-  /** What a host has on a disk of its own at that path. */
+  /** The backup that a host has on a local disk at the same path. */
   final Map<SimHost, Taken> local = new HashMap<>();
 
   /** The hosts that cannot read any backup. */
@@ -51,7 +51,7 @@ final class SimBackups {
     this.world = world;
   }
 
-  /** Takes a backup through a ready member, and keeps it nowhere; empty if that fails. */
+  /** Takes a backup through a ready member without putting it in a directory; empty on failure. */
   Optional<Taken> take(SimHost host) {
     History history = host.disk.history;
     List<Bytes> writes = List.copyOf(history.acknowledged);
@@ -105,7 +105,7 @@ final class SimBackups {
     return all.get(path);
   }
 
-  /** Of the shared directory. */
+  /** Lists the shared directory. */
   BackupListing backupListing() {
     return archiveOf(shared);
   }
@@ -114,7 +114,7 @@ final class SimBackups {
     return new BackupListing(DIRECTORY, files.stream().map(Taken::facts).toList(), "");
   }
 
-  /** The backups that a host can name. */
+  /** Returns the backups that are visible to a host. */
   List<Taken> on(SimHost host) {
     return local.containsKey(host) ? List.of(local.get(host)) : shared;
   }

@@ -13,35 +13,37 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A data directory, and what the judges of {@link HostWorld} know to be true of it. */
+/**
+ * Simulates a data directory, and records its true history for the checks of a {@link HostWorld}.
+ */
 final class SimDisk {
   static final Path DIRECTORY = Path.of("/balsa");
   static final long RESERVE_BYTES = 4 << 20;
 
   final SimulatedFileSystem files;
 
-  /** The processes that were members on it, or on what it is a copy of. */
+  /** The processes that ran as members on this disk, or on the disk that it was copied from. */
   final List<SimProcess> runs = new ArrayList<>();
 
-  /** The last process of each member that was heard on it. */
+  /** For each peer, the last process whose messages were accepted on this disk. */
   final Map<Long, SimProcess> witnessed = new TreeMap<>();
 
-  /** Of which it has committed entries; null for none. */
+  /** The history that this disk's committed entries belong to; null if it has none. */
   Histories.History history;
 
-  /** Of the member that it has; 0 for none. */
+  /** The cluster id of the member on this disk; 0 for none. */
   long clusterId;
 
-  /** The member that last started on it; 0 for none. */
+  /** The member that last started on this disk; 0 for none. */
   long memberId;
 
-  /** Whether its founder could reach no member with data. */
+  /** Whether this disk's member bootstrapped a cluster while no member with data was reachable. */
   boolean foundedBlind;
 
-  /** Whether a process has learnt that it is incomplete. */
+  /** Whether a process has learnt that this disk is incomplete. */
   boolean isCondemned;
 
-  /** Whether it is a copy, or a second instance was started from a copy of it. */
+  /** Whether this disk is a copy, or a second instance was started from a copy of it. */
   boolean hasRelatives;
 
   /** Whether a fault has changed its files. */
@@ -57,7 +59,7 @@ final class SimDisk {
     this.files = files;
   }
 
-  /** As a volume snapshot takes it: of what was not synced, nothing. */
+  /** Copies the disk like a volume snapshot, which omits all unsynced data. */
   SimDisk copy(SimProcess running) {
     SimDisk copy = new SimDisk(files.copy());
     copy.files.restart(0);

@@ -39,7 +39,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.helpers.NOPLogger;
 
-/** The shipped engine of a {@link SimProcess}. Its parts take turns, as the verticles do. */
+/**
+ * Runs the production engine inside a {@link SimProcess}. The engine's parts take turns processing
+ * their input queues, as the verticles do in a real member.
+ */
 final class SimEngine implements Outbox {
   private static final String CLIENT = "client";
 
@@ -108,7 +111,7 @@ final class SimEngine implements Outbox {
 
   /** A part that waits for the disk. */
   private final class DiskLane extends Lane {
-    private SimProcess.Action delayed; // The last one that a slow disk has held up.
+    private SimProcess.Action delayed; // The last input that a slow disk has delayed.
 
     DiskLane(int microsMax) {
       super(microsMax);
@@ -221,7 +224,7 @@ final class SimEngine implements Outbox {
     process.later(Timeline.SECONDS, this::look);
   }
 
-  /** The last thing that a member does, as in {@code RaftVerticle}. */
+  /** Hands over leadership as the last step of a stop, as {@code RaftVerticle} does. */
   void handOver(Runnable done) {
     toReplica(new ReplicaInput.Stop());
     toRaft(new RaftInput.Stopping());
@@ -251,7 +254,7 @@ final class SimEngine implements Outbox {
     process.later(SimMember.TICK_NANOS, this::tick);
   }
 
-  /** Asks the replica; there is no answer if the process ends first. */
+  /** Sends a request to the replica. There is no reply if the process ends first. */
   void call(Request request, long timeoutMillis, Consumer<Reply> answer) {
     calls.put(++callCount, answer);
     toReplica(new ReplicaInput.Calls(CLIENT, List.of(new Call(callCount, timeoutMillis, request))));
@@ -268,7 +271,7 @@ final class SimEngine implements Outbox {
     return watches.size();
   }
 
-  /** Does something once the disk has done all that it was given before. */
+  /** Runs an action after all disk work that is already queued. */
   void afterDisk(SimProcess.Action action) {
     diskLane.add(action);
   }

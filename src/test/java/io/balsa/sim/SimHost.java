@@ -5,7 +5,10 @@ import io.balsa.engine.membership.ManagedSettings;
 import java.util.List;
 import java.util.Optional;
 
-/** A machine with a supervisor, which starts its process again whenever it has ended. */
+/**
+ * Simulates a machine with a disk, an address, and a supervisor that restarts the member's process
+ * whenever it ends.
+ */
 final class SimHost {
   final String name;
   final HostWorld world;
@@ -13,13 +16,13 @@ final class SimHost {
   String url;
   SimDisk disk;
 
-  /** Whether DNS lists it; only in managed mode. */
+  /** Whether DNS lists this host; only in managed mode. */
   boolean isSeed = true;
 
   /** Its {@code initial-advertise-peer-urls}, if that is not its address; only in managed mode. */
   Optional<String> advertised = Optional.empty();
 
-  /** Whether that leads to it too, as a host name does. */
+  /** Whether the advertised URL also reaches this host, as a host name would. */
   boolean answersAsAdvertised;
 
   /** The highest cluster version of its release. */
@@ -28,10 +31,10 @@ final class SimHost {
   /** Its {@code initial-cluster-state}. */
   boolean isNew;
 
-  /** Whether its list of founders is the cluster's first one, and not that of all hosts. */
+  /** Whether this host's founder list names the original founders rather than all hosts. */
   boolean listsFounders;
 
-  /** That its list of founders has by mistake. */
+  /** The hosts that this host's founder list includes by mistake. */
   List<SimHost> moreFounders = List.of();
 
   /** Its settings with {@code membership=managed}; empty in manual mode. */
@@ -42,10 +45,13 @@ final class SimHost {
 
   MachineCode machines = MachineCode.NONE;
 
-  /** Null while none runs. */
+  /** The running process, or null if there is none. */
   SimProcess process;
 
-  /** Why its last process refused to go on, until a person has seen to it; else null. */
+  /**
+   * Why the last process refused to continue; null if it did not, or once an operator has
+   * intervened.
+   */
   String refusal;
 
   private boolean isWanted;
@@ -64,7 +70,7 @@ final class SimHost {
     return isWanted;
   }
 
-  /** What its readiness probe finds. */
+  /** Returns the result of the host's readiness probe. */
   boolean isReady() {
     return engine() != null
         && engine().isRunning()
@@ -83,9 +89,9 @@ final class SimHost {
   }
 
   /**
-   * Ends its process, and starts the next one after a while.
+   * Kills the process, and starts a new one after {@code downNanos}.
    *
-   * @param openNanos how long that one has its port, but does not answer
+   * @param openNanos how long the new process holds its port without responding
    */
   void restart(long downNanos, long openNanos) {
     stop();
@@ -109,12 +115,12 @@ final class SimHost {
     }
   }
 
-  /** The same with ordinary times. */
+  /** Restarts the process with typical random delays. */
   void restart() {
     restart(world.millis(3_000), world.millis(300));
   }
 
-  /** Ends its process, and starts none. */
+  /** Kills the process without restarting it. */
   void stop() {
     isWanted = false;
     starts++;
@@ -124,7 +130,7 @@ final class SimHost {
     }
   }
 
-  /** Lets its process announce its stop and exit, and starts none. */
+  /** Stops the process gracefully without restarting it. */
   void shutDown() {
     isWanted = false;
     starts++;
@@ -133,7 +139,7 @@ final class SimHost {
     }
   }
 
-  /** Lets its process announce its stop and exit, and starts the next one after a while. */
+  /** Stops the process gracefully, and starts a new one after {@code downNanos}. */
   void restartInOrder(long downNanos) {
     Runnable next = () -> restart(downNanos, world.millis(300));
     if (process == null) {
@@ -143,7 +149,7 @@ final class SimHost {
     }
   }
 
-  /** Its process has ended one run of the engine, and may begin the next. */
+  /** Switches to the next run of the engine within the same application. */
   void goOnWith(SimProcess next) {
     process.kill();
     process = next;
@@ -156,7 +162,9 @@ final class SimHost {
     refusal = null;
   }
 
-  /** Its process has ended by itself; {@code reason} is null unless a person must see to it. */
+  /**
+   * Called when the process exits by itself. The reason is null unless an operator must intervene.
+   */
   void ended(String reason) {
     refusal = reason;
     if (isWanted) {

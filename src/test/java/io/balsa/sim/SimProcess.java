@@ -29,8 +29,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One process of a {@link SimHost}, from its start on an empty or used directory. As {@code Member}
- * does, it carries out the steps of the shipped {@link Joining}, and answers those of others.
+ * Simulates one member process on a {@link SimHost}, starting from an empty or used data directory.
+ * Like {@code Member}, it executes the steps of the production {@link Joining} logic, and responds
+ * to other processes that are joining.
  */
 class SimProcess {
   private static final long CONNECT_NANOS = Timeline.SECONDS;
@@ -44,23 +45,23 @@ class SimProcess {
 
   final HostWorld world;
 
-  /** Another one once damaged data is set aside. */
+  /** The current disk, which is replaced when corrupt data is set aside. */
   SimDisk disk;
 
   DataDir directory;
 
-  /** What it shows while it is no member; only in managed mode. */
+  /** The response to probes while this process is not a member; only in managed mode. */
   Optional<Candidate> candidate = Optional.empty();
 
-  /** The URLs of its last round of descriptions. */
+  /** The URLs that were probed in the last round of describe requests. */
   List<String> described = List.of();
 
-  /** Whether it could have asked a process that proves its directory to be a copy. */
+  /** Whether this process could have probed a peer that proves its directory to be a copy. */
   boolean hadWitness;
 
   String waitingFor = "starting";
 
-  /** Null until it is a member. */
+  /** The engine, or null until this process is a member. */
   SimEngine engine;
 
   private JoinGrantStore grants;
@@ -69,7 +70,7 @@ class SimProcess {
   private long pausedUntil;
   private long readyNanos = Long.MAX_VALUE; // When it was first found ready.
   private long endedNanos = Long.MAX_VALUE;
-  private boolean sawWitness; // In the last round of descriptions.
+  private boolean sawWitness; // Whether the last describe round reached a peer with data.
   private Runnable exit; // Null until it begins to stop.
 
   SimProcess(SimHost host) {
@@ -106,8 +107,8 @@ class SimProcess {
   }
 
   /**
-   * Whether it had been ready by then, and ran for long enough afterwards to apply and note a
-   * write.
+   * Returns whether the process was ready by the given time, and then ran long enough to apply and
+   * record a write.
    */
   boolean wasReadyAt(long nanos) {
     return readyNanos < nanos && nanos < endedNanos - 3 * Timeline.SECONDS;
@@ -134,12 +135,12 @@ class SimProcess {
     disk.files.killProcess();
   }
 
-  /** Something that may find the disk at fault. */
+  /** An action that may fail with a storage error. */
   interface Action {
     void run() throws StorageException;
   }
 
-  /** Does something later, if this process lives and when it is not paused. */
+  /** Schedules an action, which is deferred while this process is paused and dropped if it dies. */
   void later(long nanos, Action action) {
     world.timeline.after(
         nanos,
@@ -175,7 +176,7 @@ class SimProcess {
     }
   }
 
-  /** Its data must not be used. */
+  /** Called when the process finds that its data must not be used. */
   void damaged(String reason) {
     host.ended(reason);
   }
@@ -200,19 +201,19 @@ class SimProcess {
     engine.handOver(() -> exit.run());
   }
 
-  /** Its engine says that the others no longer need it. */
+  /** Called when the engine reports that the other members no longer need this member. */
   void dismissed() {
     throw new Violation(host.name + " is dismissed, but has announced no stop");
   }
 
-  /** Its engine says that it was removed from its cluster. */
+  /** Called when the engine reports that this member was removed from its cluster. */
   void removed() {
     host.ended("removed");
   }
 
   // ---- Joining
 
-  /** What follows the last step of a {@link Joining}. */
+  /** Handles the last step of a {@link Joining}. */
   interface Ending {
     void take(JoinStep last) throws StorageException;
   }
@@ -227,7 +228,7 @@ class SimProcess {
         });
   }
 
-  /** Finds its place in a cluster, and starts the engine. */
+  /** Resumes, joins or bootstraps a cluster, and starts the engine. */
   void arrive() throws StorageException {
     Optional<Identity> stored = directory.identity();
     if (stored.isPresent()) {
@@ -282,7 +283,7 @@ class SimProcess {
     }
   }
 
-  /** The answers as its {@link Joining} gets them. */
+  /** Lets a subclass alter the responses before {@link Joining} receives them. */
   Map<String, PeerAnswer> perceived(Map<String, PeerAnswer> answers) {
     return answers;
   }

@@ -31,13 +31,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The peer transport of a {@link SimProcess}: streams to addresses, behind the shipped {@link
- * PeerGate}. Whoever has an address gets the call.
+ * Simulates the peer transport of a {@link SimProcess}. A stream connects to whichever process
+ * currently has the target address, and the production {@link PeerGate} decides whether to accept
+ * it.
  */
 final class SimStreams {
   private static final long REDIAL_NANOS = 300 * Timeline.MILLIS;
 
-  /** The way to one member. */
+  /** The state of the outbound connection to one member. */
   private static final class Link {
     List<String> said = List.of();
     List<String> sighted = List.of();
@@ -146,7 +147,7 @@ final class SimStreams {
         || (stream != null && stream.from.process.isAlive() && stream.from.isWhole(stream));
   }
 
-  /** For the replica's surroundings. */
+  /** Returns the state of each peer link, which is reported to the replica. */
   List<Reply.Link> links() {
     List<Reply.Link> list = new ArrayList<>();
     links.forEach(
@@ -162,7 +163,7 @@ final class SimStreams {
     for (Stream stream : inbound.values()) {
       SimStreams caller = stream.from;
       if (!world.isCut(process.url, caller.process.url)) {
-        // After all that this process has sent.
+        // The close arrives after everything that this process has sent.
         caller.process.later(5 * Timeline.MILLIS, () -> caller.gone(stream));
       }
     }
@@ -177,7 +178,7 @@ final class SimStreams {
     }
   }
 
-  // ---- Calling
+  // ---- Outbound streams
 
   private Frame.Hello helloTo(long member) {
     DirectoryHistory own =
@@ -195,7 +196,7 @@ final class SimStreams {
         "");
   }
 
-  /** Opens the streams that are due, and tells on the others what has changed. */
+  /** Opens the streams that are due, and announces changes on the streams that are already open. */
   void dial() {
     links.forEach(
         (member, link) -> {
@@ -344,7 +345,7 @@ final class SimStreams {
         });
   }
 
-  // ---- Being called
+  // ---- Inbound streams
 
   private PeerIdentity peerIdentity(Frame.Hello hello) {
     return hasProvenance

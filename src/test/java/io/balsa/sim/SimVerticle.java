@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** A verticle in the process of a shipped client: it is the caller of what its actions call. */
+/**
+ * Simulates a Vert.x verticle in a client's process. The client attributes calls from the
+ * verticle's code to it, so tests can check what happens when it is undeployed.
+ */
 public final class SimVerticle implements Scheduler {
   private final ClientScheduler process;
   private final Set<Supplier<Future<?>>> hooks = new LinkedHashSet<>();
@@ -25,7 +28,7 @@ public final class SimVerticle implements Scheduler {
     return process.within(this, code);
   }
 
-  /** Completes when all hooks have, as in Vert.x. */
+  /** Runs the close hooks, and completes when all of them have completed, as in Vert.x. */
   public Future<Void> undeploy() {
     hasEnded = true;
     List<Future<?>> ending = new ArrayList<>(List.of(Future.succeededFuture()));

@@ -7,7 +7,10 @@ import io.balsa.sim.Conditions.Member;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges what the members of a {@link ManagedWorld} report: it must neither flatter nor alarm. */
+/**
+ * Checks the statuses that the members of a {@link ManagedWorld} report. A status must neither hide
+ * a real problem nor raise a false alarm.
+ */
 final class Statuses {
   private final ManagedWorld world;
   private final Conditions conditions;
@@ -25,7 +28,7 @@ final class Statuses {
         .findFirst();
   }
 
-  /** Call it after a look at the conditions. */
+  /** Checks all running members. Call this after {@link Conditions#look}. */
   void judge() {
     long dueNanos = world.moves.dueNanos();
     for (SimProcess process : world.running()) {
@@ -44,7 +47,7 @@ final class Statuses {
     }
   }
 
-  /** No warning comes without a fault of its kind. */
+  /** Checks that no warning appears without a matching fault. */
   private void judgeAlarms(SimProcess process, Reply.MemberStatus status) {
     String name = process.host.name;
     forbidUnless(process.pausedUntil() > 0, name, status, Warning.LEADER_PAUSING);

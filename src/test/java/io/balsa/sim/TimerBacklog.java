@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Lets timers come due at a multiple of the rate at which they can run, and ends the leader
- * meanwhile. A timer is never refused, so the backlog must drain at capacity under both leaders.
+ * Checks that a backlog of state machine timers drains at full capacity across a change of leader.
+ * Timers come due at a multiple of the rate at which they can run, and the leader is stopped
+ * meanwhile. A timer is never rejected, so both leaders must work through the backlog.
  */
 final class TimerBacklog {
   private static final long RUN_MILLIS = 20;
@@ -51,7 +52,9 @@ final class TimerBacklog {
     return "%d timers: half in %d ms, the rest in %d ms".formatted(timers, before, after);
   }
 
-  /** Returns the time until so many have fired, the last of which is due at this time. */
+  /**
+   * Returns the time until {@code count} timers have fired. The last is due at {@code dueMillis}.
+   */
   private long drain(int count, long dueMillis) {
     long start = cluster.millis();
     double workMillis = (count - BusyMachine.fired(cluster)) * RUN_MILLIS / OpenLoop.GOODPUT_MIN;

@@ -3,18 +3,21 @@ package io.balsa.sim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** When faults have affected a client or the cluster. At other times a judge may demand more. */
+/**
+ * Records the intervals in which faults affected a client or the cluster. Checks can be stricter
+ * outside these intervals.
+ */
 final class Troubles {
-  // An election, the expiry of a lease, and a request that times out.
+  // Allows for an election, the expiry of a lease, and a request that times out.
   private static final long RECOVERY_NANOS = 10 * Timeline.SECONDS;
 
   private record Span(long fromNanos, long toNanos) {}
 
   private final Timeline timeline;
-  private final Troubles shared; // Null for those of the cluster.
+  private final Troubles shared; // The cluster's record; null in that record itself.
   private final List<Span> spans = new ArrayList<>();
 
-  /** Those of the cluster. */
+  /** Creates the record of cluster-wide faults. */
   Troubles(Timeline timeline) {
     this(timeline, null);
   }
@@ -24,12 +27,12 @@ final class Troubles {
     this.shared = shared;
   }
 
-  /** Those of one client, which include these. */
+  /** Creates a record for one client, which also includes the cluster-wide faults. */
   Troubles ofClient() {
     return new Troubles(timeline, this);
   }
 
-  /** A fault begins now, and lasts so long. Returns that length. */
+  /** Records a fault that begins now, and returns its duration. */
   long add(long nanos) {
     spans.add(new Span(timeline.now(), timeline.now() + nanos + RECOVERY_NANOS));
     return nanos;
@@ -44,7 +47,7 @@ final class Troubles {
     spans.set(index, new Span(fromNanos, timeline.now() + RECOVERY_NANOS));
   }
 
-  /** False for a span that has not ended yet. */
+  /** Returns whether the interval was free of faults; false if it has not ended yet. */
   boolean areNoneBetween(long fromNanos, long toNanos) {
     return toNanos <= timeline.now()
         && spans.stream().allMatch(span -> span.toNanos() < fromNanos || span.fromNanos() > toNanos)

@@ -1,6 +1,9 @@
 package io.balsa.sim;
 
-/** Futures swallow what their handlers throw, so their judges let the timeline throw. */
+/**
+ * Fails a simulation from inside a future's handler. Futures swallow exceptions from their
+ * handlers, so this class throws the violation from a separate timeline event.
+ */
 final class Verdict {
   private final Timeline timeline;
   private boolean hasFailed;

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Judges where the votes of a {@link ManagedWorld} go: a vote moves only for a gain, goes to the
- * best successor, and moves in time. A run therefore fails as soon as the cluster has missed a
- * chance to protect its majority, whether or not another fault follows.
+ * Checks how the leader of a {@link ManagedWorld} replaces voters. Each replacement must improve
+ * the cluster, pick the best successor, and happen in time. A run therefore fails as soon as the
+ * cluster misses a chance to protect its majority, whether or not another fault follows.
  */
 final class VoteMoves {
   private static final long MARGIN_NANOS = 3 * Timeline.SECONDS;
@@ -26,12 +26,12 @@ final class VoteMoves {
     this.conditions = conditions;
   }
 
-  /** In this time a leader must have noticed a member's condition. */
+  /** Returns the time within which a leader must notice a member's condition. */
   long noticeNanos() {
     return world.voterTimeoutMillis * Timeline.MILLIS + MARGIN_NANOS;
   }
 
-  /** In this time it must have acted. */
+  /** Returns the time within which a leader must act on a member's condition. */
   long dueNanos() {
     return noticeNanos() + world.voterTimeoutMillis * Timeline.MILLIS / 2;
   }
@@ -67,7 +67,10 @@ final class VoteMoves {
     }
   }
 
-  /** Crowding falls with each swap that it justifies, so no vote can go back and forth. */
+  /**
+   * Checks that a swap improves the voters' health or spread. Each swap for spread reduces
+   * crowding, so a vote cannot move back and forth.
+   */
   private void judgeSwap(List<Member> voters, Member from, Member to) {
     boolean isNoBetter =
         from.untroubledNanos >= dueNanos()
@@ -85,7 +88,7 @@ final class VoteMoves {
 
   // ---- Moves that are due
 
-  /** Call it after each look at the conditions. */
+  /** Checks that no change of voters is overdue. Call this after each {@link Conditions#look}. */
   void judgeDelay() {
     if (conditions.unchangedNanos() >= dueNanos()) {
       String due = due();
@@ -94,7 +97,7 @@ final class VoteMoves {
     }
   }
 
-  /** What a leader should put right, by the present conditions; empty for nothing. */
+  /** Describes the problem that a leader should fix now; empty if there is none. */
   String due() {
     ConfState configuration = world.votes.configuration();
     List<Member> voters = conditions.of(configuration.voters());
@@ -119,7 +122,10 @@ final class VoteMoves {
     return mayShrink ? "votes stay with %s, which have stopped".formatted(names(failed)) : "";
   }
 
-  /** So that a fault which comes and goes moves no vote back and forth, spreading waits. */
+  /**
+   * Returns whether a learner has been free of faults long enough to be used for spreading. The
+   * wait keeps an intermittent fault from moving a vote back and forth.
+   */
   private boolean isTrusted(Member spare) {
     long waitNanos = TRUST_VOTER_TIMEOUTS * world.voterTimeoutMillis * Timeline.MILLIS + dueNanos();
     return spare.troubledNanos < world.timeline.now() - waitNanos;
@@ -150,7 +156,10 @@ final class VoteMoves {
     return byZone > 0 || (byZone == 0 && relief(voters, from, to, each -> each.node) > 0);
   }
 
-  /** How many more other voters share a place with the one member than with the other. */
+  /**
+   * Returns how many more of the other voters share a zone or node with {@code from} than with
+   * {@code to}.
+   */
   private static long relief(
       List<Member> voters, Member from, Member to, Function<Member, String> place) {
     if (place.apply(from).isEmpty() || place.apply(to).isEmpty()) {

@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * Follows the configurations of a {@link ManagedWorld}, and judges them: only announced stops and
- * operators lower the number of voters, and no voter takes its vote away in haste. {@link
- * VoteMoves} judges who gets the votes.
+ * Tracks and checks the Raft configurations of a {@link ManagedWorld}. Only graceful stops and
+ * operators may reduce the number of voters, and a stopping voter must not exit prematurely. {@link
+ * VoteMoves} checks which members become voters.
  */
 final class Votes {
   private static final long MARGIN_MILLIS = 100;
@@ -29,14 +29,14 @@ final class Votes {
   /** The members that an operator has asked to remove. */
   final Set<Long> removed = new TreeSet<>();
 
-  /** The fewest voters since it was last set. */
+  /** The lowest number of voters since this field was last reset. */
   int fewest = Integer.MAX_VALUE;
 
-  /** Is told of each new configuration, when the first member has applied it. */
+  /** Called for each new configuration, when the first member has applied it. */
   BiConsumer<SimProcess, ConfState> onChange = (first, configuration) -> {};
 
   private final ManagedWorld world;
-  private final Set<Long> announced = new TreeSet<>(); // Their stop, and have not returned.
+  private final Set<Long> announced = new TreeSet<>(); // Announced a stop; not back yet.
   private final Set<Long> released = new TreeSet<>(); // Were dismissed as learners.
   private final Map<SimEngine, Long> stoppingSince = new HashMap<>();
   private final Map<SimEngine, Long> startedAt = new HashMap<>();
@@ -50,12 +50,12 @@ final class Votes {
     this.world = world;
   }
 
-  /** The newest that any member has applied. */
+  /** Returns the newest configuration that any member has applied. */
   ConfState configuration() {
     return configuration;
   }
 
-  /** As the member knows it that was first to apply the newest entry. */
+  /** Returns the membership as seen by the first member to apply the newest entry. */
   Membership membership() {
     return membership;
   }
@@ -122,7 +122,7 @@ final class Votes {
     }
   }
 
-  /** A process exits after an announced stop. */
+  /** Checks a process that exits after announcing its stop. */
   void exits(SimEngine engine, boolean hasFailed) {
     long member = engine.identity.memberId();
     Membership known = engine.state().membership();
@@ -140,7 +140,7 @@ final class Votes {
     }
   }
 
-  /** A voter exits with its vote, and no leader has agreed. */
+  /** Checks a member that exits while still a voter, without a leader's consent. */
   private void judgeHaste(SimEngine voter, long waitedMillis) {
     Membership known = voter.state().membership();
     List<Long> voters = known.confState().voters();
@@ -194,7 +194,7 @@ final class Votes {
             .max(Comparator.comparingLong(EngineInsight.State::appliedIndex))
             .map(EngineInsight.State::confState)
             .orElse(configuration);
-    ids.addAll(released); // It is no excuse that they are missed.
+    ids.addAll(released); // The absence of dismissed members excuses no lost quorum.
     return isMajority(ids, known.voters())
             && (!known.isJoint() || isMajority(ids, known.votersOutgoing()))
         ? Optional.empty()

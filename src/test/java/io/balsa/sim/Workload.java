@@ -7,15 +7,18 @@ import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** One kind of call that waits in a queue of the client or the members. */
+/**
+ * The kinds of calls that the overload tests generate. Each kind waits in a queue in the client or
+ * in the members.
+ */
 enum Workload {
-  /** Combined into few writes, so none need be refused. */
+  /** Counter additions, which are combined into few writes, so none needs to be rejected. */
   ADDITIONS(7_000),
   LOCK_WAITERS(10_000),
   PERMITS(10_000),
-  /** They take turns with a writer, and hold together, so none need be refused. */
+  /** Read locks, which alternate with a writer and are shared, so none needs to be rejected. */
   READERS(10_000),
-  /** Large puts of a session, which its link limits. */
+  /** Large puts in a session, limited by the link's bandwidth. */
   SESSIONS(10_000),
   COMMANDS(60_000),
   QUERIES(7_000);
@@ -30,7 +33,7 @@ enum Workload {
   private static final int VALUE_BYTES = 16 << 10;
   private static final long COMMIT_MILLIS = 3;
 
-  /** Of a call, as in docs/errors.md. */
+  /** The deadline of one call, as in docs/errors.md. */
   final long deadlineMillis;
 
   Workload(long deadlineMillis) {
@@ -43,11 +46,11 @@ enum Workload {
   }
 
   /**
-   * The calls per second that an ideal service would acknowledge. A hold passes on in one round
-   * trip. Each member runs queries of its own, so theirs may be higher. For an elastic workload, it
-   * is what one call at a time would give, up to 20.
+   * Returns the calls per second that an ideal service would acknowledge. A lock is handed over in
+   * one round trip. Each member runs its own queries, so the real query rate may be higher. For an
+   * elastic workload, this is the rate of sequential calls, up to 20.
    *
-   * @param links how many carry the load
+   * @param links the number of links that carry the load
    */
   double capacity(long roundTripMillis, int links) {
     long handOverMillis = roundTripMillis + COMMIT_MILLIS;
@@ -74,9 +77,9 @@ enum Workload {
   }
 
   /**
-   * Makes a call. A hold is released after its time.
+   * Makes a call. An acquired lock is released after its hold time.
    *
-   * @param isBystander the client that asks seldom; among readers it is the writer
+   * @param isBystander whether this is the client that calls rarely; among readers it is the writer
    */
   Future<?> call(ClientCluster cluster, BalsaClient client, int id, boolean isBystander) {
     LockOptions timed = new LockOptions().setWaitMillis(WAIT_MILLIS);
@@ -94,7 +97,10 @@ enum Workload {
     };
   }
 
-  /** The same without waiting behind another holder; null if the workload has no holds. */
+  /**
+   * Like {@link #call}, but never waits for another holder. Returns null if the workload has no
+   * locks.
+   */
   Future<?> attempt(ClientCluster cluster, BalsaClient client) {
     InternalClient internal = InternalClient.of(client);
     LockOptions options = new LockOptions();

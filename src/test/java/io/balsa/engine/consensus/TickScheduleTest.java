@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower whose ticks are 100 units apart. */
+/** Tests the tick schedule of a follower whose ticks are 100 time units apart. */
 class TickScheduleTest {
   private final TickSchedule schedule = new TickSchedule(100, 0);
-  private final List<Long> ticks = new ArrayList<>(); // Their times.
+  private final List<Long> ticks = new ArrayList<>(); // The time of each tick.
   private long timer = schedule.plan(false);
   private int timerWakeUps;
 

@@ -12,7 +12,10 @@ import io.balsa.storage.Identity;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What the simulator's clients and disks do not show: the order of steps, and failing releases. */
+/**
+ * Tests the aspects of {@link LifeCycle} that the simulator does not show: the order of steps, and
+ * failures to release resources.
+ */
 class LifeCycleTest {
   private static final Identity MEMBER = new Identity(1, 2, "a");
   private static final JoinStep ADMITTED = new JoinStep.Admitted(MEMBER, Optional.empty());

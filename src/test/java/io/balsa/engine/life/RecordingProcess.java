@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The host and the runs of a {@link LifeCycle}. They do nothing until a test completes a step. */
+/**
+ * Fakes the host and the runs of a {@link LifeCycle}, and records the calls to them. A step stays
+ * pending until the test completes it.
+ */
 final class RecordingProcess {
   final LifeCycle cycle;
-  Run run; // The newest.
+  Run run; // The most recent run.
   private final List<String> calls = new ArrayList<>();
-  private final Map<String, Object[]> arguments = new HashMap<>(); // Of the last call, by name.
+  private final Map<String, Object[]> arguments = new HashMap<>(); // Last arguments, by method.
   private final TreeMap<Long, Runnable> timers = new TreeMap<>();
   private long nanos;
 

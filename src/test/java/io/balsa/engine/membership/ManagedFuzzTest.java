@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What managed members read from each other. */
+/** Fuzzes the decoding of the data that managed members exchange. */
 class ManagedFuzzTest {
   private static final RestoreRequest ORDER = new RestoreRequest("b.db", 86_400_000, true);
 

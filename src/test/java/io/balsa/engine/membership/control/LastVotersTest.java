@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LastVotersTest {
   /**
-   * A letter for each voter, the first for the member that asks: dismissed, leaving, staying, or in
-   * manual mode.
+   * Each letter gives one voter's state: dismissed, leaving, staying, or in manual mode. The first
+   * letter is the local member.
    */
   @ParameterizedTest
   @CsvSource({

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The leader's rules, on a cluster in which every move takes effect at once. Member 1 leads first.
+ * Tests the leader's membership rules on a model cluster in which every action takes effect at
+ * once. Member 1 is the first leader.
  */
 class MembershipControllerTest {
   private static final long TICK_MILLIS = 100;
@@ -456,7 +457,7 @@ class MembershipControllerTest {
     assertThat(voters()).containsExactly(1L, 2L, 3L);
   }
 
-  // ---- Stops that last
+  // ---- Permanent stops
 
   @ParameterizedTest
   @CsvSource({

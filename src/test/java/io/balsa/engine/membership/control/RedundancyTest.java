@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** As member 1 sees it, which is connected to all others until a test says otherwise. */
+/**
+ * Tests {@link Redundancy} from the viewpoint of member 1, which is connected to all other members
+ * unless a test says otherwise.
+ */
 class RedundancyTest {
   private static final long START = Instant.parse("2026-03-01T12:00:00.250Z").toEpochMilli();
 

@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Members 1 to 3 are founders, and 9 has joined later. */
+/**
+ * Tests which peers {@link PeerGate} accepts. Members 1 to 3 bootstrapped the cluster, and member 9
+ * joined later.
+ */
 class PeerGateTest {
   private static final long CLUSTER = 0xc;
   private static final long SECOND = 1_000_000_000;

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Member 1 asks every 10 s, and member 2 answers at a seed that it does not advertise. */
+/**
+ * Tests the check of advertised addresses. Member 1 probes every 10 s, and member 2 responds at a
+ * seed address that it does not advertise.
+ */
 class AddressCheckTest {
   private static final String OWN = "http://n1:2380";
   private static final String NAME = "http://n2:2380";

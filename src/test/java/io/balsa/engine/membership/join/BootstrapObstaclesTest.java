@@ -29,13 +29,15 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What empty instances say when their seeds mislead them. */
+/**
+ * Tests what empty instances report when misleading seeds keep them from bootstrapping a cluster.
+ */
 class BootstrapObstaclesTest implements BackupView {
   private static final long ROUND_NANOS = 500_000_000L;
 
   private final List<Joining> instances = new ArrayList<>();
   private final List<JoinStep.ProbeRound> asked = new ArrayList<>();
-  private final List<String> lines = new ArrayList<>(); // Of the first instance.
+  private final List<String> lines = new ArrayList<>(); // The first instance's messages.
   private IntBinaryOperator route = (round, address) -> address; // Negative for silence.
   private BackupListing backupListing = BackupListing.NONE;
   private int round;
@@ -72,7 +74,7 @@ class BootstrapObstaclesTest implements BackupView {
     }
   }
 
-  /** Returns the last line of the first instance. None may found a cluster. */
+  /** Returns the first instance's last message. No instance may bootstrap a cluster. */
   private String run(int seconds, IntFunction<IntStream> seedsOf) {
     for (int end = round + 2 * seconds; round < end; round++) {
       for (int i = 0; i < instances.size(); i++) {

@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The process n1 has an empty directory. The founders n1 to n3 have the ids 1 to 3. */
+/**
+ * Tests how process n1 bootstraps or joins a cluster from an empty data directory. The initial
+ * members n1 to n3 have the ids 1 to 3.
+ */
 class JoiningTest {
   private static final long CLUSTER = 0xc;
   private static final long SECOND = 1_000_000_000;
@@ -50,13 +53,13 @@ class JoiningTest {
     return run(new JoinSettings("n1", "/data", List.of("n1"), CLUSTER, founders, isNew, false));
   }
 
-  /** As the only founder, which needs no grant. */
+  /** Runs n1 with discovery as the only founder, which needs no grant. */
   private JoinStep discovered() {
     List<MemberInfo> founders = List.of(new MemberInfo(1, "n1", List.of(), List.of()));
     return run(new JoinSettings("n1", "/data", List.of("n1"), CLUSTER, founders, true, true));
   }
 
-  /** The last step, or the one after ten minutes. */
+  /** Returns the final step, or the current step after ten minutes. */
   private JoinStep run(JoinSettings settings) {
     Joining joining = Joining.ofEmpty(settings, 7, declined);
     DiscoveryResult discovered =

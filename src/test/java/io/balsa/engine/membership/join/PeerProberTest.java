@@ -31,7 +31,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Learner 4 of 20 has no leader yet. Only the learners are seeds. */
+/**
+ * Tests how a member probes its peers. The member is learner 4 of 20 and has no leader yet. Only
+ * the learners are seeds.
+ */
 class PeerProberTest {
   private static final long CLUSTER = 7;
   private static final long FOREIGN = 8;

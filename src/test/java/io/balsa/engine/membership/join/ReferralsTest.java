@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Member 4 of 60, of which the first three vote. */
+/**
+ * Tests {@link Referrals} from the viewpoint of member 4 of 60. The first three members are the
+ * voters.
+ */
 class ReferralsTest {
   private final Referrals referrals =
       new Referrals(new JoinSettings("n4", "data", List.of("u4"), 7, List.of(), true, false));

@@ -13,14 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which instances become the first voters. */
+/** Tests which instances become the first voters of a new cluster. */
 class BootstrapPlanTest {
   @ParameterizedTest
   @CsvSource({
     "/x /x /y /y /z, 1 3 5",
     "a/x a/x a/y b/z b/z, 1 3 4",
     "a/x a/y a/z b/v c/w, 1 4 5",
-    // As release 0.5.0 chooses, which may be the one that names no node.
+    // An instance that names no node may run release 0.5.0, so the choice must match that
+    // release's.
     "/x /x /y /z /, 1 2 3"
   })
   void theZonesTakeTurnsAndWithinThemTheNodes(String places, String voters) {

@@ -65,7 +65,7 @@ class RestoreChoiceTest {
             .withRanking(RankingInfo.of(order, order.path().endsWith(".db"))));
   }
 
-  /** The holder's name, or the obstacle. */
+  /** Returns the name of the instance with the chosen backup, or the reason why none is chosen. */
   private String choice() {
     RestoreChoice choice = RestoreChoice.among(candidates, NOW);
     Collections.reverse(candidates);
