@@ -369,7 +369,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
   }
 
   @Override
-  public void findLastBackupDue(Consumer<Boolean> then) {
+  public void findShutdownBackupDue(Consumer<Boolean> then) {
     shutdownBackup = member.backups().shutdownBackup(context, engine);
     step(
         () -> shutdownBackup.map(ShutdownBackup::isDue).orElse(Future.succeededFuture(false)),
@@ -382,7 +382,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
   }
 
   @Override
-  public void takeLastBackup(Runnable then) {
+  public void takeShutdownBackup(Runnable then) {
     step(shutdownBackup.orElseThrow()::take, none -> then.run());
   }
 

@@ -272,7 +272,7 @@ class BadDirectoryTest {
   }
 
   @Test
-  void aLastBackupWithoutProgressIsGivenUpAfterFiveSeconds() {
+  void aShutdownBackupWithoutProgressIsGivenUpAfterFiveSeconds() {
     hangInTheFirstWrite();
     Future<Void> taken = takeLast();
     until(server::hasQueuedThreads);
@@ -289,7 +289,7 @@ class BadDirectoryTest {
   }
 
   @Test
-  void aSlowLastBackupIsGivenUpAndLeavesThePreviousOne() {
+  void aSlowShutdownBackupIsGivenUpAndLeavesThePreviousOne() {
     await(takeLast());
     List<String> previous = files();
     await(member.client().put("k", "v"));

@@ -28,7 +28,7 @@ class ListingTest {
   }
 
   @Test
-  void aLastBackupIsNeitherHistoryNorTheNewestScheduledOne() {
+  void aShutdownBackupIsNeitherHistoryNorTheNewestScheduledOne() {
     List<String> names =
         List.of(
             backup(1, 1).fileName(), backup(2, 2).fileName(), backup(2, 2).fileName() + ".last");

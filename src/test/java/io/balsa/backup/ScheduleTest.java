@@ -147,7 +147,7 @@ class ScheduleTest {
   }
 
   @Test
-  void aFollowerJudgesForItselfOnlyWhileNoLeaderReports() {
+  void aFollowerDecidesForItselfOnlyWhileNoLeaderReports() {
     for (long second = 0; second <= 3_000; second += 30) { // The follower's clock is a day ahead.
       ClockReading now = at(86_400 + second, second);
       schedule.onLeaderReport(Optional.of(backup(0, 1)), "", second * 1_000, now);

@@ -163,7 +163,7 @@ class ShutdownBackupSlotTest {
   }
 
   @Test
-  void aPinnedLastBackupStays() throws Exception {
+  void aPinnedShutdownBackupStays() throws Exception {
     BackupName pinned = fill(oldest, 10);
     Files.createFile(backups.resolve(pinned.fileName() + ".keep"));
 

@@ -145,7 +145,7 @@ class ShutdownBackupTest {
   }
 
   @Test
-  void closingVertxIsAnOrderlyStopToo() throws Exception {
+  void closingVertxIsAGracefulStopToo() throws Exception {
     BalsaOptions options =
         new BalsaOptions()
             .setMembership("managed")

@@ -45,7 +45,7 @@ class HeapBudgetTest {
   /** Takes {@code -Dbudget.count} of the loads whose names match {@code -Dbudget.loads}. */
   @Test
   @Tag("slow")
-  void everyRequestOnEveryWayInIsBooked() {
+  void everyRequestOfEveryApiReservesMemory() {
     String names = System.getProperty("budget.loads", ".*");
     List<Load> loads =
         shuffled(Loads.all().stream().filter(load -> load.name().matches(names)).toList());

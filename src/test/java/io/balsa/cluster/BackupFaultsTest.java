@@ -36,7 +36,7 @@ class BackupFaultsTest {
   }
 
   @Test
-  void aKillLeavesOnlyATemporaryFileAndTheLastBackupRestores() throws IOException {
+  void aKillLeavesOnlyATemporaryFileAndTheNewestBackupRestores() throws IOException {
     Path backups = Files.createDirectories(servers.directory().resolve("backups"));
     ServerProcess server = server(backups);
     for (int i = 0; i < 20; i++) {
@@ -79,7 +79,7 @@ class BackupFaultsTest {
   }
 
   @Test
-  void aFullVolumeCostsNeitherWritesNorTheLastBackup() {
+  void aFullVolumeCostsNeitherWritesNorTheNewestBackup() {
     Path backups = servers.directory().resolve("backups");
     Optional<SmallDisk> mounted = SmallDisk.mount(backups, 1);
     assumeTrue(mounted.isPresent(), "needs to mount a file system");

@@ -125,7 +125,7 @@ class YearTest {
    * settings.
    */
   @Test
-  void threeDisastersAndAnOrderlyStop() throws IOException {
+  void threeDisastersAndAGracefulStop() throws IOException {
     begin(false, withBackups());
     scaleTo(3);
     loseAllAndRestoreTheDirectory();

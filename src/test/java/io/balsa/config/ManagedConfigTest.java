@@ -154,7 +154,7 @@ class ManagedConfigTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"f0a1b2c3d4e5f607-1b-7-1234", "recover=F0A1B2C3D4E5F607-1B-7-1234,"})
-  void takesAnOrderAsItIsCopiedFromAWarning(String value) throws BadSettingException {
+  void acceptsARequestAsItIsCopiedFromAWarning(String value) throws BadSettingException {
     assertThat(settings(managed("recover=" + value)).recovery())
         .contains(new RecoveryRequest(0xf0a1b2c3d4e5f607L, 0x1b, new EntryId(7, 1234)));
   }

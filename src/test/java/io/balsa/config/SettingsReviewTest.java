@@ -130,7 +130,7 @@ class SettingsReviewTest {
   /** Taken literally, a quoted path is relative, so its directory is in the working directory. */
   @ParameterizedTest
   @ValueSource(strings = {"\"%s\"", "'%s'"})
-  void directoriesOfAnEarlierReleaseAreNotLostFromSight(String spelling) throws Exception {
+  void directoriesOfAnEarlierReleaseAreNotOverlooked(String spelling) throws Exception {
     Path meant = Path.of(directory.getFileName().toString());
     String typed = spelling.replace("%s", meant.toString());
     Path literal = Path.of(typed);

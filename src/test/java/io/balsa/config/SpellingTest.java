@@ -138,7 +138,7 @@ class SpellingTest {
     "/srv/b@2027-01-05T00:00:00Z",
     "/srv/b@2027-01-05 00:00:00 +0000 UTC"
   })
-  void anOrderToRestoreHasTheSpellingsOfAPathAndOfADate(String typed) throws Exception {
+  void aRestoreRequestHasTheSpellingsOfAPathAndOfADate(String typed) throws Exception {
     MemberConfig config =
         Source.OPTIONS.read(
             Map.of(Flag.MEMBERSHIP, "managed", Flag.RESTORE_FROM, typed), directory);

@@ -221,7 +221,7 @@ class MachineTimersTest {
   }
 
   @Test
-  void inheritedTimersShareTheirTrials() throws StorageException {
+  void inheritedTimersShareTheirCrashChecks() throws StorageException {
     cluster.start();
     inherit(1_000, "add");
     engines.ticks(60);

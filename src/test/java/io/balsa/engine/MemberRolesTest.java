@@ -65,7 +65,7 @@ class MemberRolesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "m4"})
-  void theNextLeaderWaitsForSlowMembersBeforeItJudgesTheDemotion(String successor)
+  void theNextLeaderWaitsForSlowMembersBeforeItChecksTheDemotion(String successor)
       throws StorageException {
     start(3);
     addLearner("m4");

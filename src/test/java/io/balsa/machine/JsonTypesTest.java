@@ -185,7 +185,7 @@ class JsonTypesTest {
   }
 
   @Test
-  void anOrderThatWouldBeLostIsRefused() {
+  void aRequestThatWouldBeLostIsRefused() {
     assertOnlyAResult(
         new Containers(new TreeSet<>(Comparator.reverseOrder()), new ArrayDeque<>(), null),
         "JSON at Containers.sorted: a comparator cannot be stored");

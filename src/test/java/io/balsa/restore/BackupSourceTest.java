@@ -170,7 +170,7 @@ class BackupSourceTest {
   }
 
   @Test
-  void anOrderForAFileActsOnceAndANewDateIsANewOrder() throws IOException {
+  void aRequestForAFileActsOnceAndANewDateIsANewRequest() throws IOException {
     Path file = backUp(1, 1_000, 5);
     RestoreRequest order = order(file, TODAY);
     assertThat(offer(order).state()).isEqualTo(State.READY);

@@ -44,7 +44,7 @@ enum CombinedDisasterScenario implements ManagedScenario {
       List<SimHost> hosts = world.deploy(3);
       List<SimHost> voters = hosts.subList(1, 3);
       voters.forEach(SimHost::stop);
-      RescueScenario.order(world);
+      RecoveryScenario.order(world);
       world.destroy(hosts.get(0));
       world.reconfigure(voters);
       voters.forEach(SimHost::restart);
@@ -65,7 +65,7 @@ enum CombinedDisasterScenario implements ManagedScenario {
       List<SimHost> hosts = world.deploy(3);
       List<SimHost> voters = hosts.subList(1, 3);
       voters.forEach(SimHost::stop);
-      RescueScenario.order(world);
+      RecoveryScenario.order(world);
       world.reconfigure(voters);
       voters.forEach(SimHost::restart);
       world.settle();
@@ -131,7 +131,7 @@ enum CombinedDisasterScenario implements ManagedScenario {
   private static List<SimHost> recoverWithoutTwoVoters(ManagedWorld world) {
     List<SimHost> hosts = world.deploy(3);
     hosts.subList(1, 3).forEach(SimHost::stop);
-    RescueScenario.order(world);
+    RecoveryScenario.order(world);
     world.reconfigure(hosts.subList(0, 1));
     hosts.get(0).restart();
     world.awaitReady(hosts.get(0));

@@ -237,7 +237,7 @@ enum DamageScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       SimHost host = world.add(3).get(0);
-      world.await("a plan", 20, () -> FoundingScenario.hasPlan(host));
+      world.await("a plan", 20, () -> BootstrapScenario.hasPlan(host));
       world.addClone(host);
 
       world.settle();

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Holds a simulated job's options, and computes its periods for {@link JobJudge}.
+ * Holds a simulated job's options, and computes its periods for {@link JobOracle}.
  *
  * @param seconds the seconds of each minute at which a period starts
  * @param maxAttempts 0 for no limit

@@ -31,7 +31,7 @@ class JobSimulationTest {
       } catch (RuntimeException | AssertionError e) {
         throw new AssertionError("-Dsim.seed=" + seed + ": " + e, e);
       }
-      for (JobJudge judge : world.judges()) {
+      for (JobOracle judge : world.judges()) {
         done += judge.doneCount();
         missed += judge.missedCount();
       }

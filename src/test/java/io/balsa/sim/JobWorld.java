@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Simulates instances that run jobs on the production client under faults. {@link JobJudge} checks
+ * Simulates instances that run jobs on the production client under faults. {@link JobOracle} checks
  * the result. The jobs have fixed periods or calendars, with and without limits, and the wall
  * clocks are up to 59 s apart.
  *
@@ -116,8 +116,8 @@ final class JobWorld {
   }
 
   /** Returns a checker for each job in the current history. */
-  List<JobJudge> judges() {
-    return jobs.stream().map(job -> new JobJudge(job, history, works)).toList();
+  List<JobOracle> judges() {
+    return jobs.stream().map(job -> new JobOracle(job, history, works)).toList();
   }
 
   void run() {

@@ -99,14 +99,14 @@ class LargeFleetTest {
     world.voterHosts().forEach(world::destroy);
     world.run(10);
 
-    RescueScenario.order(world);
+    RecoveryScenario.order(world);
     world.deploy(1);
 
     assertThat(world.counts).containsEntry("recovered", 1).containsEntry("followed", 10);
   }
 
   @Test
-  void aRolloutOfSixtyNeverWaitsForASeat() {
+  void aRolloutOfSixtyNeverWaitsForAMemberSlot() {
     deploy(60);
 
     for (SimHost old : List.copyOf(world.hosts).subList(0, REPLACEMENTS)) {

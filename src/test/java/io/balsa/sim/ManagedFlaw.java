@@ -27,7 +27,7 @@ enum ManagedFlaw {
       DeploymentScenario.LEADER_DIES_AS_THE_OUTGOING_VOTER_EXITS, "not back at the target"),
 
   /** A seed that does not answer is left out. */
-  FOUNDS_ON_SILENCE(FoundingScenario.SILENCE_IS_NO_CONSENT, "a second cluster is founded") {
+  FOUNDS_ON_SILENCE(BootstrapScenario.SILENCE_IS_NO_CONSENT, "a second cluster is founded") {
     @Override
     Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
       Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
@@ -60,7 +60,7 @@ enum ManagedFlaw {
   },
 
   /** A survivor does not compare its log with those of the others. */
-  RECOVERS_WITHOUT_COMPARING(RescueScenario.SHORTER_LOG_IS_NOT_RECOVERED, "has lost the write") {
+  RECOVERS_WITHOUT_COMPARING(RecoveryScenario.SHORTER_LOG_IS_NOT_RECOVERED, "has lost the write") {
     @Override
     Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
       Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
@@ -134,7 +134,7 @@ enum ManagedFlaw {
       MistakeScenario.TOKENS_RISE_THROUGH_RESTORES_AND_FOUNDINGS, "a token fell"),
 
   /** A member without a leader dials only the addresses in its log. */
-  NO_LOOKOUT(DeploymentScenario.ALL_RESTART_AT_NEW_ADDRESSES, "not back at the target"),
+  NO_PEER_PROBER(DeploymentScenario.ALL_RESTART_AT_NEW_ADDRESSES, "not back at the target"),
 
   /** After a swap, a learner no longer knows the leases of its clients. */
   SWAP_ENDS_LEASES(FailureScenario.VOTES_SPREAD_OVER_ZONES, "has lost a lock without a fault") {

@@ -317,7 +317,7 @@ final class ManagedProcess extends SimProcess implements Run {
 
   @Override
   public void startProbing(Consumer<JoinStep> then) {
-    if (flaw != ManagedFlaw.NO_LOOKOUT) {
+    if (flaw != ManagedFlaw.NO_PEER_PROBER) {
       Joining lookout =
           new PeerProber(
               settings,
@@ -408,7 +408,7 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void findLastBackupDue(Consumer<Boolean> then) {
+  public void findShutdownBackupDue(Consumer<Boolean> then) {
     step(0, () -> then.accept(engine.isRunning() && engine.status().management().owesLastBackup()));
   }
 
@@ -419,7 +419,7 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   @Override
-  public void takeLastBackup(Runnable then) {
+  public void takeShutdownBackup(Runnable then) {
     hasTakenLastBackup = true;
     world.count("last backup");
     step(0, then::run);

@@ -14,13 +14,13 @@ interface ManagedScenario {
    */
   static List<ManagedScenario> named() {
     return Stream.<ManagedScenario[]>of(
-            FoundingScenario.values(),
+            BootstrapScenario.values(),
             DeploymentScenario.values(),
             FailureScenario.values(),
             HealthScenario.values(),
             AddressScenario.values(),
             DamageScenario.values(),
-            RescueScenario.values(),
+            RecoveryScenario.values(),
             CombinedDisasterScenario.values(),
             MistakeScenario.values())
         .flatMap(Stream::of)

@@ -49,7 +49,7 @@ final class ManagedWorld extends HostWorld {
   final ManagedFlaw planted;
   final Votes votes = new Votes(this);
   final SimBackups volume = new SimBackups(this);
-  final Rescues rescues = new Rescues(this);
+  final DisasterRecoveries rescues = new DisasterRecoveries(this);
   final Verdict verdict = new Verdict(timeline);
   final Conditions conditions = new Conditions(this);
   final VoteMoves moves = new VoteMoves(this, conditions);

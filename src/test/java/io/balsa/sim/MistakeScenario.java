@@ -25,7 +25,7 @@ enum MistakeScenario implements ManagedScenario {
       world.settle();
       backUp(world);
       world.wanted().subList(0, 2).forEach(world::destroy);
-      RescueScenario.order(world);
+      RecoveryScenario.order(world);
       world.deploy(2);
       backUp(world);
 
@@ -212,7 +212,7 @@ enum MistakeScenario implements ManagedScenario {
       long old = alone.disk.clusterId;
       world.writeGapMillis = 200;
       world.cut(alone, others, 45 * Timeline.SECONDS);
-      RescueScenario.order(world);
+      RecoveryScenario.order(world);
       world.reconfigure(world.hosts);
       alone.restart();
       world.run(35);

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Injects a series of random {@link Disaster}s into a managed cluster. After each, an {@link
- * ObedientOperator} must get the cluster back using only the instances' advice. {@link Rescues}
- * checks which writes are lost.
+ * ObedientOperator} must get the cluster back using only the instances' advice. {@link
+ * DisasterRecoveries} checks which writes are lost.
  *
  * <p>All clusters share one backup directory, and each restore or recovery request stays in the
  * settings.

@@ -69,7 +69,7 @@ final class SimStreams {
   private final SimEngine engine;
   private final HostWorld world;
   private final long self;
-  private final boolean hasProvenance;
+  private final boolean hasDirectoryHistory;
   private final Map<Long, Link> links = new TreeMap<>();
   private final Map<Long, Long> transfers = new TreeMap<>(); // How many have begun, by member.
   private final Map<Long, Stream> inbound = new TreeMap<>();
@@ -84,9 +84,9 @@ final class SimStreams {
     this.engine = engine;
     this.world = process.host.world;
     this.self = engine.identity.memberId();
-    this.hasProvenance = process.release >= ClusterVersion.DEMOTION;
+    this.hasDirectoryHistory = process.release >= ClusterVersion.DEMOTION;
     this.gate =
-        hasProvenance
+        hasDirectoryHistory
             ? start.gate(engine::toDisk)
             : new PeerGate(start.startupIdentity(), new KnownDirectories(), engine::toDisk);
   }
@@ -182,7 +182,7 @@ final class SimStreams {
 
   private Frame.Hello helloTo(long member) {
     DirectoryHistory own =
-        hasProvenance ? world.flaw.told(gate.directoryHistory()) : DirectoryHistory.UNKNOWN;
+        hasDirectoryHistory ? world.flaw.told(gate.directoryHistory()) : DirectoryHistory.UNKNOWN;
     Identity identity = engine.identity;
     return new Frame.Hello(
         Wire.VERSION,
@@ -260,7 +260,7 @@ final class SimStreams {
   }
 
   private void refused(Ruling ruling) {
-    if (ruling.verdict() == Verdict.DISQUALIFIED && hasProvenance) {
+    if (ruling.verdict() == Verdict.DISQUALIFIED && hasDirectoryHistory) {
       gate.disqualify(ruling.reason());
     } else if (ruling.verdict() == Verdict.REMOVED) {
       engine.toRaft(new RaftInput.Removed());
@@ -281,7 +281,7 @@ final class SimStreams {
 
   private void announce(Stream stream) {
     Frame.Hello now = helloTo(stream.hello.to());
-    if (!now.equals(stream.hello) && stream.to.hasProvenance) {
+    if (!now.equals(stream.hello) && stream.to.hasDirectoryHistory) {
       stream.hello = now;
       carry(stream, () -> stream.to.calledAgain(stream, now));
     }
@@ -348,7 +348,7 @@ final class SimStreams {
   // ---- Inbound streams
 
   private PeerIdentity peerIdentity(Frame.Hello hello) {
-    return hasProvenance
+    return hasDirectoryHistory
         ? hello.peerIdentity()
         : new PeerIdentity(hello.clusterId(), hello.from(), hello.name(), DirectoryHistory.UNKNOWN);
   }

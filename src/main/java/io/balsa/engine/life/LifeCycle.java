@@ -286,10 +286,10 @@ public final class LifeCycle {
    */
   private void backUpIfLast(Runnable then) {
     become(State.BACKING_UP);
-    run.findLastBackupDue(
+    run.findShutdownBackupDue(
         isDue -> {
           if (isDue) {
-            run.leaveConsensus(() -> run.takeLastBackup(then));
+            run.leaveConsensus(() -> run.takeShutdownBackup(then));
           } else {
             then.run();
           }

@@ -99,7 +99,7 @@ public interface Run {
   void beginStop();
 
   /** Determines whether the member has a backup directory and is one of the last voters to stop. */
-  void findLastBackupDue(Consumer<Boolean> then);
+  void findShutdownBackupDue(Consumer<Boolean> then);
 
   /** Hands leadership over, and then neither votes nor stores entries. The state stays readable. */
   void leaveConsensus(Runnable then);
@@ -107,7 +107,7 @@ public interface Run {
   /**
    * Backs up the member's own state. Calls back within a bounded time, even if the backup fails.
    */
-  void takeLastBackup(Runnable then);
+  void takeShutdownBackup(Runnable then);
 
   /** Refuses the calls under way, which would otherwise wait until they time out. */
   void refuseCalls();

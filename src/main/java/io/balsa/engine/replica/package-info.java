@@ -24,7 +24,7 @@
  *
  * <p>Start with {@link io.balsa.engine.replica.Replica}, which orders the steps of a turn. {@code
  * ReplicaParts} connects the parts and tells them of events: a new part is added to its list.
- * {@code RequestHandler} takes a request in, {@code Routes} names the part that serves it, and
- * {@code Applier} answers it once its entry is committed.
+ * {@code RequestHandler} takes a request in, {@code RequestRouter} names the part that serves it,
+ * and {@code Applier} answers it once its entry is committed.
  */
 package io.balsa.engine.replica;

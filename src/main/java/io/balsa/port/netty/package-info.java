@@ -12,7 +12,7 @@
  *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}, {@code OrderlyServer}.
  *   <li>Little direct memory, on all ports and in clients: {@code HeapSockets}, {@code
  *       PiecewiseWrites}.
- *   <li>Clients that come to the peer port: {@code SecretClients}, {@code NoPort}.
+ *   <li>Clients that come to the peer port: {@code SecretClients}, {@code PortlessServerChannel}.
  *   <li>Speed: {@code ShortAnswers}.
  *   <li>Not for the client port: {@code PeerRequest}, {@code OptionalTlsServer}, {@code
  *       ConnectedGrpcClient}, {@code DefaultDiscovery}.

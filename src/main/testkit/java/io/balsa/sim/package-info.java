@@ -123,7 +123,7 @@
  *
  * <p>The jobs of {@code client-simulation} have fixed periods or calendars, with and without
  * limits, on instances whose clocks are up to 59 s apart. The instances crash in mid-run, pause and
- * roll out, and outages span periods. {@code JobJudge} reads the committed history and what the
+ * roll out, and outages span periods. {@code JobOracle} reads the committed history and what the
  * work saw: each period must be done by work that completed, or counted as missed once, and never
  * both. It also checks {@code lastDoneMillis}, the attempts and the timeout. The histories before
  * and after a restore are judged separately. Clients of earlier releases, changes of the options

@@ -92,7 +92,7 @@ class JobsResourceTest {
 
   /** A page reserves memory for each of its reads, and again while it is sent in parts. */
   @Test
-  void aLongPageReleasesAllThatItHasBooked() {
+  void aLongPageReleasesAllItsReservedMemory() {
     jobs.succeed("cleanup");
     jobs.copy("cleanup", 1_000);
     put("balsa/job/billing/export-1", "x".repeat(100_000));

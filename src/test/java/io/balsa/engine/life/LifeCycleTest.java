@@ -69,12 +69,12 @@ class LifeCycleTest {
     process.cycle.dismissed(process.run);
     assertThat(process.argumentOf("handedOver")).isEqualTo(false);
     process.cycle.beginStop();
-    assertThat(process.takeCalls()).containsExactly("handedOver", "endQuestions", "beginStop");
+    assertThat(process.takeCalls()).containsExactly("handedOver", "stopProbing", "beginStop");
     process.cycle.stop();
-    process.complete("findLastBackupDue", false);
+    process.complete("findShutdownBackupDue", false);
     assertThat(process.takeCalls())
         .containsSubsequence("refuseCalls", "release")
-        .doesNotContain("takeLastBackup");
+        .doesNotContain("takeShutdownBackup");
     process.complete("release", RELEASED);
     process.advance(60_000);
 
@@ -89,26 +89,26 @@ class LifeCycleTest {
     process.cycle.stop();
     process.takeCalls();
 
-    process.complete("findLastBackupDue", true);
+    process.complete("findShutdownBackupDue", true);
     assertThat(process.takeCalls()).containsExactly("leaveConsensus");
     process.complete("leaveConsensus");
     process.cycle.forbidRuns(); // As when Vert.x closes.
     process.cycle.stop();
-    assertThat(process.takeCalls()).contains("takeLastBackup").doesNotContain("release");
-    process.complete("takeLastBackup");
+    assertThat(process.takeCalls()).contains("takeShutdownBackup").doesNotContain("release");
+    process.complete("takeShutdownBackup");
     process.complete("release", RELEASED);
 
     assertThat(state()).isEqualTo(State.ENDED);
   }
 
   @Test
-  void aRemovedMemberTakesNoLastBackup() {
+  void aRemovedMemberTakesNoShutdownBackup() {
     serve();
     process.cycle.announceStop();
 
     process.cycle.removed(process.run);
 
-    assertThat(process.takeCalls()).contains("release").doesNotContain("findLastBackupDue");
+    assertThat(process.takeCalls()).contains("release").doesNotContain("findShutdownBackupDue");
   }
 
   @Test
@@ -127,7 +127,7 @@ class LifeCycleTest {
   void aWaitingMemberStartsAfterAWhileAndStopsAtOnce() {
     process.cycle.start();
     process.cycle.waiting(process.run, "for two more");
-    assertThat(process.argumentOf("holdCalls")).isEqualTo("for two more");
+    assertThat(process.argumentOf("queueCalls")).isEqualTo("for two more");
     process.advance(3_000);
     assertThat(process.takeCalls()).contains("started");
 
@@ -135,7 +135,7 @@ class LifeCycleTest {
     process.cycle.beginStop();
 
     assertThat(process.takeCalls())
-        .containsExactly("handedOver", "refuseCalls", "endQuestions", "release");
+        .containsExactly("handedOver", "refuseCalls", "stopProbing", "release");
   }
 
   @Test
@@ -230,7 +230,7 @@ class LifeCycleTest {
   void reportsOfAnEarlierRunChangeNothing() {
     serve();
     Run earlier = process.run;
-    process.complete("keepInTouch", new JoinStep.Forgotten());
+    process.complete("startProbing", new JoinStep.Forgotten());
     process.complete("release", RELEASED);
     resume();
     process.cycle.announceStop();

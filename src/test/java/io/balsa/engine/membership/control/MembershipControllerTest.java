@@ -552,7 +552,7 @@ class MembershipControllerTest {
 
   @ParameterizedTest
   @CsvSource({"56, true", "57, false"})
-  void aLearnerThatHasStoppedFreesItsSeatAtOnceIfSeatsAreShort(int members, boolean stays) {
+  void aLearnerThatHasStoppedFreesItsSlotAtOnceNearTheMemberLimit(int members, boolean stays) {
     cluster(3, members - 3, 3);
     announce(4);
     silent.add(5L);

@@ -106,7 +106,7 @@ class RestoreChoiceTest {
   }
 
   @Test
-  void otherOrdersVetoNothing() {
+  void otherRequestsVetoNothing() {
     lacking(order("dir", 1), State.UNUSABLE);
     lacking(order("unreadable.db", 1), State.UNUSABLE);
     lacking(order("old.db", 0), State.CHECKING);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * Performs the file operations of restores and recoveries in a {@link ManagedWorld}, and checks
  * that each was allowed. It tells {@link Histories} which writes the new cluster must keep.
  */
-final class Rescues {
+final class DisasterRecoveries {
   /** How a cluster began; {@code order} is empty for a recovery. */
   private record Begun(
       long nanos, History from, long clusterId, Optional<RestoreRequest> order, String file) {}
@@ -54,7 +54,7 @@ final class Rescues {
   private final Map<Long, Long> ledNanos = new HashMap<>(); // When each cluster last had a leader.
   private final Map<RecoveryRequest, Long> recoveredNanos = new HashMap<>();
 
-  Rescues(ManagedWorld world) {
+  DisasterRecoveries(ManagedWorld world) {
     this.world = world;
   }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <p>The check shares no code with the client. From the job's stored record it reads only the start
  * of the calendar, the starts of runs, and the missed periods.
  */
-final class JobJudge {
+final class JobOracle {
   /** A committed start of a run. {@code work} is null if the work never began. */
   private record Start(long revision, long period, JobWork work) {
     /**
@@ -45,7 +45,7 @@ final class JobJudge {
   private final NavigableMap<Long, Done> done = new TreeMap<>(); // The first write of each period.
   private final NavigableMap<Long, Integer> missed = new TreeMap<>(); // How often each is counted.
 
-  JobJudge(JobPlan job, JobHistory history, List<JobWork> allWorks) {
+  JobOracle(JobPlan job, JobHistory history, List<JobWork> allWorks) {
     this.job = job;
     this.history = history;
     this.works = allWorks.stream().filter(work -> work.job.equals(job)).toList();

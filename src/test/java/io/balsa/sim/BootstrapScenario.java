@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Tests that managed instances bootstrap a cluster only when permitted, and only once. */
-enum FoundingScenario implements ManagedScenario {
+enum BootstrapScenario implements ManagedScenario {
   FIRST_DEPLOYMENT {
     @Override
     public void play(ManagedWorld world) {
@@ -49,7 +49,7 @@ enum FoundingScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       List<SimHost> hosts = world.add(3);
-      world.await("a plan", 20, () -> hosts.stream().anyMatch(FoundingScenario::hasPlan));
+      world.await("a plan", 20, () -> hosts.stream().anyMatch(BootstrapScenario::hasPlan));
       for (int kill = 0; kill < 4; kill++) {
         world.timeline.runUntil(world.timeline.now() + world.millis(400));
         SimHost host = world.any(hosts);
@@ -66,7 +66,7 @@ enum FoundingScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       List<SimHost> hosts = world.add(3);
-      world.await("a plan", 20, () -> hosts.stream().anyMatch(FoundingScenario::hasPlan));
+      world.await("a plan", 20, () -> hosts.stream().anyMatch(BootstrapScenario::hasPlan));
       world.timeline.runUntil(world.timeline.now() + world.millis(1_000));
 
       world.destroy(world.any(hosts));

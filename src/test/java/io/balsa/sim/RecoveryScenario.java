@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * Tests disaster recovery with the {@code recover} and {@code restore} settings. One setting, given
  * to all instances, must bring the cluster back and must take effect only once.
  */
-enum RescueScenario implements ManagedScenario {
+enum RecoveryScenario implements ManagedScenario {
   SURVIVORS_RESTART_WITH_THE_ORDER {
     @Override
     public void play(ManagedWorld world) {
@@ -209,7 +209,7 @@ enum RescueScenario implements ManagedScenario {
       List<SimHost> hosts = world.add(3);
       world.volume.local.put(hosts.get(0), saved.get(0));
       world.volume.local.put(hosts.get(1), saved.get(1));
-      world.await("a plan", 20, () -> hosts.stream().anyMatch(FoundingScenario::hasPlan));
+      world.await("a plan", 20, () -> hosts.stream().anyMatch(BootstrapScenario::hasPlan));
       killNowAndThen(world, 1_500);
       world.settle();
       assertThat(world.counts).containsEntry("founded", 1).containsEntry("restored", 1);

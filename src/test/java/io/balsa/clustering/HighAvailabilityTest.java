@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * restarted after every fault.
  */
 @Tag("slow")
-class HaComponentsTest {
+class HighAvailabilityTest {
   private static final long TTL_SECONDS = 5;
   private static final Duration BEYOND_HA_TIMERS = Duration.ofMillis(2_500);
   private static final Map<String, Job> JOBS = new ConcurrentHashMap<>();

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
  * Tests {@code PeerMessageOptimizer} by counting the peer messages that one request costs on
  * complete engines. Time passes only where a test advances it.
  */
-class ShortcutsTest {
+class PeerMessageOptimizerTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Request PUT = new Request.Write(Op.Put.of(KEY, Bytes.utf8("value"), 0));
   private static final Request GET =
       new Request.Read(Op.Range.of(KeyRange.of(KEY), 0, 0, false), false);
   private static final Request WATCH = new Request.WatchOpen(1, KeyRange.ALL, 0, false, 1 << 20);
 
-  private final long seed = Seed.of(ShortcutsTest.class);
+  private final long seed = Seed.of(PeerMessageOptimizerTest.class);
   private final EngineCluster cluster = new EngineCluster(seed);
   private final List<Message> sent = new ArrayList<>();
   private EngineMember leader;
