@@ -30,20 +30,20 @@ class SettingsReviewTest {
       delimiter = '|',
       textBlock =
           """
-          BACKUP_DIR   | gs://bucket/copies        | not a URL or a remote one; mount the storage
+          BACKUP_DIR   | gs://bucket/copies        | not a URL or a remote path; mount the storage
           BACKUP_DIR   | s3://host:9000/bucket     | name a bucket as s3://bucket/prefix
           BACKUP_DIR   | s3://bucket/${APP}        | placeholder
-          BACKUP_DIR   | filer:/export/copies      | not a URL or a remote one
-          BACKUP_DIR   | ann@10.0.0.9:/copies      | not a URL or a remote one
-          BACKUP_DIR   | file://srv/copies         | not a URL or a remote one
+          BACKUP_DIR   | filer:/export/copies      | not a URL or a remote path
+          BACKUP_DIR   | ann@10.0.0.9:/copies      | not a URL or a remote path
+          BACKUP_DIR   | file://srv/copies         | not a URL or a remote path
           BACKUP_DIR   | E:\\copies                | not of Windows
           BACKUP_DIR   | \\\\filer\\copies         | not of Windows
           BACKUP_DIR   | $STATE/copies             | placeholder
           BACKUP_DIR   | /srv/${APP}/copies        | placeholder
           BACKUP_DIR   | /srv/copies # nightly     | comment
           BACKUP_DIR   | "/srv/copies              | pair of quotes
-          DATA_DIR     | ${STATE}/balsa            | a member that has data needs that directory moved first
-          RESTORE_FROM | gs://bucket/b@2027-01-05  | not a URL or a remote one
+          DATA_DIR     | ${STATE}/balsa            | if the member has data, move that directory first
+          RESTORE_FROM | gs://bucket/b@2027-01-05  | not a URL or a remote path
           RESTORE_FROM | /b@2027-01-05 # once      | comment
           RESTORE_FROM | /b@tomorrow               | such as restore-from=/b@2027-01-05
           RESTORE_FROM | /b@                       | such as restore-from=/b@2027-01-05

@@ -116,7 +116,9 @@ class JobTest {
 
       users.permit(root, "READWRITE", "balsa/job/denied/lock/", "balsa/job/denied/lock0");
       job.schedule(run -> runs.incrementAndGet());
-      until(() -> log.count("WARN", "cannot record a success", "prefix balsa/job/denied/") == 1);
+      until(
+          () ->
+              log.count("WARN", "cannot record a successful run", "prefix balsa/job/denied/") == 1);
       assertThat(store.list("balsa/job/denied/lock/")).hasSize(1);
 
       users.permit(root, "READWRITE", "balsa/job/denied/done", "balsa/job/denied/e");
