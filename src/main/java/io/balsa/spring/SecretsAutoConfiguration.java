@@ -22,6 +22,9 @@ import org.springframework.core.env.Environment;
 final class SecretsAutoConfiguration {
   // Applied to only the letters of a property name, so that all spellings and list items match.
   private static final Pattern CONFIDENTIAL = Pattern.compile("balsa.*(clustersecret|password)");
+  private static final Pattern AROUND_SECRET =
+      Pattern.compile("[\\[\\]\"'\\uFEFF]|\\s#|(?i)secret\\s*[=:]");
+  private static final int SECRET_CHARACTERS_MIN = 32;
 
   /**
    * Also hides other properties that contain a secret: the variable behind a placeholder, the
@@ -37,12 +40,27 @@ final class SecretsAutoConfiguration {
             .flatMap(list -> Stream.of(list.split("[,\\r\\n]")))
             .map(secret -> secret.replaceAll("^[\\s\"']+|[\\s\"']+$", ""))
             .filter(secret -> !secret.isEmpty())
+            .flatMap(SecretsAutoConfiguration::withBareSecrets)
             .toList();
     return data ->
         isConfidential(data.getKey())
                 || secrets.stream().anyMatch(String.valueOf(data.getValue())::contains)
             ? data.withSanitizedValue()
             : data;
+  }
+
+  /**
+   * Returns a list item, and the secrets that remain without brackets, quotes, a comment or a
+   * leading {@code SECRET=}. Balsa ignores that syntax, and the variable behind a placeholder lacks
+   * it.
+   */
+  private static Stream<String> withBareSecrets(String item) {
+    return Stream.concat(
+        Stream.of(item),
+        AROUND_SECRET
+            .splitAsStream(item)
+            .map(String::strip)
+            .filter(part -> part.length() >= SECRET_CHARACTERS_MIN));
   }
 
   private static boolean isConfidential(String name) {

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
@@ -19,8 +21,15 @@ class HiddenSecretsTest {
 
   @TempDir Path directory;
 
-  @Test
-  void actuatorShowsNoSecretWhereItShowsValues() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cluster-secret[0]=${FROM_THE_VAULT}",
+        "cluster-secret=[${FROM_THE_VAULT}, hush-9876543210-9876543210-9876543210]",
+        "cluster-secret=${FROM_THE_VAULT} # see the VAULT",
+        "cluster-secret=CLUSTER_SECRET=${FROM_THE_VAULT}"
+      })
+  void actuatorShowsNoSecretWhereItShowsValues(String property) {
     Map<String, Object> variables =
         Map.of(
             "BALSA_MEMBER_CLUSTERSECRET", "hush, overridden",
@@ -37,7 +46,7 @@ class HiddenSecretsTest {
                     .getPropertySources()
                     .addLast(
                         new SystemEnvironmentPropertySource("test-systemEnvironment", variables)))
-        .withPropertyValues("balsa.member.cluster-secret[0]=${FROM_THE_VAULT}")
+        .withPropertyValues("balsa.member." + property)
         .run(
             context -> {
               List<SanitizingFunction> functions =
