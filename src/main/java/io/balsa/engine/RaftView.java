@@ -7,6 +7,7 @@ import io.balsa.storage.DiskUse;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * @param diskFull whether commands that store more must be refused
  * @param logMemoryBytes the heap that entries take in the raft loop
  * @param trouble why this member should be restarted, empty while all is well
+ * @param snapshotWait why this member is not ready, if it waits in the leader's snapshot queue
  */
 public record RaftView(
     long term,
@@ -44,6 +46,7 @@ public record RaftView(
     boolean snapshotNeeded,
     boolean diskFull,
     List<String> trouble,
+    Optional<String> snapshotWait,
     long logMemoryBytes) {
   /** The index at start before a leader has told it. */
   public static final long UNKNOWN = -1;
@@ -72,6 +75,7 @@ public record RaftView(
         && snapshotNeeded == other.snapshotNeeded
         && diskFull == other.diskFull
         && trouble.equals(other.trouble)
+        && snapshotWait.equals(other.snapshotWait)
         && logMemoryBytes == other.logMemoryBytes;
   }
 

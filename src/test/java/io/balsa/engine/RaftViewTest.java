@@ -8,6 +8,7 @@ import io.balsa.storage.DiskUse;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RaftViewTest {
@@ -31,6 +32,7 @@ class RaftViewTest {
         is,
         is,
         List.of("trouble " + n),
+        Optional.of("behind " + n),
         n);
   }
 

@@ -46,6 +46,10 @@ class SnapshotQueueTest {
     }
   }
 
+  private Reply.MemberStatus status(EngineMember member) throws StorageException {
+    return ((Reply.Status) cluster.call(member, new Request.Status())).status();
+  }
+
   private List<Long> receivers() {
     return cluster.heldSnapshots().stream().map(Message::to).toList();
   }
@@ -57,9 +61,10 @@ class SnapshotQueueTest {
   @Test
   void threeAreServedAtATimeAndTheOthersSayThatTheyWait() throws StorageException {
     assertThat(receivers()).isEqualTo(ids(0, 1, 2));
-    assertThat(joiners.get(0).view.trouble()).isEmpty();
-    assertThat(joiners.get(5).view.trouble())
-        .containsExactly("waiting for the leader's snapshot, behind 5 other members");
+    assertThat(status(joiners.get(0)).ready()).noneMatch(why -> why.contains("other members"));
+    assertThat(status(joiners.get(5)).live()).as("reasons for a restart").isEmpty();
+    assertThat(status(joiners.get(5)).ready())
+        .contains("waiting for the leader's snapshot, behind 5 other members");
     write(1);
 
     cluster.releaseSnapshot();
@@ -72,7 +77,7 @@ class SnapshotQueueTest {
     }
     cluster.ticks(60);
     for (EngineMember joiner : joiners) {
-      assertThat(joiner.view.trouble()).isEmpty();
+      assertThat(status(joiner).ready()).noneMatch(why -> why.contains("other members"));
       assertThat(cluster.value(joiner, "key0", true)).isNotEmpty();
     }
   }

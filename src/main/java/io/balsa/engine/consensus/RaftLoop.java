@@ -646,7 +646,7 @@ public final class RaftLoop {
     List<String> trouble =
         isStalled()
             ? List.of("the disk has made no progress for " + stalledTicks() + " heartbeats")
-            : snapshots.waitReason().stream().toList();
+            : List.of();
     return new RaftView(
         status.term(),
         status.leader(),
@@ -665,6 +665,7 @@ public final class RaftLoop {
         log.snapshotNeeded(),
         disks.isFull(),
         trouble,
+        snapshots.waitReason(),
         log.heldBytes() + storage.entryBytes());
   }
 

@@ -261,6 +261,7 @@ public final class SoloReplica implements Outbox {
         snapshotNeeded,
         diskFull,
         trouble,
+        Optional.empty(),
         0);
   }
 

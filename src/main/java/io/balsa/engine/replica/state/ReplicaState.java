@@ -13,6 +13,7 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.storage.DiskUse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -62,6 +63,7 @@ public final class ReplicaState {
             false,
             false,
             List.of(),
+            Optional.empty(),
             0);
   }
 

@@ -293,6 +293,7 @@ public final class StatusReport {
       boolean isStopping) {
     RaftView view = state.view();
     List<String> reasons = new ArrayList<>(view.trouble());
+    view.snapshotWait().ifPresent(reasons::add);
     reasons.addAll(agreement.corruptionOf(state.self()));
     if (isStopping) {
       reasons.add("the member is stopping");
