@@ -37,17 +37,13 @@ import javax.security.auth.x500.X500Principal;
  * This gives members and clients mutual TLS 1.3 without a CA.
  *
  * <p>Each side generates a P-256 key and signs its own certificate. The certificate's subject is an
- * HMAC-SHA256 of the public key, keyed with the secret. The other side recomputes the HMAC, and the
- * TLS handshake proves possession of the private key.
+ * HMAC-SHA256 of the public key, keyed with the secret. The other side recomputes the HMAC with
+ * each secret that it accepts, and compares in constant time. The TLS handshake then proves
+ * possession of the private key.
  *
  * <p>In detail, the subject is {@code CN=} followed by the HMAC in hexadecimal. The HMAC's key is
  * the secret in UTF-8. Its input is {@code balsa peer key v1}, a zero byte, and the public key in
- * DER. The verifier tries each accepted secret, and compares in constant time. A member serves its
- * client API only on connections that request the server name {@code clients.balsa.invalid}.
- *
- * <p>The issuer field is computed in the same way, and is also accepted as proof. It differs from
- * the subject only if release 0.5.0 would parse a different secret from the member's settings. That
- * release checks only the subject, so the subject then uses the secret as 0.5.0 parses it. All
+ * DER. The issuer field is computed in the same way, and either field is accepted as proof. All
  * other fields are ignored.
  *
  * <p>This class is thread-safe.
@@ -56,7 +52,10 @@ public final class SecretCertificates {
   public static final String PROTOCOL = "TLSv1.3";
   public static final String OTHER_SECRET = "it presents another cluster secret";
 
-  /** The server name (SNI) that distinguishes a client's handshake from a member's. */
+  /**
+   * The server name (SNI) that distinguishes a client's handshake from a member's. On its peer
+   * port, a member serves the client API only to connections that request this name.
+   */
   public static final String CLIENT_SERVER_NAME = "clients.balsa.invalid";
 
   // All releases must compute the same subject.
@@ -91,7 +90,13 @@ public final class SecretCertificates {
     List<String> former(boolean provesBoth);
   }
 
-  /** Generates the key and certificate. This is too slow to run on an event loop. */
+  /**
+   * Generates the key and certificate. This is too slow to run on an event loop.
+   *
+   * <p>The subject and the issuer are usually equal. However, release 0.5.0 may parse a different
+   * secret from the same settings, and it checks only the subject. In that case the subject proves
+   * the secret as 0.5.0 parses it, and the issuer proves the secret as this release parses it.
+   */
   public SecretCertificates(Secrets secrets) throws GeneralSecurityException {
     this.secrets = secrets;
     KeyPair pair = newKey();

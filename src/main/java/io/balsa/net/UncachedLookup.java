@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 /**
  * Resolves host names while bypassing the JVM's DNS cache.
  *
- * <p>A rollout replaces every instance behind a name, but the JVM caches the old addresses for 30 s
- * or forever. That cache can only be disabled for the whole JVM. This class therefore reads the
- * hosts file and queries the name servers itself. It uses the JVM's resolver only if those do not
- * know the name, or if the cache is disabled.
+ * <p>A rolling update replaces every instance behind a name, but the JVM caches the old addresses
+ * for 30 s or forever. That cache can only be disabled for the whole JVM. This class therefore
+ * reads the hosts file and queries the name servers itself.
+ *
+ * <p>If neither knows the name, it falls back to the JVM's resolver. It also uses that resolver if
+ * the JVM's cache is already disabled.
  *
  * <p>Lookups block. This class is thread-safe.
  */

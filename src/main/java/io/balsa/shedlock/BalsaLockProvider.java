@@ -30,14 +30,15 @@ import org.slf4j.LoggerFactory;
  * A ShedLock {@code LockProvider} that keeps its locks in Balsa. Spring Boot auto-configures it if
  * {@code shedlock-core} is on the class path. This class is thread-safe.
  *
- * <p>A lock is the key {@code balsa/shedlock/NAME}, attached to a lease that is not renewed. The
- * lock lasts until {@code lockAtMostFor}, or after an unlock until {@code lockAtLeastFor}, even if
- * its holder pauses, crashes or closes its client. Both durations count from the call that acquires
+ * <p>ShedLock gives each lock two durations. A lock that is never unlocked lasts for {@code
+ * lockAtMostFor}. A lock that is unlocked early still lasts for {@code lockAtLeastFor}. Both apply
+ * even if the holder pauses, crashes or closes its client. They count from the call that acquires
  * or extends the lock, and are limited to 100 years. No wall clock is used.
  *
- * <p>If the holder's process is still running, it frees the lock on time. Otherwise the lock is
- * freed when the lease expires. That can be later, because the TTL is rounded up to whole seconds
- * and is at least one and a half election timeouts.
+ * <p>A lock is stored as the key {@code balsa/shedlock/NAME}, attached to a lease that is not
+ * renewed. If the holder's process is still running, it frees the lock on time. Otherwise the lock
+ * is freed when the lease expires. That can be later, because the lease's TTL is rounded up to
+ * whole seconds and is at least one and a half election timeouts.
  *
  * <p>These locks have no fencing token, and are independent of the locks of {@link
  * BalsaStore#lock(String)}. Failures are thrown as {@code LockException}, whose cause is a {@link

@@ -11,11 +11,13 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the ShedLock locks whose tasks are still running, so that a shutdown can wait for them to
- * unlock before it closes the store.
+ * Tracks the ShedLock locks whose tasks are still running. A task cannot unlock once its {@link
+ * BalsaStore} is closed, so a shutdown first waits for these locks.
  *
- * <p>All providers of one store share an instance. It is looked up by the store, because the
- * application may have hidden its provider in a wrapper. This class is thread-safe.
+ * <p>The shutdown code cannot ask the {@link BalsaLockProvider} for its locks, because the
+ * application may have hidden the provider in a wrapper. Instead, a static map holds one instance
+ * of this class for each store. All providers that use the store share that instance. This class is
+ * thread-safe.
  */
 final class OpenLocks {
   private static final Map<BalsaStore, OpenLocks> BY_STORE =

@@ -16,9 +16,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Fails the start, or warns, if {@code balsa.autoconfigure} differs between Spring's ahead-of-time
- * (AOT) build and run time. AOT processing fixes the set of beans, so a later change of the
- * property would be silently ignored.
+ * Checks that {@code balsa.autoconfigure} has the same value at run time as it had in Spring's
+ * ahead-of-time (AOT) build.
+ *
+ * <p>That property selects whether Spring creates a Balsa member, a client or neither. An AOT build
+ * freezes the set of beans, so a later change would be silently ignored. A harmful difference fails
+ * the start, for example if a member would start where a client is configured. A harmless one only
+ * logs a warning.
  *
  * <p>The check runs before any bean is created. It is an initializer rather than a bean, because a
  * build without the property contains none of Balsa's beans.

@@ -25,9 +25,12 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * context. It collects the context's routines, and starts its {@link Routine} beans once the
  * context has started. {@link ContextShutdown} stops them.
  *
- * <p>A context owns all routines of the stores that it defines. If a store belongs to a parent
- * context, the child owns only the routines that are its beans, or that its beans created during
- * their initialization.
+ * <p>Every routine is created through a {@link BalsaStore}, which is a member or a client. A
+ * context that defines a store bean collects all routines of that store.
+ *
+ * <p>A child context may use its parent's store, and must not stop the parent's routines. It
+ * therefore collects a routine of that store in only two cases: the routine is a bean of the child,
+ * or a bean of the child created it while initializing.
  */
 final class ContextRoutines
     implements InstantiationAwareBeanPostProcessor,

@@ -12,15 +12,16 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Begins Balsa's graceful shutdown as soon as the Spring context begins to close. Members announce
- * to the cluster that they are stopping, and routines (background jobs and leader tasks) are
- * cancelled.
+ * Begins Balsa's graceful shutdown as soon as the Spring context begins to close. Embedded members
+ * announce to the cluster that they are stopping, and routines (background jobs and leader tasks)
+ * are cancelled.
  *
- * <p>This is the first lifecycle bean to stop, and it waits for the routines to finish. The stores
- * stay open until Spring destroys them, after the web server has drained.
+ * <p>This is the first lifecycle bean to stop, and it waits for the routines to finish. Balsa's
+ * member and client beans stay usable until Spring destroys them, after the web server has drained.
  *
- * <p>If the context is stopped but not closed, the routines are suspended and the members announce
- * nothing.
+ * <p>An application can also pause its context by calling {@code stop()} instead of {@code
+ * close()}. The members then announce nothing, and the routines are only suspended until the
+ * context starts again.
  */
 final class ContextShutdown
     implements ApplicationListener<ApplicationContextEvent>, Ordered, SmartLifecycle {

@@ -11,12 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays a routine (a background job or leader task) that a {@code @Bean} method returns until the
- * application context has started. Events that the routine published earlier might reach no
- * listener.
+ * Delays the start of a routine (a background job or leader task) until the Spring application
+ * context has started. This applies to a routine that a {@code @Bean} method returns.
  *
- * <p>The delay is limited, because the application may wait for the routine during startup. This
- * class is thread-safe.
+ * <p>A routine normally starts as soon as it is created. If it published a Spring event that early,
+ * the event might reach no listener.
+ *
+ * <p>The application's startup code may itself wait for the routine. To avoid a deadlock, the
+ * routine starts after 30 seconds at the latest. This class is thread-safe.
  */
 final class DelayedStart {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedStart.class);

@@ -17,10 +17,11 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps a Spring Boot application from reporting readiness until its embedded member is ready. This
- * applies only with {@code membership=managed}.
+ * applies only with the setting {@code membership=managed}, with which the cluster adds and removes
+ * members by itself.
  *
- * <p>The bean methods check the mode at run time. A conditional annotation would not work, because
- * ahead-of-time (AOT) processing evaluates it with the properties of the build.
+ * <p>The bean methods check that setting at run time. A conditional annotation would not work,
+ * because Spring's ahead-of-time (AOT) processing evaluates such annotations at build time.
  */
 @AutoConfiguration(
     after = BalsaAutoConfiguration.class,

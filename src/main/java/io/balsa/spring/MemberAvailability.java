@@ -7,12 +7,14 @@ import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Makes Spring Boot's readiness state report {@code REFUSING_TRAFFIC} while the embedded managed
- * member is not ready.
+ * Makes Spring Boot's readiness state report {@code REFUSING_TRAFFIC} while the embedded member is
+ * not ready. It is used only with {@code membership=managed}, where the cluster adds and removes
+ * members by itself.
  *
- * <p>It overrides the state when it is read, instead of publishing events. Spring Boot publishes
- * {@code ACCEPTING_TRAFFIC} itself, so a probe could pass before Balsa corrected the state. A later
- * event from Balsa would also overwrite a state that the application has set.
+ * <p>The usual way to change readiness is to publish an event, which has two problems here. First,
+ * Spring Boot publishes {@code ACCEPTING_TRAFFIC} at startup, so a readiness probe could pass
+ * before Balsa corrected the state. Second, Balsa's event would overwrite a state that the
+ * application has set. This class therefore overrides the state each time it is read.
  */
 final class MemberAvailability extends ApplicationAvailabilityBean {
   private final BooleanSupplier isMemberReady;

@@ -8,11 +8,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether an application should receive traffic, based on the status of its embedded
- * managed member. The application is ready from the first time that the member is ready until the
- * member stops.
+ * member. It is used only with {@code membership=managed}, where the cluster adds and removes
+ * members by itself.
  *
- * <p>A later loss of quorum makes the application unready only in strict mode, because a platform
- * that replaces unready instances would destroy the surviving members and their disks.
+ * <p>The application becomes ready when the member first does. By default it then stays ready until
+ * the member stops, even if the cluster loses its quorum. Otherwise, a platform that replaces
+ * unready instances would destroy the surviving members and their disks.
+ *
+ * <p>With {@code balsa.health.strict=true}, a loss of quorum does make the application unready.
  */
 final class MemberReadiness implements AutoCloseable {
   private static final long SAMPLE_MILLIS = 200;

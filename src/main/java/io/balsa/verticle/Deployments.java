@@ -13,9 +13,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Deploys a group of verticles, and later undeploys them one at a time in reverse order. It also
- * keeps verticles off the event loops that {@link EventLoopPlacement} excludes. This class is
- * thread-safe.
+ * Deploys a group of verticles, and later undeploys them one at a time in reverse order.
+ *
+ * <p>Balsa may share its Vert.x instance with the application, whose code can block an event loop.
+ * This class can therefore keep a verticle off the loops that are most likely to run application
+ * code. {@link EventLoopPlacement} identifies those loops. This class is thread-safe.
  */
 final class Deployments {
   // Finding an allowed loop can take several attempts, because other threads advance the round

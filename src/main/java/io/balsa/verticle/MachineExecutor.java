@@ -15,11 +15,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs the commands and queries of the application's state machines on dedicated daemon threads.
  *
- * <p>It does not use Vert.x workers, because application code that never returns cannot be stopped,
- * and must not keep Vert.x or the JVM from shutting down. The replica limits how many runs are
- * active at once, which bounds the number of threads.
+ * <p>Application code that never returns cannot be stopped. On a Vert.x worker thread, such code
+ * would keep Vert.x or the JVM from shutting down.
  *
- * <p>The replica's lock guards this object.
+ * <p>The work comes from the member's {@link Replica}, which drives Raft and applies the log. The
+ * replica limits how many commands and queries run at once, which bounds the number of threads.
+ * Callers must synchronize on the replica.
  */
 final class MachineExecutor implements Host {
   // After this time, a thread takes no more runs, so that the replica's event loop can propose the

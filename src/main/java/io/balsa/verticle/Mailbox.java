@@ -17,12 +17,13 @@ import java.util.concurrent.TimeUnit;
  * message is lost.
  *
  * <p>When the heap is exhausted, the event bus may drop a message or stop delivering, without
- * calling any exception handler. The member depends on every message. The mailbox therefore tracks
- * the messages in flight, and delivers nothing more after a gap.
+ * calling any exception handler. A member cannot work correctly if it misses a message. The mailbox
+ * therefore tracks the messages in flight, and delivers nothing more after a gap in their sequence.
  *
- * <p>A message counts as lost if later messages or tasks have overtaken it, and the heap ran short
- * while it was in flight. Without a heap shortage, the mailbox assumes that an application's
- * interceptor has held the message back.
+ * <p>The mailbox suspects a loss when a message has not arrived, although later messages or event
+ * loop tasks have. That alone is no proof, because the application may have an event bus
+ * interceptor that delays messages. The message counts as lost only if the heap also ran short
+ * while it was in flight.
  *
  * <p>This class is thread-safe.
  */

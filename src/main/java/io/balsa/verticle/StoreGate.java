@@ -2,10 +2,12 @@ package io.balsa.verticle;
 
 /**
  * Counts the threads that are using a member's on-disk store, so that the store can be closed
- * safely even if their verticles cannot be undeployed.
+ * safely.
  *
- * <p>Shutting the gate refuses new users and waits for the current ones. That ensures that nothing
- * writes after the data directory has been unlocked. This class is thread-safe.
+ * <p>Closing the store unlocks the data directory, so nothing may write afterwards. Normally the
+ * verticles that use the store are undeployed first, but that is not always possible. Each thread
+ * therefore enters this gate before it uses the store. Shutting the gate refuses new threads, and
+ * waits for the current ones to leave. This class is thread-safe.
  */
 final class StoreGate {
   private int users;

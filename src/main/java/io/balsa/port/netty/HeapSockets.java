@@ -23,14 +23,16 @@ import io.vertx.core.net.impl.ConnectionBase;
 /**
  * Makes Balsa's connections use heap buffers when the JVM has little direct memory.
  *
- * <p>Netty's pool takes several MiB of direct memory for each event loop, and also keeps the data
- * queued for slow sockets there. On the heap, Balsa's memory budget covers those bytes. The only
- * direct memory still needed is the JDK's buffer for each event loop. That buffer grows to the
- * largest read or write, which {@link PiecewiseWrites} keeps within 64 KiB.
+ * <p>By default, Netty takes several MiB of direct memory for each event loop. Data that is queued
+ * for slow sockets takes more. With heap buffers, those bytes fall under Balsa's heap budget
+ * instead. The price is an extra copy, so heap buffers are not used when direct memory is ample.
  *
- * <p>Heap buffers cost an extra copy, so they are not used when direct memory is ample. The
- * application's own connections are not affected. Neither are native transports, which need direct
- * buffers.
+ * <p>A little direct memory is still needed, because the JDK copies all socket I/O through one
+ * direct buffer per event loop. That buffer grows to the largest read or write. {@link
+ * PiecewiseWrites} splits large writes to keep it within 64 KiB.
+ *
+ * <p>The application's own connections are not affected. Neither are Netty's native transports,
+ * which need direct buffers.
  */
 public final class HeapSockets {
   private static final long LIMIT_BYTES = PlatformDependent.estimateMaxDirectMemory();

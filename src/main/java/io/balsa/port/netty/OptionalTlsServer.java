@@ -25,10 +25,13 @@ import javax.net.ssl.SSLSession;
  * Creates an HTTP server that accepts both TLS and plain text on one port, telling them apart by
  * the first byte of each connection.
  *
- * <p>The peer port needs this while a running cluster switches from plain text to TLS with a
- * cluster secret. TLS connections that request the server name {@link
- * SecretCertificates#CLIENT_SERVER_NAME} come from clients, and are handed to {@link
- * SecretClients}.
+ * <p>It serves the peer port, on which members talk to each other. When a running cluster is given
+ * a shared secret, its members switch from plain text to TLS. During that switch, both kinds of
+ * connection arrive.
+ *
+ * <p>Clients that authenticate with the secret also connect to the peer port. The server recognises
+ * them by the name that they request in the TLS handshake, {@link
+ * SecretCertificates#CLIENT_SERVER_NAME}. It hands their connections to {@link SecretClients}.
  */
 public final class OptionalTlsServer {
   // The first byte of a TLS handshake (RFC 8446 §5.1). No HTTP request starts with it.

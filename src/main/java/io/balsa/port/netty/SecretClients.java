@@ -18,16 +18,19 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Moves client connections that arrive on a member's peer port to the event loops of its client
- * port.
+ * Moves the connections of clients that authenticate with the cluster secret off the Raft event
+ * loop.
  *
- * <p>Clients that authenticate with the cluster secret connect to the peer port, which runs on the
- * Raft event loop. Their connections are moved before the TLS handshake. The Raft loop thus spends
- * only one read on each, and the client port's limits apply to them.
+ * <p>A member has a client port, and a peer port for other members. Clients that use the cluster
+ * secret connect to the peer port too. That port shares its event loop with Raft, so serving them
+ * there would delay Raft. This class therefore moves each connection to an event loop of the client
+ * port, after one read and before the TLS handshake. From then on, the client port's limits apply
+ * to it.
  *
- * <p>When another member stops, all its clients reconnect at once. Their handshakes are interleaved
- * with the calls of connected clients, which would otherwise time out and fail over too. If the
- * short handshake queue is full, new connections are closed so that those clients try another
+ * <p>Many connections can arrive at once, for example when another member stops. Running all their
+ * handshakes in a row would make the requests of already connected clients time out, and those
+ * clients would fail over too. Handshakes therefore wait in a short queue, and requests are served
+ * between them. If the queue is full, a new connection is closed so that its client tries another
  * member.
  *
  * <p>This class is thread-safe.

@@ -3,9 +3,12 @@ package io.balsa.port.netty;
 import io.vertx.core.Vertx;
 
 /**
- * Tells which implementation packages of Vert.x are accessible. On the module path, each needs an
- * {@code --add-exports} option. If an optional one is missing, {@link io.balsa.data.Libraries} logs
- * a warning, and Balsa runs without the feature that needs the package.
+ * Tells which internal packages of Vert.x Balsa can access.
+ *
+ * <p>On the module path, an internal package is accessible only if the JVM has an {@code
+ * --add-exports} option for it. Some packages are needed only for optional features, such as heap
+ * buffers for sockets. If such a package is not exported, Balsa runs without the feature, and
+ * {@link io.balsa.data.Libraries} logs a warning.
  */
 final class VertxExports {
   /** Whether the Netty channel of a connection is accessible. */

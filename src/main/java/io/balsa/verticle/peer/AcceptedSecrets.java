@@ -9,9 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Decides which cluster secrets a member accepts, including during a rolling upgrade from release
  * 0.5.0.
  *
- * <p>Release 0.5.0 treated quotes and comments as part of a secret, so it may parse different
- * secrets from the same configuration. These "former" secrets are accepted too, until the cluster
- * version shows that no member can still run that release. This class is thread-safe.
+ * <p>Release 0.5.0 treated quotes and comments in the configuration as part of a secret, and later
+ * releases do not. An old and a new member may thus read different secrets from the same
+ * configuration, and would reject each other.
+ *
+ * <p>A member therefore also accepts the secrets as 0.5.0 would read them, which are called the
+ * <em>former</em> secrets. It stops accepting them once the cluster has recorded that all members
+ * run a later release. This class is thread-safe.
  */
 public final class AcceptedSecrets implements SecretCertificates.Secrets {
   private final List<String> current;

@@ -13,10 +13,13 @@ import java.util.regex.Pattern;
  * Translates signals, which are notices between members such as "disk full", to and from the format
  * of releases up to 0.3.0.
  *
- * <p>Those releases close the stream when they receive a {@link Message.Signal}. Release 0.3.0
- * instead encodes a signal as a {@link Message.ProposeRefused} without proposals, which 0.1.0 and
- * 0.2.0 ignore. No other class knows that format, so this class can be deleted once clusters no
- * longer need to include those releases.
+ * <p>A signal normally travels as a {@link Message.Signal}. The old releases do not know that
+ * message type, and close the stream when they receive it. Release 0.3.0 instead disguises a signal
+ * as a {@link Message.ProposeRefused} with an empty list of proposals. That format is also safe to
+ * send to 0.1.0 and 0.2.0, which ignore it.
+ *
+ * <p>No other class knows the old format, so this class can be deleted once clusters no longer need
+ * to include those releases.
  */
 final class LegacySignals {
   private static final String PRIORITY = "LEADER_PRIORITY";

@@ -8,9 +8,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Checks periodically whether all members now connect over TLS with the cluster secret, and then
- * seals this member, which means that it refuses plain text permanently. {@link TlsTransition}
- * makes the decision from the open peer streams.
+ * Detects when a running cluster has finished switching from plain text to TLS with a cluster
+ * secret.
+ *
+ * <p>During the switch, a member accepts both kinds of connection. This class periodically passes
+ * the member's open peer streams to {@link TlsTransition}, which decides whether all members now
+ * use TLS. Once they do, this member is <em>sealed</em>: it refuses plain text permanently.
  */
 final class TlsTransitionMonitor {
   private static final long CHECK_MILLIS = 200;

@@ -14,7 +14,8 @@ import java.nio.charset.StandardCharsets;
  * deterministic.
  *
  * @param isUpgraded whether the run used the new code of a simulated upgrade
- * @param isOfNewerCode see {@link Task.Timer}
+ * @param isOfNewerCode whether the timer may have been set by newer application code than the code
+ *     that ran it; false for a command
  * @param input a client's command, or the key of a timer
  */
 record Execution(

@@ -36,9 +36,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Checks during a simulation that an application's state machine is executed correctly. It compares
- * the cluster's behaviour with the reference state that the {@link Oracle} keeps, and requires
- * that:
+ * Checks during a simulation that an application's state machine is executed correctly.
+ *
+ * <p>In Balsa, only the leader runs a command, and the log replicates the command's result and
+ * writes. The simulator's {@link Oracle} applies every committed entry to a reference state of its
+ * own. This class compares the cluster's behaviour with that state, and requires that:
  *
  * <ul>
  *   <li>Every applied result and its writes were computed by a leader, and running the command
@@ -46,7 +48,7 @@ import java.util.stream.Stream;
  *   <li>No command or timer takes effect twice.
  *   <li>The application's invariants hold after every command and timer.
  *   <li>A query sees a revision that was current at some point during the query.
- *   <li>No code older than the machine's active version runs.
+ *   <li>Once the cluster has switched to a new version of the state machine, no older version runs.
  * </ul>
  */
 final class MachineOracle {

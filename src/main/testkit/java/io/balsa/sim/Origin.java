@@ -14,10 +14,11 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Describes how a simulated cluster starts: its ID, quota and version, and whether it is empty or
- * restored from a backup.
+ * Describes how a simulated cluster starts: its ID, storage quota and version, and whether it is
+ * empty or restored from a backup.
  *
- * @param release the highest cluster version that the members support
+ * @param release the highest {@link ClusterVersion} that the members support. That number selects
+ *     the rules by which log entries are applied
  * @param backup the backup from which the cluster is restored, or null
  */
 record Origin(Timeline timeline, long clusterId, long quotaBytes, int release, Bytes backup) {

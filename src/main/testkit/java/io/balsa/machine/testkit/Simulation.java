@@ -13,8 +13,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Runs a machine on simulated clusters under crashes, partitions, disk faults, clock jumps and
- * membership changes, and then replays its commands in a second JVM.
+ * Tests an application's state machine. It runs the {@link Machine} on simulated clusters under
+ * crashes, partitions, disk faults, clock jumps and membership changes, and then replays its
+ * commands in a second JVM.
  *
  * <p>Not thread-safe. Arguments must not be null. The functions passed in are called on another
  * thread, one at a time.
@@ -31,9 +32,10 @@ import java.util.function.Predicate;
  *   <li>A value or timer cannot be decoded. The error names the key or timer.
  *   <li>An invariant is violated. The error lists the last commands.
  *   <li>A call exceeds a limit on reads, writes or the result.
- *   <li>The machine throws an unexpected exception. Only the application's own exceptions, {@link
- *       IllegalArgumentException}, {@link IllegalStateException} and {@link
- *       UnsupportedOperationException} count as refusals, and only with a message.
+ *   <li>The machine throws an unexpected exception. A machine refuses a command by throwing, so
+ *       some exceptions are expected: the application's own, {@link IllegalArgumentException},
+ *       {@link IllegalStateException} and {@link UnsupportedOperationException}. Even these must
+ *       have a message.
  *   <li>A call exceeds the {@linkplain #timeout(Duration) timeout}. The error has its stack trace.
  *       If the code ignores interrupts, its daemon thread runs until the JVM exits.
  *   <li>Every command is refused, so that the test has checked nothing.
@@ -47,11 +49,15 @@ import java.util.function.Predicate;
  * child process with the same class path replays all commands in another locale and time zone. It
  * inherits no system properties.
  *
- * <p>Each JVM picks the order of {@code Set.of} and {@code Map.of} at random, so two JVMs agree on
- * a pair half of the time. The kit starts JVMs until one reverses the order of every pair: eight
- * brief starts on average, with a probability below one in a billion that none does. Code that uses
- * only the first of three or more elements can still agree by chance. So can code that depends on
- * identity hash codes, such as a {@code HashMap} with enum keys.
+ * <p>Each JVM picks the iteration order of {@code Set.of} and {@code Map.of} at random. Half of the
+ * time, the child would thus iterate a two-element set in the same order as the first JVM, and
+ * reveal nothing. The test kit therefore starts child JVMs until one iterates every two-element set
+ * in the opposite order. That takes eight brief starts on average. The probability of finding no
+ * such JVM is below one in a billion.
+ *
+ * <p>The replay can still miss a bug by chance. One case is code that uses only the first of three
+ * or more elements. Another is code that depends on identity hash codes, such as a {@code HashMap}
+ * with enum keys.
  *
  * @param <C> the type of commands and queries
  */
