@@ -8,9 +8,12 @@ import java.util.Optional;
  * Detects whether backups are stored only on the disk of the member that wrote them, where they
  * would be lost together with its data.
  *
- * <p>The leader checks whether its new backups also appear in a follower's backup directory.
- * Followers adopt the leader's result. A result stands until there is evidence against it. This
- * class performs no I/O and reads no clock.
+ * <p>The leader writes the scheduled backups. If a new backup also appears in a follower's backup
+ * directory, the members share that storage. If it does not appear in time, the leader concludes
+ * that its backups are local. Followers adopt the leader's conclusion, which stands until there is
+ * evidence against it.
+ *
+ * <p>This class performs no I/O and reads no clock.
  */
 final class BackupLocationCheck {
   private static final long GRACE_MILLIS_MIN = 5_000;

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
  * Runs one blocking operation on the backup directory in its own daemon thread, so that a hung file
  * server cannot block the member. This class is thread-safe.
  *
- * <p>A cancelled job ends at its next call of {@link #reached}. The thread is never interrupted: an
- * interrupt would close its file channel, which would make the interrupting thread wait for the
- * file system too.
+ * <p>Cancelling a job never interrupts its thread. An interrupt closes the file channel in use, so
+ * the interrupting thread could hang on the file system too. Instead, the operation reports its
+ * progress between steps by calling {@link #reached}, which throws once the job is cancelled.
  */
 final class DirectoryJob<T> implements Progress {
   /** A blocking operation, which must call {@link #reached} between its steps. */

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * Fetches a backup from the local replica, one part at a time, for the thread that writes the
  * backup file.
  *
- * <p>If that thread hangs, the replica closes the idle backup by itself, and so releases the key
- * history that it was retaining for the backup.
+ * <p>While a backup is being read, the replica retains the old key versions that the backup needs.
+ * A hung writing thread cannot make it retain them forever, because the replica closes an idle
+ * backup by itself.
  */
 final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
   private static final long TIMEOUT_MILLIS = 30_000;

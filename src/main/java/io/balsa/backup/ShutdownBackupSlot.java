@@ -13,13 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps a single shutdown backup per cluster in a backup directory. A shutdown backup is the final
- * backup that a voter takes when the cluster stops. Several members may write theirs at once,
- * without a lock, and the backup with the newest state is kept.
+ * Keeps only the newest of the final backups that a cluster's voters take when they shut down.
+ * Several voters may write these shutdown backups to the same directory at once, without a lock.
  *
- * <p>Changes to users and leases do not raise the revision, so the applied index breaks ties
- * between backups of the same revision. A restore compares file names only, so the newer state must
- * get the later timestamp in its name.
+ * <p>The newest backup is the one with the highest revision. If revisions are equal, the applied
+ * log index decides, because changes to users and leases do not raise the revision.
  *
  * <p>Every call blocks, and may hang.
  */
@@ -55,6 +53,10 @@ final class ShutdownBackupSlot {
   /**
    * Writes a backup and returns it. If another member has meanwhile saved the same or a newer
    * state, returns that member's backup instead.
+   *
+   * <p>A restore chooses a backup by file name, which contains the revision and a timestamp but not
+   * the applied index. This method therefore advances the timestamp if necessary, so that the newer
+   * state sorts last.
    */
   BackupName fill(
       BackupDirectory.WriteRequest request, BackupDirectory.Source source, Progress progress)

@@ -11,12 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Chooses the event loops on which a member or client runs, so that a blocking application handler
- * cannot delay lease renewals until a lease expires.
+ * Chooses the Vert.x event loops on which a member or client runs, away from the application's
+ * code.
  *
- * <p>The code that renewals depend on avoids the two loops that are most likely to run application
- * code. One is the loop that created the member or client. The other runs the application's
- * handlers that belong to no verticle.
+ * <p>Balsa may share a Vert.x instance with the application. If the application blocked an event
+ * loop that handles lease renewals, leases could expire. Renewals therefore avoid the two loops
+ * that are most likely to run application code:
+ *
+ * <ul>
+ *   <li>the loop on which the application created the member or client;
+ *   <li>the loop on which Balsa calls those application handlers that belong to no verticle.
+ * </ul>
  *
  * <p>This class is thread-safe.
  */

@@ -4,8 +4,9 @@ package io.balsa.bus;
  * Detects whether the current thread is running an application's state machine, so that Balsa
  * clients can refuse calls from inside its commands and queries.
  *
- * <p>Such a call could deadlock by waiting for the command that makes it. Its effect would also
- * remain if the command were refused afterwards.
+ * <p>A command that called a client could deadlock, because the call might wait for that same
+ * command to finish. Also, a write made through the client would not be undone if the command were
+ * then refused.
  *
  * <p>Threads are recognised by name, because the client and the member may come from different
  * copies of Balsa's classes.

@@ -22,9 +22,11 @@ import java.util.function.LongSupplier;
  * its replica has started or while the replica is being replaced. Such calls wait for the next
  * replica, or are refused with the reason for the delay.
  *
- * <p>Clients call this class directly instead of through the event bus. A second consumer would
- * reorder or lose calls whenever it swapped places with the replica, and a relay would cost a
- * thread switch for each batch. This class is thread-safe.
+ * <p>The replica receives calls through the Vert.x event bus, but clients call this proxy directly.
+ * If the proxy took over the replica's bus address between replicas, each handover would reorder or
+ * lose calls. If it had its own address, each batch of calls would cost an extra thread switch.
+ *
+ * <p>This class is thread-safe.
  */
 public final class ReplicaProxy {
   // Without a replica, the IDs, the revision and the term are all unknown.

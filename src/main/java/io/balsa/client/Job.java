@@ -7,23 +7,28 @@ import java.util.function.Function;
 
 /**
  * Runs work periodically on one client at a time, with at most one successful run per period in the
- * whole cluster.
+ * whole cluster. The schedule in {@link JobOptions} divides time into periods, such as hours or
+ * days. A client holds the job's distributed lock while it runs the work.
  *
- * <p>A period is <em>done</em> once a run has succeeded while holding the job's lock. If a run
- * fails, crashes or loses the lock, the period stays open, so the work must be safe to repeat. The
- * period also stays open if the work notices a cancellation through its {@link JobRun} and then
- * succeeds, because it may have stopped early.
+ * <p>A period is <em>done</em> once a run has succeeded while holding the lock. If a run fails,
+ * crashes or loses the lock, the work can run again for the same period, so it must be safe to
+ * repeat.
  *
- * <p>A period that ends without a success is <em>missed</em>. It is logged and counted, and the
- * next run can catch up from {@link JobRun#lastDoneMillis}.
+ * <p>A run can be asked to stop through its {@link JobRun}, for example when the client is closing.
+ * Work that has noticed this request may have stopped early. Its period is therefore not done, even
+ * if the work reports success.
  *
- * <p>Each client computes the current period from its own clock; see {@link JobOptions}. A client
- * whose clock is ahead starts a period early. The key {@code balsa/job/NAME/done} stores the start
- * of the last done period. If a wrong clock has written a future time there, the job logs a warning
+ * <p>A period that ends without a success is <em>missed</em>. It is logged and counted. The next
+ * run can catch up, because {@link JobRun#lastDoneMillis} tells it which period was done last.
+ *
+ * <p>Each client computes the current period from its own clock, so a client whose clock is ahead
+ * starts a period early. After a success, it stores the period's start in the key {@code
+ * balsa/job/NAME/done}. If a wrong clock has written a future time there, the job logs a warning
  * and waits until that time. Correct the key to unblock the job; scheduled jobs notice the change
  * within a minute.
  *
- * <p>The work is called on the caller's context. If it throws, that counts as a failed future.
+ * <p>The work is called on the caller's Vert.x context. If it throws, that counts as a failed
+ * future.
  */
 @VertxGen
 public interface Job {

@@ -7,21 +7,25 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reports the status of a {@link Job} across all clients: the current run, the last success and
- * failure, missed periods and warnings.
+ * Reports the status of a periodic {@link Job} across all clients: the current run, the last
+ * success and failure, missed periods and warnings. A period is the interval, such as an hour or a
+ * day, in which the job should succeed once.
  *
  * <p>Times are milliseconds since the epoch, and unknown values are null. Runs by clients of
  * release 0.5.0 appear only in {@code lastDoneMillis} and {@code holder}.
  *
- * @param lastDoneMillis the start of the last period that is done
- * @param nextMillis the start of the next period, as the last run expected it
+ * @param lastDoneMillis the start of the last period that is done, meaning that a run succeeded for
+ *     it
+ * @param nextMillis the start of the next period, as computed by the client that last ran the job
  * @param holder the name of the process that currently holds the job's lock
  * @param running the attempt that is in progress
  * @param failures the number of failed attempts since the last success
  * @param missed the number of periods that have ended without a success
  * @param lastMissedMillis the start of the last missed period
- * @param warnings human-readable texts by warning name: {@link #FAILING}, {@link #MISSED}, {@link
- *     #OVERDUE} and {@link #BLOCKED}. Later releases may add names
+ * @param warnings a human-readable text for each current problem. The keys are {@link #FAILING}
+ *     (attempts keep failing), {@link #MISSED} (a period was missed), {@link #OVERDUE} (a run is
+ *     late or takes too long) and {@link #BLOCKED} (a faulty schedule or stored time prevents
+ *     runs). Later releases may add keys
  */
 public record JobInfo(
     String name,

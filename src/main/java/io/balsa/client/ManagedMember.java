@@ -9,10 +9,10 @@ import io.vertx.core.json.JsonObject;
  * @param id the member ID, in lower-case hexadecimal
  * @param name the member's name, which need not be unique
  * @param learner whether the member replicates the log without voting
- * @param state normally {@code active}. It is {@code stopping} once the member has announced its
- *     stop, {@code stopped} once the member may exit, and {@code absent} for a learner that no
- *     longer responds to the leader. Later releases may add states
- * @param zone the member's failure domain; empty if it has none
+ * @param state normally {@code active}. A member that announces its shutdown becomes {@code
+ *     stopping}, and then {@code stopped} once the leader allows it to exit. A learner that no
+ *     longer responds to the leader is {@code absent}. Later releases may add states
+ * @param zone the member's failure domain, such as an availability zone; empty if it has none
  */
 public record ManagedMember(String id, String name, boolean learner, String state, String zone) {
   /**

@@ -4,12 +4,26 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 
 /**
- * Describes a change that a cluster with {@code membership=managed} has made automatically, such as
- * promoting a learner to a voter.
+ * Describes a change that a cluster has made to its own membership. With {@code
+ * membership=managed}, a cluster makes these kinds of changes automatically:
+ *
+ * <ul>
+ *   <li>{@code enroll}: a process joined as a learner.
+ *   <li>{@code heal}: a process whose data was corrupt or copied rejoined as a learner.
+ *   <li>{@code copy-voted}: a process that had voted while running on a copied data directory
+ *       rejoined as a learner.
+ *   <li>{@code promote}: learners became additional voters.
+ *   <li>{@code swap}: a learner replaced a voter.
+ *   <li>{@code shrink}: the number of voters fell, because voters were stopping or had stopped.
+ *   <li>{@code dismiss}: the leader allowed members that were shutting down to exit.
+ *   <li>{@code absent}: the leader recorded that a learner had been unreachable for too long.
+ *   <li>{@code forget}: the leader removed such an unreachable learner.
+ *   <li>{@code upgrade}: all members now run a newer release, and the period for rolling it back
+ *       has begun.
+ * </ul>
  *
  * @param time when the change was decided, by the clock of the member that proposed it
- * @param kind {@code enroll}, {@code heal}, {@code promote}, {@code swap}, {@code shrink}, {@code
- *     dismiss}, {@code absent}, {@code forget} or {@code upgrade}. Later releases may add kinds
+ * @param kind one of the names above. Later releases may add kinds
  * @param reason a human-readable account of what was done and why; the wording may change
  */
 public record MembershipStep(Instant time, String kind, String reason) {

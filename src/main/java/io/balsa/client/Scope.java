@@ -5,12 +5,14 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
- * Gives running work access to the lock or leadership that protects it, and signals when the work
- * should stop. The client releases the lock or leadership when the work has ended.
+ * The handle that application work receives while it runs under a distributed lock or as the leader
+ * of an election. It lets the work guard its writes, and signals when the work should stop. The
+ * client releases the lock or leadership when the work has ended.
  *
  * <p>A process that pauses, for example for garbage collection, may learn too late that it has lost
- * the lock. Guard the work's writes with {@link #held} or the {@link #fencingToken}; see {@link
- * BalsaLock}.
+ * the lock. To guard a write to Balsa, add the condition {@link #held} to its transaction. To guard
+ * a write to another system, have that system check the {@link #fencingToken}, a number that grows
+ * with each new holder. {@link BalsaLock} has the details.
  */
 @VertxGen
 public interface Scope {

@@ -15,9 +15,11 @@ import java.util.stream.Collectors;
 /**
  * Lists the libraries that a jar bundles, so that vulnerability scanners can find them.
  *
- * <p>Both jars get a CycloneDX SBOM. The shaded jar also gets a {@code pom.properties} for each
- * library, because that is the file that most scanners read. The server's jar keeps the libraries'
- * own {@code pom.properties}.
+ * <p>Two of Balsa's jars bundle libraries: the standalone server and {@code balsa-shaded}. Each
+ * gets a software bill of materials (SBOM) in CycloneDX format.
+ *
+ * <p>Most scanners look for a library's {@code pom.properties} file instead. The server's jar keeps
+ * the original files. For the shaded jar, this class generates them.
  */
 public final class Inventory {
   private static final String COMPONENT =

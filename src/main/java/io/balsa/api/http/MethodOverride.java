@@ -11,10 +11,11 @@ import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.util.List;
 
 /**
- * Presents a POST request as the PUT or DELETE that its {@link RequestKind#METHOD_HEADER} names.
+ * Turns a POST request back into the PUT or DELETE that the client meant.
  *
- * <p>Balsa's client sends writes as POST, because a proxy may retry a PUT or DELETE on its own.
- * Routing, error responses and metrics see only the method in the header.
+ * <p>A proxy may retry a PUT or DELETE on its own, which could apply a write twice. Balsa's client
+ * therefore sends writes as POST, and names the intended method in a header ({@link
+ * RequestKind#METHOD_HEADER}). Routing, error responses and metrics see only the intended method.
  */
 final class MethodOverride extends HttpServerRequestWrapper {
   private static final CharSequence HEADER = HttpHeaders.createOptimized(RequestKind.METHOD_HEADER);

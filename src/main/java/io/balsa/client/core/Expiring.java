@@ -6,7 +6,8 @@ import io.balsa.client.BalsaException;
  * Tells how long a lease, or something that depends on a lease, remains valid. Any thread can check
  * this, because the answer comes from the local clock.
  *
- * <p>Every lease, lock, leadership and scope that Balsa creates implements this interface.
+ * <p>Every lease, lock and leadership that Balsa creates implements this interface. So does the
+ * {@code Scope} object that Balsa passes to work running under a lock.
  */
 public interface Expiring {
   /**

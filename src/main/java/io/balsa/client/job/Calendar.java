@@ -16,10 +16,16 @@ import java.util.stream.IntStream;
  * The application supplies the schedule as a function from a local time to the next scheduled local
  * time.
  *
- * <p>The function never sees a UTC offset, so this class handles daylight saving. If the clocks
- * jump from 02:00 to 03:00, a daily 02:30 job runs at 03:00. When they go back, it runs only at the
- * first 02:30. A calendar that has a time in every hour of that day runs in both passes of the
- * repeated hour.
+ * <p>The function never sees a UTC offset, so this class handles daylight saving:
+ *
+ * <ul>
+ *   <li>When the clocks jump from 02:00 to 03:00, there is no 02:30. A daily 02:30 job runs at
+ *       03:00 instead.
+ *   <li>When the clocks go back from 03:00 to 02:00, 02:30 occurs twice. A daily 02:30 job runs
+ *       only the first time.
+ *   <li>An hourly job at half past runs both times, so that it leaves no gap. A job counts as
+ *       hourly if it is scheduled at least once in each hour of that day.
+ * </ul>
  */
 record Calendar(UnaryOperator<LocalDateTime> function, ZoneId zone) implements Timetable {
   private static final LocalDateTime LAST = LocalDateTime.of(9999, 1, 1, 0, 0);

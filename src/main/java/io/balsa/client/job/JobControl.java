@@ -5,11 +5,11 @@ import java.util.Objects;
 
 /**
  * Holds an operator's commands for a periodic job: whether the job is paused, and the last request
- * to run it now. It is stored as JSON in the job's key {@code control}, which the instances that
- * run the job only read.
+ * to run it now. It is stored as JSON in the job's key {@code control}. Running the job reads this
+ * key, but never changes it.
  *
- * <p>The commands are not part of the {@link JobRecord}, because instances of release 0.6.0 drop
- * unknown fields when they rewrite the record.
+ * <p>The commands are stored apart from the job's run history ({@link JobRecord}). Clients of
+ * release 0.6.0 do not know them, and would drop them when rewriting that history.
  *
  * @param resumedAt when the last pause ended, or 0
  * @param request the last request to run now, or null

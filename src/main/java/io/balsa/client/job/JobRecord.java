@@ -7,17 +7,22 @@ import java.util.Objects;
 
 /**
  * Summarizes the run history of a periodic job: the current attempt, the last success, the last
- * failure and the missed periods. Clients use it to count attempts across instances and to report
+ * failure and the missed periods. A period is the interval, such as a day, in which the job should
+ * succeed once. The job's clients share this record to limit the attempts per period and to report
  * the job's status.
  *
  * <p>It is stored as JSON of bounded size in the job's key {@code record}. Fields without a value
  * are null.
  *
- * @param since when a client first scheduled the job by a calendar
- * @param forecast the upcoming times and the limits, according to the client that wrote the record
- * @param open the latest attempt, or null if it has succeeded. Its number says how many attempts
- *     count towards the limit. All earlier periods are done or missed
- * @param token the fencing token of the open attempt, or 0 once that attempt has reported its end
+ * @param since when a client first gave the job a calendar schedule, such as "daily at 03:00". A
+ *     new job first runs at the next scheduled time after that
+ * @param forecast when the job is due next, and its attempt limit and timeout, according to the
+ *     client that wrote the record
+ * @param open the latest attempt, or null if it has succeeded. Its attempt number says how many of
+ *     its period's attempts are used up. Every earlier period has either had a success or been
+ *     missed
+ * @param token the fencing token of the lock under which the latest attempt runs, or 0 once that
+ *     attempt has reported its end
  * @param failures the number of failed attempts since the last success
  */
 public record JobRecord(

@@ -12,7 +12,8 @@ import java.util.Objects;
  * keys to tell, for example, whether the job is paused or has already run in the current period. A
  * key that does not exist is null.
  *
- * @param lockKey any one key of the job's lock; null if the lock is free
+ * @param lockKey the key of any client that holds or awaits the job's lock; null if the lock is
+ *     free
  */
 public record JobState(
     long revision, KeyValue doneKey, KeyValue recordKey, KeyValue lockKey, KeyValue controlKey) {

@@ -4,9 +4,12 @@ import io.balsa.client.JobAttempt;
 import java.time.Duration;
 
 /**
- * A job period for which a run has begun, with the start and end that the schedule gave it at the
- * time. The schedule may have changed since. This class finds where the new schedule should
- * continue, so that moving a daily job from 03:00 to 04:00 does not run it twice that day.
+ * The time interval for which a periodic job has begun a run, such as 03:00 today to 03:00 tomorrow
+ * for a daily job.
+ *
+ * <p>The job's schedule may change after the run. If the daily job moves from 03:00 to 04:00, it
+ * should not run again an hour later. This class therefore keeps the interval's original start and
+ * end, and finds where the new schedule should continue.
  *
  * @param end equal to the start if the end is unknown
  */

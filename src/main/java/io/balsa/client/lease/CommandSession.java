@@ -9,9 +9,12 @@ import io.balsa.client.link.Sender;
 import io.vertx.core.Future;
 
 /**
- * Makes writes such as state machine commands safe to retry when the application has not opened a
- * {@link Session} itself. It opens a session for the first write, and a new session whenever the
- * previous session has ended.
+ * Opens a {@link Session} automatically for writes that must be safe to retry, such as state
+ * machine commands. A session lets the cluster recognize a retried write, so that it is not applied
+ * twice.
+ *
+ * <p>This class is used when the application has not opened a session itself. It opens one for the
+ * first write, and another whenever the previous session has ended.
  *
  * <p>{@link #send} and {@link #sendEvenIfFull} may be called from any thread. All state is confined
  * to the client's scheduler.

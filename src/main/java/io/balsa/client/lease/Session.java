@@ -23,34 +23,40 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends each write with an idempotency key, so that the write can be retried until its outcome is
- * known without being applied twice. A session is backed by a lease. While the lease lives, the
- * cluster remembers the outcomes of the session's newest writes.
+ * Retries a client's writes without the risk of applying them twice.
  *
- * <p>After an attempt with an unknown outcome, the write is retried while the session lives. A
- * plain write is retried for at most the session's TTL, and a state machine command until its
- * deadline. Retrying continues if the cluster is busy or has no leader, because such a refusal says
- * nothing about the earlier attempts.
+ * <p>If a response is lost, the client cannot tell whether its write was applied. A session
+ * therefore sends each write with an idempotency key. The cluster remembers its responses to the
+ * session's newest writes, and answers a retry with the remembered response. It does so until the
+ * session's lease ends.
  *
- * <p>The caller gets a refusal, which means that the write had no effect, in these cases:
+ * <p>Once an attempt may have been applied, the write is retried while the session lives. A plain
+ * write is retried for at most the lease's TTL, and a state machine command until its deadline.
+ * Retrying continues if the cluster is busy or has no leader, because such a refusal says nothing
+ * about the earlier attempts.
  *
- * <ul>
- *   <li>The session ended before the write was sent.
- *   <li>The write was queued so long that too little time is left for it; see {@link ServiceTime}.
- *   <li>The first attempt is refused. If the reason is overload, a command is first retried until
- *       its deadline is near.
- *   <li>A retry is refused for a reason not listed below. That refusal is the outcome that the
- *       cluster remembered.
- * </ul>
- *
- * <p>The caller gets an unknown outcome in these cases:
+ * <p>A write can fail in two ways. An <em>unknown outcome</em> means that it may have been applied.
+ * The caller gets one in these cases:
  *
  * <ul>
  *   <li>The time for retries has run out.
- *   <li>A retry is refused because the session has ended, so the cluster has forgotten the outcome.
+ *   <li>A retry is refused because the session has ended, so the cluster has forgotten its
+ *       response.
  *   <li>A retry is refused because its state machine is gone or its user lacks permission. The
- *       cluster checks both before it looks for an earlier outcome.
- *   <li>The cluster reports that the result is forgotten or lost.
+ *       cluster checks both before it looks for a remembered response.
+ *   <li>The cluster reports that it no longer has the write's result.
+ * </ul>
+ *
+ * <p>A <em>refusal</em> means that the write had no effect. The caller gets one in these cases:
+ *
+ * <ul>
+ *   <li>The session ended before the write was sent.
+ *   <li>The write was queued in the client so long that it is unlikely to meet its deadline, as
+ *       estimated by {@link ServiceTime}.
+ *   <li>The first attempt is refused. If the reason is overload, a state machine command is first
+ *       retried until its deadline is near.
+ *   <li>A retry is refused for any reason not mentioned above. That refusal is the cluster's
+ *       remembered response.
  * </ul>
  */
 public final class Session implements Sender {

@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
  * silently switch clusters. This class decides when to check and how long calls wait for the
  * result. {@link ClusterGate} sends the requests.
  *
- * <p>A check is one round of probes, which requests the cluster ID from all endpoints at once. A
- * member responds only if it has a quorum. IDs are compared only within a round, because a restore
- * changes the ID. Rounds are triggered by calls, so an idle client sends nothing.
+ * <p>Each check, called a round, asks all endpoints for their cluster ID at once. A member responds
+ * only if it has a quorum. Restoring a cluster from a backup changes its ID, so IDs are compared
+ * only within a round. Rounds are triggered by calls, so an idle client sends nothing.
  *
- * <p>If the endpoints are seeds (host names that may resolve to many members), the first round
- * probes every address of each name. That costs a TLS handshake per address. Once such a round has
- * found exactly one cluster, it is therefore repeated only when a connection reports a different
- * ID, not after each failover.
+ * <p>An endpoint may be a seed: a host name that can resolve to many members. At first, each round
+ * asks every address of each seed. That costs a TLS handshake per address, which is too much to
+ * repeat after each failover. Once the addresses have agreed on an ID, they are all asked again
+ * only if a connection reports a different ID.
  *
  * <p>The caller passes in the time, as from {@link System#nanoTime}. This class is not thread-safe.
  */

@@ -3,15 +3,17 @@ package io.balsa.client.link;
 import io.balsa.client.core.Scheduler;
 
 /**
- * Pings the other end of a connection, and reports when it has stopped responding so that the
- * client can reconnect.
+ * Pings the member at the other end of a connection, and reports when it has stopped responding so
+ * that the client can reconnect.
  *
  * <p>Retrying on the same connection is not enough. Behind a load balancer, or with one name for
  * several addresses, only a new connection can reach another member.
  *
- * <p>Any received byte counts as a response, because the reply to a ping can queue behind other
- * data. During a long upload, the peer's flow control messages serve that purpose. This class must
- * be used only on its scheduler.
+ * <p>On a busy connection, a ping or its reply can queue behind other data. Any received byte
+ * therefore counts as a sign of life, such as the flow control messages that the member sends
+ * during a long upload.
+ *
+ * <p>This class must be used only on its scheduler.
  */
 public final class ConnectionCheck {
   // Two short intervals are safer than one long interval: after this process has paused, received

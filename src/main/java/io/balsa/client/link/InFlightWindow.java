@@ -7,9 +7,10 @@ package io.balsa.client.link;
  * <p>Excess calls should queue in the client rather than in the network or the member. In the
  * client they can still be refused safely, and do not delay lease renewals.
  *
- * <p>Latency above the lowest measured latency counts as queueing delay, caused by the calls that
- * were in flight when the call started. The limit is scaled so that this delay meets a target. For
- * example, if 100 calls in flight cause twice the target delay, the limit becomes 50.
+ * <p>The limit aims to keep the queueing delay outside the client at a target value. A call's
+ * queueing delay is its latency minus the lowest measured latency. The delay is assumed to grow in
+ * proportion to the calls in flight. For example, if a call starts with 100 calls in flight and is
+ * delayed by twice the target, the limit becomes 50.
  */
 final class InFlightWindow {
   // A delay below this fraction of the target is noise, and says nothing about the capacity.

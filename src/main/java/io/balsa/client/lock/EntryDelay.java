@@ -8,15 +8,16 @@ import java.util.concurrent.TimeUnit;
  * Briefly delays a client's next request for an exclusive lock, so that the lock passes between
  * holders faster.
  *
- * <p>A request joins the lock's queue by creating a key. If that write reached the leader just
- * before a release, the release would have to wait for a second fsync. The new request has to wait
- * for the lock anyway, so its key can be created later:
+ * <p>Requesting a lock creates a key, and releasing it deletes the key. Each write needs an fsync.
+ * If a request reaches the leader just before a release, the release waits for the request's fsync
+ * and then for its own. The request cannot get the lock before that release anyway, so it is
+ * delayed in two cases:
  *
  * <ul>
- *   <li>While this client holds the lock, the new key is held back to be sent with the release.
- *       Both writes then share one commit.
- *   <li>After this client has released a contended lock, the new key is held back so that a quick
- *       next holder can release first.
+ *   <li>This client holds the lock. The request waits to be sent with the release, so that both
+ *       writes share one commit.
+ *   <li>This client has just released a contended lock. The next holder may finish quickly, so the
+ *       request waits to let that holder's release go first.
  * </ul>
  *
  * <p>Both delays are at most 10 ms, because other clients can overtake a delayed request.

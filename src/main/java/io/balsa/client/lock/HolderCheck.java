@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Detects that a held lock was lost because its key has disappeared from the cluster, and notifies
- * the holder. One linearizable read of a lease checks all lock keys attached to it. That read also
- * detects a revoked lease or a restored cluster.
+ * Notifies a lock's holder when the key that represents its lock has disappeared from the cluster.
  *
- * <p>The lease is polled twice a second until every key is covered by a {@link KeyWatch}. A key is
- * covered once it is found by a read that began after its watch was established. Polling resumes
- * when a watch ends.
+ * <p>The keys of several locks can be attached to one lease. This class polls that lease twice a
+ * second with a linearizable read, which lists the keys that still exist. The read also reveals a
+ * revoked lease, or a cluster that was restored from a backup. Locks held for less than half a
+ * second cause no polling.
  *
- * <p>A lock that is held for long therefore needs no further requests except lease renewals. A lock
- * that is held for less than half a second is never polled.
+ * <p>To avoid polling for long, this class also opens a {@link KeyWatch} on each key. The key could
+ * have been deleted just before its watch was established, so one more poll must confirm that it
+ * exists. Once all keys are watched and confirmed, polling stops, and the locks need only lease
+ * renewals. Polling resumes when a watch ends.
  */
 final class HolderCheck {
   private static final long INTERVAL_MILLIS = 500;

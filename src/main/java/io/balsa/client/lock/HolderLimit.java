@@ -6,17 +6,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Encodes in a lock key's name how many holders may share the lock, so that exclusive locks, read
- * locks and semaphores can use one kind of queue.
+ * Encodes in a key's name how many holders may share a lock, so that exclusive locks, read locks
+ * and semaphores can use one kind of queue.
  *
- * <p>Each holder and waiter has a key, and the keys queue in order of creation. A key without a
- * suffix allows one holder, the suffix {@code -of-3} allows three, and {@code -read} allows any
- * number. The n-th key holds the lock if it and all keys before it allow at least n holders.
+ * <p>Each request for a lock creates a key, and the keys queue in order of creation. The suffix of
+ * a key's name says how many simultaneous holders the request allows:
  *
- * <p>Keys join only at the end of the queue, so a holder is never displaced and no waiter is
- * overtaken. A writer that downgrades to a reader therefore keeps its key, and adds a
- * <em>mark</em>: a key of the same name plus {@code -read}. Clients before 0.5.0 treat the mark as
- * a waiter, and keep waiting for the writer's key.
+ * <ul>
+ *   <li>no suffix: one, for an exclusive lock or a writer;
+ *   <li>{@code -of-3}: three, for a semaphore with three permits;
+ *   <li>{@code -read}: any number, for a reader.
+ * </ul>
+ *
+ * <p>The lock is granted to keys from the front of the queue, until one more holder would exceed
+ * its own limit or that of an earlier key. For example, in the queue "reader, reader, writer,
+ * reader", the first two hold the lock and the others wait. Keys join only at the end, so a holder
+ * is never displaced and no waiter is overtaken.
  */
 public final class HolderLimit {
   /** The limit of an exclusive lock. Its keys have no suffix, like the keys of etcd's clients. */
@@ -47,7 +52,14 @@ public final class HolderLimit {
     return name.endsWith(READ) ? READERS : EXCLUSIVE;
   }
 
-  /** Returns the name of the key that marks the given writer as downgraded to a reader. */
+  /**
+   * Returns the name of the key that marks the given writer as downgraded to a reader.
+   *
+   * <p>The writer cannot swap its key for a reader's key, because that key would join the end of
+   * the queue. It therefore keeps its key, and adds a <em>mark</em>: a key of the same name plus
+   * {@code -read}. Clients before 0.5.0 treat the mark as a waiter, and keep waiting for the
+   * writer's key.
+   */
   static String markOf(String writer) {
     return writer + READ;
   }

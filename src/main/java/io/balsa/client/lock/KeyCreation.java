@@ -20,11 +20,14 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * Creates the key with which a request joins a lock's queue (a {@link QueueKey}), and retries until
- * the outcome is known.
+ * it knows whether the key was created.
  *
- * <p>An attempt that is delayed in the network must not recreate the key after its deletion,
- * because that key would block the lock. All attempts therefore carry the same idempotency key,
- * which is consumed before the deletion.
+ * <p>An attempt may be delayed in the network until after the client has deleted the key. If it
+ * then recreated the key, that key would block the lock. All attempts therefore carry the same
+ * idempotency key, for which the cluster applies at most one write.
+ *
+ * <p>If no attempt is known to have arrived by the time of the deletion, the client first uses up
+ * the idempotency key with another write. A late attempt then has no effect.
  */
 final class KeyCreation {
   /** The key's position in the queue when it was created. */

@@ -22,16 +22,17 @@ import java.util.stream.Collectors;
  * queue in the cluster. Clients therefore take turns, and many waiters in one client put no extra
  * load on the cluster.
  *
- * <p>Consecutive compatible requests enter the cluster's queue together if they can hold the lock
- * together. For example, one request enters for an exclusive lock, and up to three for a semaphore
- * with three permits.
+ * <p>Only as many consecutive requests join as can hold the lock together: one for an exclusive
+ * lock, and up to three for a semaphore with three permits. They must also be compatible, which
+ * means that each could use the other's key in the cluster.
  *
- * <p>The entered requests ({@link Waiter}) share their positions in the cluster's queue ({@link
- * LockQueueEntry}). An entry that acquires the lock goes to the oldest waiter. When a waiter gives
- * up, the next compatible request inherits its entry. Otherwise a busy client, whose oldest waiter
- * is always about to time out, would never reach the front.
+ * <p>In a busy client, the oldest request may always be about to time out. If each timeout cost the
+ * client its position in the cluster's queue, it would never reach the front. A position ({@link
+ * LockQueueEntry}) is therefore not tied to one request ({@link Waiter}). When a request gives up,
+ * the next compatible request inherits its position. When a position acquires the lock, the oldest
+ * request gets it.
  *
- * <p>Waiters and entries call back into this class while it is calling them, so all events are
+ * <p>Both of those classes call back into this class while it is calling them, so all events are
  * queued and run one at a time.
  */
 final class LocalQueue {

@@ -11,13 +11,13 @@ import io.vertx.core.Future;
 
 /**
  * Takes a position in a lock's queue by creating a key in the cluster, and waits until that key
- * holds the lock. The entry belongs to its {@link LocalQueue}, not to one request: if the request
- * gives up, another request can take over the position.
+ * holds the lock. If the request that the entry serves gives up, another request in this client's
+ * {@link LocalQueue} can take the entry over.
  *
- * <p>An entry for an exclusive lock long-polls a member, which responds when the key is first in
- * the queue. An entry for a read lock or semaphore follows the queue through a {@link QueueView}
- * instead. An exclusive entry also falls back to the view if the member refuses the long poll, as
- * members before 0.3.0 do.
+ * <p>An entry waits in one of two ways. For an exclusive lock, it long-polls a member, which
+ * responds when the key is first in the queue. For a read lock or semaphore, it watches the whole
+ * queue through a {@link QueueView}. It also falls back to watching if the member refuses the long
+ * poll, as members before 0.3.0 do.
  */
 final class LockQueueEntry {
   private enum State {

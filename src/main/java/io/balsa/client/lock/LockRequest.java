@@ -6,16 +6,17 @@ import java.util.function.Supplier;
 
 /**
  * Holds the parameters of one request to acquire a lock, a semaphore permit or the leadership of an
- * election.
+ * election. The request joins the lock's queue by creating a key that is attached to a lease.
  *
- * @param prefix the common prefix of the keys of the lock's holders and waiters; ends with a slash
- * @param limit how many holders may share the lock; see {@link HolderLimit}
+ * @param prefix the common prefix of all keys in the lock's queue; ends with a slash
+ * @param limit how many holders may share the lock: 1 if it is exclusive, the number of permits for
+ *     a semaphore, or {@link HolderLimit#READERS} for any number of readers
  * @param value the value to store in the request's key
  * @param leases supplies the lease for a new key. Requests with equal suppliers can use each
  *     other's leases
- * @param waitMillis how long to wait; see {@link io.balsa.client.LockOptions#setWaitMillis}
- * @param stop once this future completes, the request is refused instead of waiting behind another
- *     request
+ * @param waitMillis the maximum time to wait for the lock; 0 for no limit
+ * @param stop ends the wait early. Once this future completes, the request can still take a free
+ *     lock, but is refused if it would have to wait
  */
 record LockRequest(
     Kind kind,

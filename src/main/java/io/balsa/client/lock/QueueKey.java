@@ -22,13 +22,13 @@ import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates and deletes the key that represents one waiter or holder in a lock's queue, and reports
- * if the key is lost. A key's name is never reused.
+ * Creates and deletes the key that represents one waiter or holder in a lock's queue. It also
+ * reports if the key disappears unexpectedly. A key's name is never reused.
  *
- * <p>The key's {@link SharedLease} also serves other locks and keeps being renewed, so a leftover
- * key would not expire and would block the lock. This class therefore first stops the {@link
- * KeyCreation}, and then retries the deletion for as long as the lease lives, even after it has
- * reported a failure to the caller.
+ * <p>A leftover key would block the lock. It would not expire either, because its lease ({@link
+ * SharedLease}) keeps being renewed for other locks. To delete the key, this class therefore first
+ * stops any attempts to create it ({@link KeyCreation}). It then retries the deletion for as long
+ * as the lease lives, even after it has reported a failure to the caller.
  */
 final class QueueKey {
   private enum State {

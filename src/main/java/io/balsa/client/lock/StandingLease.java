@@ -11,15 +11,16 @@ import io.vertx.core.Future;
 import java.util.function.Supplier;
 
 /**
- * A lease for locks that the client does not give up during an outage. It can also carry the
- * owner's other keys, so that the locks and keys all disappear in one revision.
+ * A lease that the client does not give up during an outage, so that the locks attached to it stay
+ * held.
  *
- * <p>An ordinary {@link Lease} counts as lost when its renewals fail. This lease is lost only when
- * the cluster reports it gone, or was restored from a backup. That suits an owner that has no way
- * to tell lock holders to stop. The holders keep their locks through a leader election or a short
- * restart, because a new leader gives leases a grace period.
+ * <p>The client treats an ordinary {@link Lease} as lost when its renewals fail, and tells the lock
+ * holders to stop. This lease is for code that has no way to stop its lock holders. It counts as
+ * lost only when the cluster reports it gone, or the cluster was restored from a backup. It
+ * survives a leader election or a short restart, because a new leader gives leases a grace period.
  *
- * <p>This class is thread-safe.
+ * <p>Other keys can be attached to the lease too. When it ends, those keys and the locks all
+ * disappear in one revision. This class is thread-safe.
  */
 public final class StandingLease {
   private final Locks locks;

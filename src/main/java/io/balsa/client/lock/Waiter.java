@@ -12,9 +12,12 @@ import io.vertx.core.Promise;
  * Tracks one pending lock request in a {@link LocalQueue}: it runs the request's timers and
  * completes the caller's future.
  *
- * <p>The request does not fail as soon as its wait time ends, because the lock may be free and the
- * cluster's response still on its way. It is refused as busy only once another request is known to
- * be ahead. If that is still unknown after the request timeout, it fails with a timeout.
+ * <p>The caller can limit how long to wait for the lock. When that time is up, the lock may be free
+ * and the cluster's response still on its way. The request is therefore refused as busy only once
+ * another request is known to be ahead of it.
+ *
+ * <p>A second timer bounds this extra wait by the client's ordinary timeout for calls. If it fires,
+ * the request fails with a timeout.
  */
 final class Waiter {
   private enum State {

@@ -13,8 +13,10 @@ import java.util.Set;
  * An in-memory asynchronous semaphore that limits how many of a client's scheduled jobs start or
  * run at once. Each job waits for at most one permit at a time, which bounds the queue.
  *
- * <p>Waiters are served batch by batch, so none starves. Within a batch the order is random, so
- * that clients with the same jobs do not all try the same lock at the same moment.
+ * <p>Many clients may schedule the same jobs. If they started them in the same order, all would
+ * compete for the same job's lock at the same moment. This class therefore takes the current
+ * waiters as a batch, and serves them in random order. Later arrivals wait for the next batch, so
+ * no waiter starves.
  *
  * <p>This class must be used only on the client's scheduler.
  */

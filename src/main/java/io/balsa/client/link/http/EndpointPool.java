@@ -20,12 +20,13 @@ import java.util.function.Function;
 /**
  * Pools the HTTP/2 connections to one endpoint, and recovers when opening a connection hangs.
  *
- * <p>Vert.x waits for the server's SETTINGS frame for as long as any request is waiting, and opens
- * no other connection meanwhile. The frame never arrives if a load balancer has chosen a frozen
- * member. Vert.x 5.2.3 can also miss that the server has closed the socket. After a timeout, this
- * class therefore replaces the whole Vert.x HTTP client, which ends the stuck attempt.
+ * <p>A new HTTP/2 connection is ready once the server has sent its SETTINGS frame. The frame never
+ * arrives if a load balancer has chosen a frozen member, or if the server has closed the socket,
+ * which Vert.x 5.2.3 can fail to notice. Vert.x then waits for as long as any request is pending,
+ * and opens no other connection.
  *
- * <p>This class is thread-safe.
+ * <p>After a timeout, this class therefore replaces the whole Vert.x HTTP client, which ends the
+ * stuck attempt. This class is thread-safe.
  */
 final class EndpointPool {
   private record Opening(Address server, long sinceNanos, Future<Void> outcome) {}

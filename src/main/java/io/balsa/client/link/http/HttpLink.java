@@ -48,9 +48,10 @@ import java.util.function.Supplier;
  * <p>Calls to keys and state machines are combined into {@link Batches}. Every write is sent as a
  * POST, because proxies do not retry that method.
  *
- * <p>A client may be configured with seeds (discovery addresses) instead of client URLs. It then
- * connects to the members' peer ports, and a {@link MemberListTracker} adds the other members to
- * its endpoints.
+ * <p>The endpoints are normally the configured URLs of the members' client ports. Alternatively, a
+ * client is given seeds: a few addresses from which a {@link MemberListTracker} discovers the other
+ * members. Such a client connects to the peer ports, which the members also use to talk to each
+ * other.
  */
 public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;

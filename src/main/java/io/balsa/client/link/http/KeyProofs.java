@@ -11,8 +11,11 @@ import javax.net.ssl.X509KeyManager;
 
 /**
  * Adds a {@link KeyProof} header to HTTP requests, which shows that the sender holds the private
- * key of the TLS client certificate. A member requires this proof to run a request as the
- * certificate's user. This class is thread-safe.
+ * key of the TLS client certificate.
+ *
+ * <p>A member requires this proof to run a request as the user that the certificate identifies. The
+ * TLS handshake is not enough, because a browser or proxy also presents its certificate on behalf
+ * of others. This class is thread-safe.
  */
 final class KeyProofs {
   private record Proof(Certificate certificate, String text) {}

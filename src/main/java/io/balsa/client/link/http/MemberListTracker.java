@@ -21,13 +21,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a client's endpoints up to date by fetching the cluster's member list.
  *
- * <p>It serves clients configured with seeds, the addresses used for discovery. Seeds may cover
- * only some members, or lag behind a rollout, so this class adds the members' peer URLs. Refreshes
- * are triggered by calls, so an idle client sends nothing.
+ * <p>It serves clients that are configured with seeds, the initial addresses through which they
+ * find the cluster. Seeds may cover only some members, or be outdated during a rolling update. This
+ * class therefore adds the listed members' peer URLs as endpoints. Refreshes are triggered by
+ * calls, so an idle client sends nothing.
  *
- * <p>Only the seeds determine which cluster the client uses. A former member's address may be
- * reused by another cluster with the same secret. A discovered address therefore receives calls
- * only after it has reported the same cluster ID as the seeds.
+ * <p>After a member has left, another cluster may reuse its address. Authentication does not reveal
+ * this if both clusters use the same shared secret. An address from the member list therefore
+ * receives calls only after it has reported the same cluster ID as the seeds.
  *
  * <p>This class is thread-safe.
  */
