@@ -3,8 +3,11 @@ package io.balsa.clustering;
 import io.balsa.client.BalsaClient;
 
 /**
- * Tracks whether the cluster manager's Balsa member has become ready since its start. It polls the
- * member's status, and stops at the first status that is ready. It is used with managed membership.
+ * Tracks whether the Balsa member behind the Vert.x cluster manager has been ready at least once.
+ * It polls the member's status until that first happens.
+ *
+ * <p>{@link BalsaClusterManager#isReady} relies on this if the Balsa cluster adds and removes its
+ * members automatically ({@code membership=managed}).
  */
 final class FirstReadiness {
   private static final long SAMPLE_MILLIS = 200;

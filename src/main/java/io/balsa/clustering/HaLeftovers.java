@@ -9,12 +9,14 @@ import java.util.stream.Collectors;
 
 /**
  * Deletes the stale records of Vert.x high availability (HA) groups in which every node has died.
- * It runs before a node joins. Restarted applications deploy their own verticles, so a failover
- * from the old records would deploy them a second time.
+ * It runs before a node joins.
  *
- * <p>A lease outlives its node, so a node counts as alive only if its event bus port accepts a
- * connection. If a newer node has taken over that port, it has already done this cleanup. A node
- * that is alive but unreachable writes its record again.
+ * <p>Each node records its verticles, so that another node of its group can redeploy them if it
+ * dies. When a whole group restarts, however, the applications deploy their own verticles. A
+ * failover from the old records would deploy them a second time.
+ *
+ * <p>A node's lease remains for a while after a crash, and so does not prove that the node runs. A
+ * node counts as alive only if its event bus port accepts a connection.
  *
  * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
  */
@@ -29,6 +31,10 @@ record HaLeftovers(HaStore store, BusProbe probe) {
   /**
    * Deletes the group's entries unless one of its nodes is alive. Fails if an address cannot be
    * read, because a failed read does not show that the node is dead.
+   *
+   * <p>The port check can be wrong in two ways. A dead node seems alive if a newer node has taken
+   * over its port, but the newer node has then already done this cleanup. A live node seems dead if
+   * it is unreachable, but it then writes its entry again.
    */
   private Future<?> clear(List<Stored> group) {
     List<Future<Optional<NodeInfo>>> buses = group.stream().map(this::eventBus).toList();

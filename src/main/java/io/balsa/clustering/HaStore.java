@@ -19,12 +19,18 @@ import java.util.stream.Collectors;
 
 /**
  * Stores the state of Vert.x's high availability (HA) in Balsa keys. Each node has an entry that
- * lists its verticles.
+ * lists its verticles, so that another node can redeploy them if it dies.
  *
- * <p>Once a node has dropped out of the node list, any other node may <em>declare it dead</em>. A
- * single transaction renames the entry, which makes it an <em>orphan</em> that awaits failover, and
- * writes a <em>notice</em> that the node will find if it returns. The verticles therefore belong
- * either to the original node or to a failover, never to both.
+ * <p>A node that drops out of the node list may only be cut off, and may return. Its verticles must
+ * not then run in two places. So before a failover, any other node <em>declares it dead</em>, by
+ * making two changes in one transaction:
+ *
+ * <ul>
+ *   <li>It renames the node's entry. The renamed entry is called an <em>orphan</em>, and awaits
+ *       failover.
+ *   <li>It writes a <em>notice</em>, a key which tells the returning node that it was declared
+ *       dead.
+ * </ul>
  *
  * <p>Use this class only on the cluster manager's event loop, {@link PrivateLoop}.
  *

@@ -15,9 +15,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the {@code found} setting ({@link Flag#FOUND}), which permits an instance to bootstrap a
- * new cluster. Its value is {@code always}, or the last date on which bootstrapping is allowed. A
- * date keeps a forgotten setting from creating a second cluster later.
+ * Parses the setting {@code found} ({@link Flag#FOUND}, as in "to found a cluster"), which permits
+ * an instance to bootstrap a new cluster.
+ *
+ * <p>A permission that is left in the configuration could create a second cluster later. The value
+ * is therefore the last day on which bootstrapping is allowed, such as {@code 2027-01-05}. The
+ * value {@code always} never expires.
  */
 final class FoundSetting {
   private static final String EXAMPLE_PREFIX = Flag.FOUND.key() + "=";

@@ -8,9 +8,11 @@ import java.util.Optional;
 /**
  * Parses and validates the URLs on which a member listens for clients and peers.
  *
- * <p>A port must be fixed if other settings tell clients or peers where to find the member.
- * Otherwise the member may take any free port or, if it is embedded in an application, open no
- * port. An embedded member can always do without a client port.
+ * <p>A member can listen on a fixed port, or take any free port. A member that is embedded in an
+ * application can also leave a port closed, with the value {@code none}.
+ *
+ * <p>A port must be fixed if another setting tells callers where to find it. For example, {@code
+ * initial-cluster} requires a fixed peer port, though it still allows a closed client port.
  */
 final class ListenUrls {
   /** The value that disables the client port or the peer port. */

@@ -10,9 +10,12 @@ import java.util.Optional;
  * Holds the shared secrets with which members authenticate each other, and records whether the
  * settings leave the peer port unprotected. Certificates are held separately, in {@link PeerTls}.
  *
+ * <p>Release 0.5.0 parsed the configured secrets by different rules. A peer on that release may
+ * therefore derive other secrets from the same text, so this record holds both results.
+ *
  * @param secrets the cluster secrets, if any. A member presents the first and accepts all of them
- * @param formerSecrets the secrets as release 0.5.0 parses the same text; empty if it gets the same
- *     result or rejects the text
+ * @param formerSecrets the secrets by the rules of 0.5.0; empty if they are the same, or if those
+ *     rules reject the text
  * @param allowsPlainText whether the operator has allowed unauthenticated peers
  * @param exposure a warning that says why the port is unprotected and how to protect it; empty if
  *     the port is protected or the operator has accepted the risk

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 
 /**
  * Finds settings that can be parsed but are probably wrong, such as a path with an unexpanded
- * placeholder. They are not simply rejected, because release 0.5.0 accepted them.
+ * placeholder. Each finding is a line for the operator that gives the setting, the problem and the
+ * remedy. No finding quotes a secret.
  *
- * <p>Each finding is a line for the operator that gives the setting, the problem and the remedy. No
- * finding quotes a secret.
+ * <p>Release 0.5.0 accepted such values, so existing clusters may use them. A member that has data
+ * or joins a cluster therefore only warns, and interprets the value as 0.5.0 did.
  *
  * @param mistakes findings about values that are clearly unintended. They prevent bootstrapping a
- *     new cluster. A member that has data or joins a cluster only warns, and interprets the value
- *     as before
+ *     new cluster
  * @param doubts findings about values that may be intended. They only cause warnings
  */
 public record SettingsReview(List<String> mistakes, List<String> doubts) {

@@ -6,12 +6,16 @@ import io.balsa.net.TlsSources;
 import io.balsa.net.UnusableTlsException;
 
 /**
- * Pairs a certificate, private key or CA setting with its password setting, and loads the file. If
- * the file is unusable, the error names the setting that the operator used.
+ * Loads one configured TLS file: a certificate, a private key or the trusted CAs.
  *
- * @param setting the file's setting, or null if it is not given
- * @param passwordOption the name of the password option; null for a key file, which has no password
- * @param password the password's setting, or null if it is not given
+ * <p>One setting gives the file's path, and a second may give its password. This record keeps the
+ * names of both, so that the error for an unusable file can tell the operator what to correct.
+ *
+ * @param option the name of the path's setting, such as {@code --cert-file}
+ * @param setting the configured path, or null if there is none
+ * @param passwordOption the name of the password's setting; null for a private key file, which has
+ *     no password
+ * @param password the configured password, or null if there is none
  * @param supplied the TLS material that the application supplies instead of a file, or null
  */
 record TlsInput(

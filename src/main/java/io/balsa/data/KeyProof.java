@@ -10,10 +10,13 @@ import java.util.Base64;
 
 /**
  * Creates and verifies an HTTP header which proves that a request's sender holds the private key of
- * the connection's client certificate. The header contains the Base64 signature of a fixed text.
+ * the connection's client certificate.
  *
- * <p>The TLS handshake alone is not enough, because a browser presents its certificate on behalf of
- * any web page, and a proxy on behalf of any client. Neither would create this signature for them.
+ * <p>The TLS handshake shows only who opened the connection, not who wrote the request. A browser
+ * presents its certificate on behalf of any web page, and a proxy on behalf of any client.
+ *
+ * <p>The header therefore contains the Base64 signature of a fixed text, made with the private key.
+ * A web page or a proxy's client cannot obtain that signature.
  */
 public final class KeyProof {
   /**

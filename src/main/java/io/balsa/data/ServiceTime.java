@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
  * expire, and no call would finish in time.
  *
  * <p>A call with too little time left is refused before it starts, so its caller knows that it had
- * no effect. A call may always start during the first half of its timeout, so a high estimate
- * cannot stall the queue.
+ * no effect.
  */
 public final class ServiceTime {
   private static final int SAMPLES = 8;
@@ -29,7 +28,9 @@ public final class ServiceTime {
   }
 
   /**
-   * Returns whether a call may still start.
+   * Returns whether a call may still start. If the estimated duration is too high, it could refuse
+   * every call and stall the queue. A call may therefore always start during the first half of its
+   * timeout.
    *
    * @param leftNanos the time until the call's deadline
    * @param waitedNanos the time since the call was made

@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Phrases the doctor's repair steps for the tools that the user has: either the {@code balsa}
- * command line, or only the Java API.
+ * Phrases the repair steps that the doctor, Balsa's cluster diagnosis, recommends. A step such as
+ * "remove this member" becomes a {@code balsa} command for users of the command line, and a method
+ * call for users who have only the Java API.
  *
- * <p>Steps that are written elsewhere must suit both kinds of user, so they spell a setting as
- * {@code name=value}.
+ * <p>Advice that does not come from this interface is shown to both kinds of user. It must
+ * therefore spell a setting as {@code name=value}, not as a command-line flag.
  */
 public sealed interface Tools permits Commands, JavaCalls {
   /** Returns tools whose steps address the member with this client URL. */

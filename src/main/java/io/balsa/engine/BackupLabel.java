@@ -6,10 +6,12 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 
 /**
- * Records in a backup the token and the restore history of the cluster that wrote it. The cluster
- * ID is stored separately. Releases up to 0.5.0 neither write nor read the label.
+ * Describes, inside a backup, the cluster that wrote it. The cluster ID is stored separately.
+ * Releases up to 0.5.0 neither write nor read this label.
  *
- * @param token the cluster's {@code initial-cluster-token}; empty in manual mode
+ * @param token the cluster's name, from the setting {@code initial-cluster-token}; empty if the
+ *     cluster's members are added and removed manually
+ * @param lineage the restores and disaster recoveries that led to the cluster
  */
 public record BackupLabel(String token, Lineage lineage) {
   public static final BackupLabel NONE = new BackupLabel("", Lineage.NONE);

@@ -9,11 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lists the restores and recoveries that led to a cluster. Each of them creates a new cluster from
- * an earlier cluster's data, so the list tells whether one cluster descends from another.
+ * Lists a cluster's ancestors, so that members can tell whether one cluster descends from another.
  *
- * <p>A cluster's lineage never changes. It is stored in backups and, from {@link
- * ClusterVersion#LINEAGE} on, in the replicated state.
+ * <p>Two operations create a new cluster from an earlier cluster's data. A <em>restore</em> takes
+ * the data from a backup. A <em>recovery</em> takes it from a surviving member, after the majority
+ * was lost.
+ *
+ * <p>The list never changes once a cluster exists. It is stored in backups. From cluster version
+ * {@value ClusterVersion#LINEAGE} on, it is also part of the replicated state.
  *
  * @param links one link per restore or recovery, newest first; at most {@link #LINKS_MAX} are kept
  */

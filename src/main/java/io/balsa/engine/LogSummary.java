@@ -8,16 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Summarizes a member's data in managed mode: its cluster, the voters, and how recent its writes
- * are. Members use these summaries to check a disaster recovery, and to decide whether joining a
- * restored or recovered cluster would drop writes.
+ * Summarizes a member's data: which cluster it belongs to, who the voters are, and how recent its
+ * writes are.
  *
- * @param clusterId the cluster ID that the status and the backups show
+ * <p>After a disaster, an operator can request a new cluster, made from a backup or from one
+ * survivor's data. With automatic membership ({@code membership=managed}), members use these
+ * summaries to check a request to continue from a survivor. A member of the old cluster also uses
+ * its summary to decide whether joining the new cluster would drop writes.
+ *
+ * @param clusterId the cluster ID that clients see in the status and in backups
+ * @param lineage the earlier clusters from whose data the member's cluster was made
  * @param voters the voters in the member's applied state
  * @param outgoing the former voters during a joint configuration change; otherwise empty
  * @param revision the revision of the member's applied state
  * @param pendingIndex the index of the last unapplied entry that may be a write; 0 if there is none
- * @param wroteMillis see {@link ServiceRecord}; 0 if unknown
+ * @param wroteMillis a wall-clock time at or after the last client write that the member applied; 0
+ *     if unknown
  */
 public record LogSummary(
     long clusterId,

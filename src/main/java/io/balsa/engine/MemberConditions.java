@@ -7,15 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Holds the health information that members exchange outside the Raft log, such as which member is
- * lagging, is stopping or has a hung disk.
+ * Holds the health information that members exchange outside the Raft log. None of it is persisted.
  *
- * <p>None of it is persisted. A member whose release sends no reports appears as {@link
- * Condition#PLAIN}.
+ * <p>Each member reports its own condition to the leader, for example that it is stopping or that
+ * its disk hangs. The leader in turn broadcasts an assessment, which says who is unreachable, lags
+ * behind or has a bad disk.
  *
  * @param assessment the leader's assessment, updated with the current state of this member's disk
- * @param reports each member's report about itself, including this member's; complete only on the
- *     leader. A member whose process has exited appears as stopping
+ * @param reports the reports by member ID, including this member's. Only the leader has all of them
  */
 public record MemberConditions(Assessment assessment, Map<Long, Condition> reports) {
   /** Means that all members are healthy, or that nothing is known. */
@@ -25,7 +24,11 @@ public record MemberConditions(Assessment assessment, Map<Long, Condition> repor
     reports = Collections.unmodifiableMap(new TreeMap<>(reports));
   }
 
-  /** Returns the condition that the member has reported about itself. */
+  /**
+   * Returns the condition that the member has reported about itself. A member whose process has
+   * exited appears as stopping. A member whose release sends no reports appears as {@link
+   * Condition#PLAIN}.
+   */
   public Condition report(long member) {
     return reports.getOrDefault(member, Condition.PLAIN);
   }

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
  * <p>The request names the last entry of the survivor's log. It therefore becomes invalid for good
  * once that log changes, for example when the next leader is elected.
  *
- * @param clusterId the cluster ID that the members use among themselves
+ * @param clusterId the cluster to abandon, by the ID in its peer messages. Clients may see a
+ *     different ID
+ * @param survivor the surviving member's ID
+ * @param last the term and index of the survivor's last log entry
  */
 public record RecoveryRequest(long clusterId, long survivor, EntryId last) {
   private static final Pattern FORM =

@@ -7,14 +7,19 @@ import java.time.LocalDate;
 
 /**
  * Represents an operator's request to bootstrap a new cluster from a backup. It is the parsed value
- * of the setting {@code restore-from}, which may include an expiry date.
+ * of a setting such as {@code restore-from=/backups@2027-01-05}.
+ *
+ * <p>The date is the last day on which the request is valid. It keeps a forgotten setting from
+ * causing another restore later. The word {@code always} in its place never expires.
+ *
+ * <p>A request may omit the date. It then applies whenever bootstrapping is permitted. That
+ * permission comes from a separate setting, {@code found} (as in "to found a cluster"), whose date
+ * the request inherits.
  *
  * @param path the path of a backup, or of a directory of scheduled backups
- * @param untilMillis the end of the request's date, or of the date in the setting {@code found} if
- *     the request has none. It is {@link #UNDATED} if neither has a date, and {@link #ALWAYS} for
- *     "always"
- * @param hasOwnDate false if the request has no date, and so applies whenever bootstrapping is
- *     permitted
+ * @param untilMillis the wall-clock time at which the last valid day ends; {@link #ALWAYS} if it
+ *     never ends, or {@link #UNDATED} if neither setting has a date
+ * @param hasOwnDate false if {@code restore-from} omits the date
  */
 public record RestoreRequest(String path, long untilMillis, boolean hasOwnDate) {
   public static final long UNDATED = 0;

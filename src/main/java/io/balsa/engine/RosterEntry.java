@@ -9,10 +9,11 @@ import java.util.Locale;
 
 /**
  * Defines the log entries that update the roster, which is the replicated record of which members
- * are running, stopping or absent. In managed mode, the leader uses the roster to choose the voters
- * automatically.
+ * are running, are stopping, or have long been unreachable.
  *
- * <p>These entries exist from {@link ClusterVersion#MANAGED} on.
+ * <p>With {@code membership=managed}, the leader chooses the voters automatically, and bases its
+ * choice on the roster. These entries exist from cluster version {@value ClusterVersion#MANAGED}
+ * on.
  */
 public sealed interface RosterEntry extends Envelope.Notice {
   /**

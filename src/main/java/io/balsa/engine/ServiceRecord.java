@@ -7,16 +7,18 @@ import io.balsa.data.MalformedException;
 import java.util.Optional;
 
 /**
- * Records when a member last applied a client's write, and which restore and recovery settings it
- * had when it last knew a leader. The Raft log holds neither fact.
+ * Records two facts that a member's Raft log lacks: when the member last applied a client's write,
+ * and which disaster recovery settings it had when it last knew a leader.
  *
- * <p>In managed mode, a member uses this record to decide whether it may give up its data and join
- * a cluster that was restored or recovered without it.
+ * <p>An operator uses those settings to replace a failed cluster, either from a backup ({@code
+ * restore-from}) or from one survivor's data ({@code recover}). A member of the old cluster may
+ * come back afterwards. With automatic membership ({@code membership=managed}), it uses this record
+ * to decide whether it may give up its data and join the new cluster.
  *
- * @param restore the setting {@code restore-from} when the member last knew a leader
- * @param wroteMillis a wall-clock time after which the member applied no client's write
- * @param recovery the setting "recover" when the member last knew a leader, or the empty string if
- *     it was not set. It is absent from records that release 0.6.0 wrote
+ * @param restore the value that {@code restore-from} had, if any
+ * @param wroteMillis a wall-clock time at or after the last client write that the member applied
+ * @param recovery the value that "recover" had, or "" if it had none. An empty {@code Optional}
+ *     means unknown, because release 0.6.0 did not store this value
  */
 public record ServiceRecord(
     Optional<RestoreRequest> restore, long wroteMillis, Optional<String> recovery) {

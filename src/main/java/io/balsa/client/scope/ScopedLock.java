@@ -10,9 +10,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /**
- * Wraps the lock that {@code withLock} passes to the application's work, so that {@link #ended}
- * also fails when the call is cancelled. Work that stops on losing its lock thus also stops at a
- * shutdown. This class is thread-safe.
+ * Wraps the lock that {@code withLock} passes to the application's work, so that a cancellation
+ * looks like the loss of the lock.
+ *
+ * <p>Work learns that it has lost its lock when the future from {@link #ended} fails. This wrapper
+ * also fails that future when the {@code withLock} call is cancelled, for example at a shutdown.
+ * This class is thread-safe.
  */
 final class ScopedLock implements BalsaLock, Expiring {
   private final ClientContext clientContext;

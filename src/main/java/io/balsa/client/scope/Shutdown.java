@@ -12,20 +12,16 @@ import java.util.function.Supplier;
  * Defines the order of a graceful shutdown, and how long it waits for the application's work.
  *
  * <ol>
- *   <li>With managed membership, the member announces its stop and hands its voter role to another
- *       member. At the same time, the client cancels the work that runs under its locks, such as
- *       jobs, and waits for that work to end.
+ *   <li>The client cancels the work that runs under its locks, such as jobs, and waits for that
+ *       work to end. Meanwhile, if the cluster manages its own membership, the member announces its
+ *       stop and hands its voter role to another member.
  *   <li>The client closes. It releases its locks and leases, unless some work is still running.
  *   <li>The member finishes its requests, takes a backup if one is due, and closes its files.
  * </ol>
  *
- * <p>An application may do parts of the first step earlier. For example, Spring announces the stop
- * and cancels the routines (scheduled jobs and leader tasks) before its web server drains. It later
- * closes each routine and the store. All these waits share one budget of 30 s, which runs down only
- * while a caller is waiting.
- *
- * <p>Outside a shutdown, each close of a routine, a session or a verticle has 30 s of its own,
- * because a running application may close any number of them.
+ * <p>One shutdown may wait for work several times, for example when an application closes its jobs
+ * one by one. All these waits share one budget of 30 s, which runs down only while a caller is
+ * waiting.
  *
  * <p>A client and its sessions share one instance, whose state is confined to their scheduler.
  */
@@ -80,6 +76,10 @@ public final class Shutdown {
   /**
    * Begins a shutdown, or joins the shutdown in progress. A shutdown lasts until all initiators
    * have left. May be called from any thread.
+   *
+   * <p>An application may begin before it closes the store. For example, Spring announces the stop
+   * and cancels the routines (scheduled jobs and leader tasks) before its web server drains. It
+   * later closes each routine and the store.
    */
   public void begin(Object initiator) {
     scheduler.run(() -> initiators.add(initiator));
@@ -117,6 +117,9 @@ public final class Shutdown {
 
   /**
    * Waits for cancelled work, and returns whether the work has ended in time.
+   *
+   * <p>A running application may close any number of routines, sessions or verticles. Outside a
+   * shutdown, each such close therefore has 30 s of its own.
    *
    * @param isJustCancelled whether the work has had no time to stop yet
    */

@@ -27,9 +27,11 @@ import java.util.stream.Stream;
  * Collects the status of every member into {@link ClusterFacts}, from which the cluster's health is
  * diagnosed.
  *
- * <p>It first probes the client's endpoints, and then the other members that those endpoints list.
- * It reaches them at their client URLs if the caller allows that, and otherwise through a member
- * that has responded. Each instance is used once, on one Vert.x context.
+ * <p>The client's endpoints may cover only some members. This class asks those first, and learns
+ * the remaining members from their responses. If the caller allows it, the remaining members are
+ * asked directly, at their client URLs. Otherwise a member that has responded relays the request.
+ *
+ * <p>Each instance is used once, on one Vert.x context.
  */
 final class ClusterReader {
   private static final int UNAUTHORIZED = 401;

@@ -12,17 +12,14 @@ import java.util.function.Supplier;
 
 /**
  * Reduces the heartbeats that a leader sends to confirm linearizable reads (ReadIndex). The Raft
- * core would send a heartbeat to every member.
+ * core would send a heartbeat to every member, although only a quorum must respond.
  *
  * <p>This class sends the heartbeats only to the quorum that responded first last time. It holds
  * back the other heartbeats, and drops them once the read is confirmed. The core sees only delayed
  * or lost messages.
  *
- * <p>A follower's read needs no heartbeat at all if that follower and the leader form a quorum.
- * This is safe because a follower forwards a request only to the leader of its own term, and terms
- * only rise. So the follower had not voted in a later term when it sent the request, which was
- * after the read began. The leader has not voted in a later term either. Therefore no later leader
- * was elected before the read began.
+ * <p>When a follower forwards a read, the request itself shows that the follower still accepts this
+ * leader. If the two form a quorum, as in a cluster of three, the read needs no heartbeat at all.
  */
 final class ReadQuorum {
   /** Tracks another member's read heartbeats during one term of this leader. */
@@ -74,7 +71,15 @@ final class ReadQuorum {
     }
   }
 
-  /** Responds to a follower's request if no heartbeats are needed, and returns whether it did. */
+  /**
+   * Responds to a follower's request if no heartbeats are needed, and returns whether it did. None
+   * are needed if that follower and the leader form a quorum.
+   *
+   * <p>This is safe because a follower forwards a request only to the leader of its own term, and
+   * terms only rise. So the follower had not voted in a later term when it sent the request, which
+   * was after the read began. The leader has not voted in a later term either. Therefore no later
+   * leader was elected before the read began.
+   */
   boolean answer(Message.ReadIndexRequest request) {
     long reader = request.from();
     boolean isConfirmed =

@@ -4,16 +4,17 @@ import io.balsa.engine.RaftInput;
 import java.util.Optional;
 
 /**
- * Decides when the Raft loop receives its clock ticks. The caller calls {@link #take} before each
- * input and when its timer fires, and sets that timer after each flush.
+ * Decides when the Raft loop receives its clock ticks, which drive heartbeats and election
+ * timeouts. Ticks are due at a fixed interval, with two exceptions.
  *
- * <p>To save wake-ups, a follower's tick is delayed until the next input, which is usually a
- * heartbeat, by at most one interval. The tick is still processed before that input, and later
- * ticks stay on schedule. A failed leader is therefore detected just as quickly.
+ * <p>First, a follower wakes up for the leader's heartbeats anyway, so a separate wake-up for each
+ * tick would be wasted. Its tick therefore waits for the next input, for at most one interval. The
+ * tick is processed before that input, and later ticks stay on schedule. So a failed leader is
+ * detected just as quickly.
  *
- * <p>Ticks that were missed while the process was paused are dropped. They would otherwise arrive
- * in a burst ahead of the leader's messages, and this member would start an election against a
- * healthy leader.
+ * <p>Second, ticks that were missed while the process was paused are dropped. They would otherwise
+ * arrive in a burst ahead of the leader's messages, and this member would start an election against
+ * a healthy leader.
  */
 public final class TickSchedule {
   // Shorter delays are normal for timers on a busy host, and do not count as pauses.
@@ -40,7 +41,10 @@ public final class TickSchedule {
         : Optional.of(new RaftInput.Paused(lateNanos));
   }
 
-  /** Returns how many ticks the Raft loop must receive now: 0, 1 or 2. */
+  /**
+   * Returns how many ticks the Raft loop must receive now: 0, 1 or 2. Call it before each input,
+   * and when the timer that was set by {@link #plan} fires.
+   */
   public int take(long nowNanos) {
     long lateNanos = nowNanos - dueNanos;
     if (lateNanos < 0) {
@@ -54,7 +58,8 @@ public final class TickSchedule {
   }
 
   /**
-   * Returns the time at which the caller's timer should fire.
+   * Returns the time at which the caller's timer should fire. Set that timer after each flush of
+   * the Raft loop.
    *
    * @param mayDefer the result of {@link RaftLoop#mayDeferTick} after the flush
    */

@@ -11,9 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Inspects a member's data directory in managed mode, and sets its data aside when that is corrupt
- * or belongs to a replaced cluster. These are the life-cycle steps of {@link Run} that only read
- * and move files.
+ * Inspects a starting member's data directory, and moves unusable data aside.
+ *
+ * <p>With automatic membership ({@code membership=managed}), a member whose data is unusable
+ * rejoins as a new member. Its data may be corrupt, or belong to a cluster that was replaced after
+ * a disaster. {@link Run} defines all steps of such a start, and this class performs those that
+ * only read and move files.
  *
  * <p>This class is not thread-safe, and its methods block on disk I/O.
  */

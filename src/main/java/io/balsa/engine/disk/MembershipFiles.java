@@ -25,8 +25,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the small files in a data directory that hold membership facts outside the Raft
- * log. Examples are the ids that the directory must never use, and the mark that it must never vote
- * again. These facts apply whatever the log says. Releases up to 0.4.0 ignore the files.
+ * log. These facts apply whatever the log says.
+ *
+ * <p>For example, peers may discover that the directory is an outdated copy. One file then records
+ * that its member must never vote again. Another file lists the ids that were refused when joining,
+ * and must never be used. Releases up to 0.4.0 ignore the files.
  *
  * <p>This class is not thread-safe, and its methods block on disk I/O.
  */

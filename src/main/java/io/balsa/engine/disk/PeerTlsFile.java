@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records in the data directory that the member requires TLS from its peers, so that a restart
- * cannot fall back to plain text.
+ * Records in a file that the member requires TLS from its peers, so that a restart cannot fall back
+ * to plain text.
  *
- * <p>The file lies outside the member's data, so it survives a disaster recovery and the
- * replacement of corrupt data. Releases up to 0.4.0 ignore it.
+ * <p>A disaster recovery or a rejoin after corruption replaces the subdirectory that holds the
+ * member's data. This file survives both, because it lies at the top of the data directory.
+ * Releases up to 0.4.0 ignore it.
  *
  * <p>This class is not thread-safe, and its methods block on disk I/O.
  */

@@ -7,20 +7,25 @@ import io.balsa.storage.Identity;
 import java.util.Optional;
 
 /**
- * Decides when a member with {@code membership=managed} starts, serves, restarts and stops.
+ * Decides when a member starts, serves, restarts and stops, in a cluster that adds and removes its
+ * members automatically ({@code membership=managed}).
  *
- * <p>A managed member can restart within its process, and each start is one {@link Run}. A run
- * first gets the member admitted to its cluster, and then serves clients. A new run follows if the
- * cluster has forgotten the member, if the member needs a new ID (see {@link RestartCause}), or if
- * an {@link Error} forces it to read its state from disk again.
+ * <p>Such a member can restart within its process, and each start is one {@link Run}. A run first
+ * gets the member admitted to its cluster, and then serves clients. A new run follows if:
+ *
+ * <ul>
+ *   <li>The cluster has dropped the member from its list while the member was unreachable.
+ *   <li>The member needs a new ID, for example because its data is corrupt ({@link RestartCause}).
+ *   <li>An {@link Error} forces the member to read its state from disk again.
+ * </ul>
  *
  * <p>A graceful stop takes three calls:
  *
  * <ol>
- *   <li>{@link #announceStop} lets the other members take over.
- *   <li>{@link #beginStop} follows after {@link Host#handedOver}.
- *   <li>{@link #stop} follows once the clients are drained. If the member is among the last voters
- *       to stop, it takes a shutdown backup here.
+ *   <li>{@link #announceStop} asks the other members to take over.
+ *   <li>{@link #beginStop} follows once {@link Host#handedOver} reports the end of that handover.
+ *   <li>{@link #stop} follows once the clients' calls have finished. If the member is among the
+ *       last voters to stop, it takes a backup here.
  * </ol>
  */
 public final class LifeCycle {

@@ -6,8 +6,13 @@ import io.balsa.storage.Identity;
 import java.util.Optional;
 
 /**
- * Describes why a managed member restarts under a new ID: its data is damaged, it is recovering its
- * cluster from a lost majority, or another cluster has replaced its cluster.
+ * Describes why a member automatically restarts under a new ID ({@code membership=managed}):
+ *
+ * <ul>
+ *   <li>Its data is damaged.
+ *   <li>Its cluster has lost the majority, and a new cluster is to be made from this member's data.
+ *   <li>It must join a new cluster that was made from a backup or from another member's data.
+ * </ul>
  */
 sealed interface RestartCause {
   /** Returns the explanation that clients and health probes see during the restart. */

@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Performs the disk, network and engine operations for one start of a managed member, from opening
- * the data directory to releasing it. The {@link LifeCycle} decides which step comes next.
+ * Performs the disk, network and engine operations for one start of a member, from opening the data
+ * directory to releasing it. With automatic membership ({@code membership=managed}), a member may
+ * start several times within one process.
  *
- * <p>Steps are asynchronous. A step either calls its callback in a later task or reports {@link
- * LifeCycle#failed}. Once {@link #release} is called, earlier steps do neither.
+ * <p>Each operation is an asynchronous step, and the {@link LifeCycle} decides which step comes
+ * next. A step that succeeds calls its callback in a later task. A step that fails calls {@link
+ * LifeCycle#failed} instead. Once {@link #release} is called, unfinished steps report nothing.
  */
 public interface Run {
   /**

@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Takes a managed member from opening its data directory to being admitted to a cluster.
+ * Takes a member from opening its data directory to being admitted to a cluster, when membership is
+ * automatic ({@code membership=managed}).
  *
- * <p>The member either resumes under its stored identity or enrolls as a new member. This class
- * calls the steps of the {@link Run} in the right order, and reports the outcome to the {@link
- * LifeCycle}.
+ * <p>The member either resumes under its stored identity or joins as a new member. A {@link Run}
+ * performs each disk and network operation. This class calls those operations in the right order,
+ * and reports the result to the member's {@link LifeCycle}.
  */
 record StartupSequence(LifeCycle lifeCycle, Run run) {
   /**

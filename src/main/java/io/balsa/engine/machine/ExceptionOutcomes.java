@@ -12,8 +12,8 @@ import java.util.Objects;
  * Converts an exception from an application's state machine into a refusal of the command or query.
  * If the exception looks like a bug, its stack trace is captured too.
  *
- * <p>Methods such as {@code getMessage} are application code as well, so only the thread that ran
- * the command may call them.
+ * <p>An application's exception may override methods such as {@code getMessage}, so inspecting it
+ * can run application code. Use this class only on the thread that ran the command.
  */
 final class ExceptionOutcomes {
   private static final int REASON_CHARS_MAX = 1_000;

@@ -1,9 +1,11 @@
 package io.balsa.engine.machine;
 
 /**
- * Gives a {@link MachineRun}, which is one execution of an application's state machine code, a
- * lock, a clock, and a way to wait for values from disk. The driver that executes the run
- * implements this interface. All methods are called on the run's thread.
+ * Provides what an application's state machine needs while its code executes: a lock, a clock, and
+ * a way to wait for values from disk.
+ *
+ * <p>One such execution is a {@link MachineRun}. The code that executes the run implements this
+ * interface. All methods are called on the run's thread.
  */
 public interface Host {
   /** Returns the monitor that guards the store and the run. */

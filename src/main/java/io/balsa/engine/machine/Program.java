@@ -10,9 +10,13 @@ import io.balsa.mvcc.command.MachineKeys;
  * Bundles one installed version of an application's state machine with its metadata. The type and
  * version are read from the application's code once, at installation.
  *
- * @param fingerprint the result of {@link Fingerprint#of}; may be null
- * @param isLogged whether the rules of cluster version 3 apply, under which every member runs each
- *     command
+ * <p>Normally only the leader runs a command, and the log carries the resulting writes. In the
+ * older log format of cluster version 3, the log carries the command itself, and every member runs
+ * it.
+ *
+ * @param fingerprint a hash of the machine's version and the structure of its commands, which tells
+ *     deployments apart; null unless the commands contain Java records and use the JSON codec
+ * @param isLogged whether this instance runs commands in the older log format
  */
 public record Program<C, R>(
     Machine<C, R> code,

@@ -6,13 +6,18 @@ import io.balsa.mvcc.command.MachineKeys;
 
 /**
  * Records the start and end of a timer that was set while a state machine's time was ahead of the
- * leader's clock. This happens, for example, if an earlier leader's clock was fast.
+ * leader's clock.
  *
- * <p>Such a timer fires after its delay on the leader's clock. Its command must still see that the
- * delay has passed in the machine's time.
+ * <p>An application's state machine takes its time from the leader's clock, but that time never
+ * goes back. After a leader with a fast clock, it may thus be 12:00 for the machine and 11:00 for
+ * the new leader.
+ *
+ * <p>A five-minute timer then fires at 11:05 on the leader's clock. The command that it runs must
+ * still see that five minutes have passed in the machine's time. This record therefore keeps 12:00
+ * and 12:05.
  *
  * @param setMillis the machine's time when the timer was set
- * @param endMillis that time plus the delay
+ * @param endMillis that time plus the timer's delay
  */
 record TimerAhead(long setMillis, long endMillis) {
   /** Up to this clock skew between leaders, a timer is simply scheduled by the machine's time. */

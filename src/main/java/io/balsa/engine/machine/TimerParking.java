@@ -7,10 +7,12 @@ import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.OpResult;
 
 /**
- * Parks a state machine's failed timer, by moving it to separate keys where it no longer fires. It
- * also retries or drops a parked timer on request.
+ * Sets aside ("parks") a state machine's timer whose command has failed. Timers are stored as keys,
+ * and parking moves a timer to separate keys where it no longer fires. This class also retries or
+ * drops a parked timer on request.
  *
- * <p>These writes bypass the size limits of a command, because even the largest timer must fit.
+ * <p>A command's writes are normally limited in size. The writes of this class are not, because it
+ * must be able to move even the largest timer.
  */
 final class TimerParking {
   static final OpResult.Answered DONE = new OpResult.Answered(null, Bytes.EMPTY);

@@ -13,17 +13,21 @@ import java.util.Optional;
  * @param instancesMin the minimum size of the deployment. A bootstrap needs that many instances,
  *     and graceful stops leave that many voters
  * @param voters the target number of voters
- * @param zone the member's failure domain; empty for none
+ * @param zone the member's failure domain, such as its availability zone; empty for none
  * @param node the machine that the member runs on, a failure domain within the zone; empty for none
  * @param bootstrapUntilMillis the wall-clock time until which the member may bootstrap a cluster,
  *     or {@link #BOOTSTRAP_NEVER} or {@link #BOOTSTRAP_ALWAYS}
- * @param isAlone whether the member has no way to find peers, and so bootstraps without probing
- * @param voterTimeoutMillis how long a voter may be silent or impaired before a learner replaces it
- * @param upgradeDelayMillis how long the cluster version stays unchanged after the last member's
- *     upgrade
+ * @param isAlone whether the member has no way to find peers, and so bootstraps without looking for
+ *     an existing cluster
+ * @param voterTimeoutMillis how long a voter may be unreachable, lag behind, or have a full or hung
+ *     disk before a learner replaces it
+ * @param upgradeDelayMillis how long a rollback stays possible after all members were upgraded. The
+ *     cluster then raises its version to that of the new release
  * @param restore present if a new cluster must begin with a backup
- * @param recovery present if an operator has declared a majority lost for good
- * @param hasSecret whether the member has a cluster secret, and so was meant to have peers
+ * @param recovery present if an operator has declared a majority lost for good, and has chosen a
+ *     survivor to continue from
+ * @param hasSecret whether the member has a secret for authenticating peers, which shows that it
+ *     was not meant to run alone
  * @param mistakes the errors in the settings, each with its fix. Any error prevents a bootstrap
  */
 public record ManagedSettings(

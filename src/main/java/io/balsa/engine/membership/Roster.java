@@ -20,8 +20,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tracks the state of managed members that the Raft configuration does not cover: which members are
- * stopping, which learners are absent, and which membership steps the cluster has recently taken.
+ * Tracks what the leader needs to know, beyond the Raft configuration, to add and remove members
+ * automatically ({@code membership=managed}):
+ *
+ * <ul>
+ *   <li>Which members are stopping.
+ *   <li>Which learners are <em>absent</em>: they no longer respond, and the cluster has stopped
+ *       waiting for them.
+ *   <li>Which actions the cluster has recently taken, such as promoting a learner.
+ * </ul>
  *
  * <p>The roster is replicated as part of the {@link Membership}, so a new leader continues where
  * the previous leader left off.

@@ -16,16 +16,18 @@ import java.util.TreeSet;
  * Checks on the leader that a configuration change is safe to propose.
  *
  * <p>The cluster must still be able to serve after the change, and only the leader knows which
- * members respond. A promotion must also respect its proposer's limit on voters. Every member
- * checks all other rules when it applies the change. A proposer retries a change that is refused
- * with {@link Refusal#NO_LEADER}.
+ * members respond. A request to promote a learner may also state a maximum number of voters, which
+ * the leader enforces.
+ *
+ * <p>All other rules are checked later, by every member, when the change is applied.
  */
 public final class ChangeGuard {
 
   private ChangeGuard() {}
 
   /**
-   * Checks a change against the leader's view of replication.
+   * Checks a change against the leader's view of replication. A temporary obstacle is reported as
+   * {@link Refusal#NO_LEADER}, because the proposer retries after that refusal.
    *
    * @param isNewLeader whether members may not have had time to respond to this leader
    * @param context the details that accompany the change

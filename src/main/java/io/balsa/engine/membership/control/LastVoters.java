@@ -9,21 +9,27 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Decides whether a stopping voter must take a shutdown backup, because no quorum is known to keep
- * running after it stops.
+ * Decides whether a stopping voter must take a backup, because the whole cluster may be shutting
+ * down. A voter is one of the <em>last voters</em> if no quorum is known to keep running after it
+ * stops.
  *
- * <p>Each of these last voters takes a backup. None of them knows whether the others will complete
- * theirs, and only the last leader is sure to have every acknowledged write. A voter that has
- * announced its stop counts as gone, although it may keep serving for a long time.
- *
- * <p>The decision uses the stops recorded in the log rather than liveness, because a voter that has
- * just returned in a rolling restart may still appear silent. If a voter has really failed, the
- * remaining voter has no leader when it stops, and takes a backup for that reason.
+ * <p>Several voters may be in that position, and each of them takes a backup. None can rely on
+ * another's backup, which may never complete. That backup may also lack acknowledged writes,
+ * because only the last leader is sure to have them all.
  */
 public final class LastVoters {
   private LastVoters() {}
 
-  /** Returns whether this member, which has finished its handover, is one of the last voters. */
+  /**
+   * Returns whether this member, which has finished its handover, is one of the last voters.
+   *
+   * <p>Voters announce their stops in the log. A voter that has done so counts as gone, although it
+   * may keep serving for a long time.
+   *
+   * <p>A voter that merely does not respond counts as running, because it may have just returned in
+   * a rolling restart. If it has really failed and the quorum is gone, the remaining voter has no
+   * leader when it stops, and takes a backup for that reason.
+   */
   public static boolean include(long self, Membership membership, boolean knowsLeader) {
     if (!membership.isVoter(self)) {
       return false;

@@ -4,8 +4,9 @@ import io.balsa.engine.RosterEntry;
 import io.balsa.engine.membership.ChangeDecision;
 
 /**
- * Describes the next action that the leader of a managed cluster takes: it changes the Raft
- * configuration, records a member's status in the log, or transfers leadership.
+ * Describes the leader's next action in a cluster that adds and removes its members automatically.
+ * The leader changes the Raft configuration, records a member's status in the log, or transfers
+ * leadership.
  */
 public sealed interface MembershipAction {
   /** Proposes a change of the members or their votes. */

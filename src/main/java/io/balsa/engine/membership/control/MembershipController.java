@@ -19,22 +19,17 @@ import java.util.Set;
 import java.util.function.LongToIntFunction;
 
 /**
- * Decides which members the leader of a managed cluster promotes, demotes or removes, so that the
- * voters are healthy members. The rules that change voters are in {@link StopRules} and {@link
- * RedundancyRules}.
+ * Decides which members the leader promotes, demotes or removes automatically ({@code
+ * membership=managed}), so that the voters are healthy members. The rules that change voters are in
+ * {@link StopRules} and {@link RedundancyRules}.
+ *
+ * <p>The controller takes one action at a time, the most urgent first. An action may be outdated by
+ * the time it is applied. For example, a learner may announce its stop just before its promotion.
+ * Each proposal therefore carries a hash of the membership ({@link Membership#fingerprint}), and
+ * has no effect if the membership has changed since. This also makes a repeated proposal harmless.
  *
  * <p>Create one controller for each term. Call {@link #next} after each change, and at each tick
  * while {@link #isWaiting} is true.
- *
- * <p>The controller takes one action at a time, the most urgent first. Each proposal carries the
- * {@link Membership#fingerprint} on which it was based, and has no effect if the membership has
- * changed since. So a learner that has just announced its stop is not promoted, and a repeated
- * proposal does no harm.
- *
- * <p>A configuration takes effect when it is applied, so an outgoing voter is needed until a
- * majority of the new voters knows of the change. The voter's dismissal, the log entry that allows
- * it to exit, proves that they do. That entry is appended after the change was applied, so each
- * voter that stores it also stores a commit index that covers the change.
  */
 public final class MembershipController {
   /** How long a learner is absent before it is forgotten. */

@@ -12,15 +12,15 @@ import io.balsa.raft.message.ConfChange;
 import java.util.Optional;
 
 /**
- * Decides when a learner that joined through discovery proposes its own promotion to voter.
+ * Decides when a learner proposes its own promotion to voter. A member that finds its cluster
+ * through discovery joins as a learner, and asks for a vote once it has caught up.
  *
- * <p>If the number of voters is limited, the learner waits until its own state shows a vacancy. A
- * learner that is configured not to lead lets the other learners go first.
+ * <p>The settings may limit the number of voters. The learner then waits until its copy of the
+ * member list shows a vacancy.
  *
- * <p>Many learners may see the same vacancy, or a vacancy that is already filled. So the proposal
- * carries the limit, which the leader checks, and identifies the configuration that had the
- * vacancy. The leader's count is exact, because it appends a configuration change only when all
- * earlier changes are applied.
+ * <p>That copy may be stale, and other learners may see the same vacancy. So the proposal carries
+ * the limit, and the leader counts the voters again. The leader's count is exact, because it
+ * appends a configuration change only when all earlier changes are applied.
  */
 public final class Promotion {
   // This delay gives the learners that may lead enough time for three proposals.
@@ -37,6 +37,9 @@ public final class Promotion {
 
   /**
    * Decides whether this learner, which has caught up, proposes its promotion now.
+   *
+   * <p>If the number of voters is limited, a learner that is configured not to lead lets the other
+   * learners go first. The proposal also identifies the configuration that had the vacancy.
    *
    * @param leaderVersion the highest cluster version that the leader is known to support
    * @return empty while this learner lets other learners go first

@@ -26,13 +26,15 @@ import java.util.stream.Collectors;
 
 /**
  * Computes how many more voter failures the cluster can tolerate, from one member's point of view,
- * and builds the related status warnings. Only voters that are neither silent nor impaired (for
- * example by a full disk) count.
+ * and builds the related status warnings. Two kinds of voters count as already failed:
  *
- * <p>A member is silent if the link to it is down. The leader also treats a member as silent if it
- * has sent nothing for an election timeout, as when the link fails in only one direction. Only
- * links record when they went down, so call {@link #observe} whenever the link states are
- * refreshed.
+ * <ul>
+ *   <li>A voter is <em>silent</em> if the connection to it is down. A connection may also fail in
+ *       only one direction, so the leader includes voters that have sent nothing for an election
+ *       timeout.
+ *   <li>A voter is <em>impaired</em> if it responds but cannot do its work, for example because its
+ *       disk is full.
+ * </ul>
  */
 public final class Redundancy {
   /** An ordinary restart takes less time, and so raises no warning. */
@@ -46,7 +48,8 @@ public final class Redundancy {
   }
 
   /**
-   * Notes when each silence began.
+   * Notes when each silence began. Call it whenever the link states are refreshed. A link records
+   * when it went down, but nothing else records when a connected member stopped sending.
    *
    * @param progress empty unless this member leads
    */

@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how the leader of a managed cluster maintains fault tolerance. The rules replace silent
- * or impaired voters with learners, promote learners up to the target number of voters, and spread
- * the voters over zones and nodes.
+ * Decides how the leader maintains fault tolerance in a cluster with automatic membership ({@code
+ * membership=managed}).
+ *
+ * <p>A learner replaces a voter that does not respond, lags behind, or has a full or hung disk.
+ * Further learners are promoted up to the target number of voters. The voters are also spread over
+ * availability zones and machines.
  */
 final class RedundancyRules {
   // A member that lost its vote to an intermittent fault must not regain it whenever the fault

@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how the leader of a managed cluster keeps its quorum when members stop gracefully. The
- * rules transfer leadership, replace a stopping voter with a learner or reduce the number of
- * voters, and finally allow the member to exit.
+ * Decides how the leader keeps its quorum when a member announces a graceful stop, in a cluster
+ * with automatic membership ({@code membership=managed}).
+ *
+ * <p>If the leader itself is stopping, it first transfers leadership. Next, a learner replaces the
+ * stopping voter, or the number of voters is reduced. Finally, a log entry allows the member to
+ * exit.
  */
 final class StopRules {
   // How long a stopping voter waits for a learner that is catching up, and how long it waits for
@@ -155,6 +158,14 @@ final class StopRules {
     return context.settings.voters() == 1 && voters.size() == 2 && staying.equals(List.of(self));
   }
 
+  /**
+   * Proposes a dismissal, the log entry that allows stopping members to exit.
+   *
+   * <p>A configuration takes effect when it is applied, so an outgoing voter is needed until a
+   * majority of the new voters knows of the change. A committed dismissal proves that they do. It
+   * is appended after the change was applied, so each voter that stores it also stores a commit
+   * index that covers the change.
+   */
   Optional<MembershipAction> dismiss() {
     List<Long> free = matching(context.membership.members().keySet(), this::mayExit);
     if (free.isEmpty()) {

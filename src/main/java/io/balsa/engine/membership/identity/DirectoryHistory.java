@@ -7,15 +7,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Identifies a member's data directory, its recent starts, and the bootstrap from which its log
- * comes. Peers use this history to detect a directory that was replaced, rolled back or cloned.
+ * Identifies a member's data directory and its recent starts. Raft assumes that a member never
+ * loses its log or its votes. Peers use this history to detect a directory that breaks the
+ * assumption, because it was replaced, rolled back or cloned.
  *
  * <p>A member sends its history to each peer before any other message, and again when it changes.
  *
  * @param directory a random ID, generated when the directory got its data; 0 if it is unknown
  * @param starts how many times a member has started on the directory
- * @param runs a random number for each recent start, newest first
- * @param founders the directory ID of each initial member, as far as known
+ * @param runs a random number for each recent start, newest first. An old copy of the directory
+ *     lacks the numbers of later starts
+ * @param founders the directory ID of each of the cluster's initial members, as far as known. These
+ *     IDs tell apart two clusters that were bootstrapped with the same settings
  * @param hasHistory whether the member's cluster may have served clients
  */
 public record DirectoryHistory(

@@ -23,16 +23,15 @@ import java.util.stream.Collectors;
  *   <li>Removed members, and members of other clusters.
  *   <li>A peer whose data directory was replaced, rolled back, or cloned from a member that is
  *       still running. Such a peer may have lost log entries or votes, and is notified of that.
- *   <li>A peer from a second bootstrap with the same settings, and therefore the same IDs. Every
- *       member that has a log entry has learnt the directories of a majority of its founders (the
- *       initial members) from the leader. Any two majorities share a founder, and that founder had
- *       a different directory in each bootstrap.
+ *   <li>A peer from a second cluster that was bootstrapped with the same settings. Both clusters
+ *       have the same cluster and member IDs, but their data directories have different random IDs.
  * </ul>
  *
- * <p>The caller must pass each {@link PeerIdentity} to the gate before it delivers any message of
- * that stream. When this member's {@link DirectoryHistory} changes, the caller must send it to all
- * peers before any further message. Use this class from one thread, unless a method states
- * otherwise.
+ * <p>A peer opens each message stream with its {@link PeerIdentity}, which includes the history of
+ * its data directory. Pass it to the gate before delivering any message of that stream. When this
+ * member's own {@link DirectoryHistory} changes, send it to all peers before any further message.
+ *
+ * <p>Use this class from one thread, unless a method states otherwise.
  */
 public final class PeerGate {
   /**
@@ -235,6 +234,13 @@ public final class PeerGate {
             self.memberId()));
   }
 
+  /**
+   * Returns whether the peer comes from a second bootstrap with the same settings.
+   *
+   * <p>Every member that has a log entry has learnt from the leader the directory IDs of a majority
+   * of the founders (the initial members). Any two majorities share a founder, and that founder had
+   * a different directory in each bootstrap.
+   */
   private boolean isFromOtherBootstrap(PeerIdentity peer) {
     DirectoryHistory peerHistory = peer.directoryHistory();
     return (peerHistory.isKnown()

@@ -3,16 +3,19 @@ package io.balsa.engine.membership.identity;
 import java.util.Set;
 
 /**
- * Holds a member's IDs and the origin of its cluster, as known at startup. {@link PeerGate} uses
- * these facts to recognize peers from another cluster, and to decide whether this member must yield
- * to them.
+ * Holds a member's IDs and the origin of its cluster, as known at startup.
  *
- * @param isFounder whether the member's ID is derived from the settings, so that a second bootstrap
- *     would reuse it
- * @param hasHistory whether its log goes beyond the bootstrap, or it is the only member
+ * <p>A member may begin to bootstrap a cluster although one already exists. {@link PeerGate} uses
+ * these facts to recognize peers from another cluster, and to decide whether this member must stop
+ * in favour of that cluster.
+ *
+ * @param isFounder whether this is one of the initial members whose IDs are derived from the
+ *     settings. A second bootstrap would reuse such an ID
+ * @param hasHistory whether the member may have served clients: its log has grown since the
+ *     bootstrap, or it is the only member
  * @param isRestored whether its cluster was restored from a backup, to replace another cluster
- * @param discoveredFounders the initial members in its settings if discovery is used; otherwise
- *     empty
+ * @param discoveredFounders the IDs of the initial members that the settings name, if members find
+ *     each other through discovery; otherwise empty
  */
 public record StartupIdentity(
     long clusterId,
