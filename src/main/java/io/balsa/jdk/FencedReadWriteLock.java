@@ -6,17 +6,23 @@ import java.util.concurrent.locks.ReadWriteLock;
  * A fair read-write lock across processes. Either any number of readers or one writer can hold it.
  * Requests are served in order, so a reader waits behind a waiting writer, and neither starves.
  *
- * <p>Like any {@link FencedLock}, both locks are reentrant and can be lost while held.
+ * <p>Like any {@link FencedLock}, both locks are reentrant and can be lost while held. So each
+ * holder gets a fencing token, a number with which a protected resource can recognize a former
+ * holder. A writer's token is larger than the tokens of all earlier holders, and smaller than those
+ * of all later holders. The resource should reject:
  *
- * <p>A writer can downgrade: it acquires the read lock, which succeeds at once, and then unlocks
- * the write lock. No other writer gets in between. The read lock keeps the same fencing token and
- * {@link FencedLock#held} condition, so wait for the outcomes of guarded writes before you
- * downgrade. A reader cannot acquire the write lock: trying throws {@link
- * IllegalMonitorStateException}.
+ * <ul>
+ *   <li>a write whose token is lower than the highest token it has seen;
+ *   <li>a read whose token is lower than the last writer's.
+ * </ul>
  *
- * <p>A writer's fencing token is larger than the tokens of all earlier holders, and smaller than
- * the tokens of all later holders. A protected resource should therefore reject a write whose token
- * is lower than any token it has seen, and a read whose token is lower than the last writer's.
+ * <p>A reader cannot acquire the write lock: trying throws {@link IllegalMonitorStateException}.
+ * But a writer can downgrade to a reader. It acquires the read lock, which succeeds at once, and
+ * then unlocks the write lock. No other writer gets in between.
+ *
+ * <p>Wait for your pending writes to finish before you downgrade. The read lock keeps the writer's
+ * fencing token and its {@link FencedLock#held} condition, so neither would stop a write that
+ * arrives late.
  */
 public class FencedReadWriteLock implements ReadWriteLock {
   private final FencedLock read;

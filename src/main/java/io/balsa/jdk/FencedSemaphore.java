@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
  * Acquiring a permit returns a {@link Hold}; close it to release the permit. If the holder crashes,
  * the permit is released after its TTL.
  *
- * <p>A permit belongs to no thread, and can be lost like a lock. Concurrent holders have different
- * fencing tokens, so guard writes with {@link Hold#held()} rather than by comparing tokens.
+ * <p>A permit belongs to no thread, and can be lost like a lock. To stop a former holder's writes,
+ * make them conditional on {@link Hold#held()}. Comparing fencing tokens does not work here,
+ * because several valid holders have different tokens at the same time.
  *
  * <pre>{@code
  * try (Hold permit = balsa.semaphore("exports", 3).acquire()) {

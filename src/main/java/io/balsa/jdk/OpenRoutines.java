@@ -8,9 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks the open routines (scheduled jobs and leader tasks) of a store and its sessions. It adds
- * them to each {@link RoutineGroup} that has subscribed to the store, so that a group can also
- * suspend routines that are created later. This class is thread-safe.
+ * Tracks the open routines of a store and its sessions. A routine is background work: a scheduled
+ * job, or a task that runs while the application leads an election.
+ *
+ * <p>An application can put all routines of a store in a {@link RoutineGroup}, to suspend them
+ * together. This class remembers such groups, and adds routines that are created later to them as
+ * well. It is thread-safe.
  */
 final class OpenRoutines {
   private record Rule(ScopedCalls store, RoutineGroup group, BooleanSupplier condition) {}

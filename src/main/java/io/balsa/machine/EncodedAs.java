@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Keeps the original name of a renamed record, record component or enum constant in {@linkplain
- * Codec#json JSON}. It is written under this name, and read under this name or its Java name. The
+ * Codec#json JSON}. The codec writes the original name, and accepts both names when it reads. The
  * rename then changes no bytes, so stored values, pending timers, old clients and a rollback all
  * keep working.
  *
@@ -17,7 +17,8 @@ import java.lang.annotation.Target;
  * record TimeOut(&#64;EncodedAs("id") String job) implements Command {}
  * </pre>
  *
- * <p>A record's name is encoded only if it implements a sealed interface.
+ * <p>A record's own name appears in JSON only if the record implements a sealed interface. Other
+ * records can be renamed without this annotation.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

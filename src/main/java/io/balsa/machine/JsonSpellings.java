@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * Normalizes numbers and timestamps, as other languages and databases write them, into the form
  * that the JSON codec parses. For example, {@code 1.5e3} becomes {@code 1500}.
  *
- * <p>Only commands and queries are normalized, because stored values were written by the codec
- * itself.
+ * <p>This applies only to the commands and queries that clients send to a state machine. The
+ * machine's stored values need no normalizing, because the codec wrote them itself.
  */
 final class JsonSpellings {
   private static final Pattern DATE_TIME =

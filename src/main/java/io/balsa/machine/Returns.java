@@ -9,11 +9,12 @@ package io.balsa.machine;
  * Reservation reservation = stock.submitTyped(new Reserve("nails", 3));
  * }</pre>
  *
- * <p>The client decodes the result as {@code T}, so the machine's results class may be {@code
- * Object} or a sealed interface. The machine must return a {@code T} or null for this command;
- * otherwise the call may fail as {@code bad-result}.
+ * <p>A state machine declares one class for the results of all its commands. That class may be as
+ * general as {@code Object} or a sealed interface, because the client decodes this command's result
+ * as {@code T}. The machine must return a {@code T} or null for this command; otherwise the call
+ * may fail as {@code bad-result}.
  *
- * @param <T> a class without type arguments: wrap a {@code List<Item>} in a record. {@code Void} if
- *     the result is always null
+ * @param <T> the class of the result. It must have no type arguments, so wrap a {@code List<Item>}
+ *     in a record. Use {@code Void} if the result is always null
  */
 public interface Returns<T> {}

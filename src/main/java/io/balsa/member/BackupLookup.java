@@ -23,11 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists {@code backup-dir} and verifies the backup at {@code restore-from} in the background.
+ * Reads a member's backups in the background. One task lists the directory of scheduled backups
+ * ({@code backup-dir}). Another verifies the backup that the operator wants to restore ({@code
+ * restore-from}).
  *
- * <p>A network share may hang for ever. So each of the two tasks runs on a daemon thread that is
- * never joined, and is not started again while it is still running. Use this class only on the
- * member's Vert.x context.
+ * <p>These paths may be on a network share that hangs for ever. So each task runs on a daemon
+ * thread that nothing waits for, and is not started again while it is still running. Use this class
+ * only on the member's Vert.x context.
  */
 final class BackupLookup implements BackupView {
   private static final Logger LOG = LoggerFactory.getLogger(BackupLookup.class);

@@ -6,8 +6,12 @@ import io.balsa.storage.DataDir;
 import io.balsa.storage.file.StorageException;
 
 /**
- * Holds the state that a member stores when it discovers its peers by name: the member IDs that it
- * has granted to joining processes, and the peers' known addresses.
+ * Holds what a member stores on disk when its peers are configured by name, and discovery supplies
+ * their addresses.
+ *
+ * @param grants which joining process this member has allowed to use each member ID. This prevents
+ *     two processes from joining under the same ID
+ * @param addresses the peers' known addresses
  */
 record DiscoveryState(JoinGrantStore grants, AddressBook addresses) {
   /** Reads the state from the data directory. This method blocks on IO. */

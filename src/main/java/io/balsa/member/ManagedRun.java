@@ -37,9 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs one start of a managed member with real files, sockets and verticles. It opens the data
- * directory, joins the cluster, runs the engine and releases everything, as the {@link LifeCycle}
- * directs. Use it on the member's Vert.x context, unless a method states otherwise.
+ * Performs the IO for one run of a member with {@code membership=managed}. Such a member can
+ * restart within its process, and a run lasts from one start to the next restart or stop.
+ *
+ * <p>A run opens the data directory, joins the cluster, runs the engine, and finally releases its
+ * files, sockets and verticles. The {@link LifeCycle} decides when each step happens. Use this
+ * class on the member's Vert.x context, unless a method states otherwise.
  */
 final class ManagedRun implements Run, MemberRuntime.Events {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedRun.class);

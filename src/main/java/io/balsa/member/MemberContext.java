@@ -24,14 +24,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Holds the configuration and services that a member uses from its start to its stop. They stay the
- * same when a managed member restarts internally under a new ID.
+ * Holds the configuration and services that a member uses from its start to its stop. A member with
+ * {@code membership=managed} can restart within its process, even under a new ID, and keeps this
+ * record when it does.
  *
- * @param context runs the steps of the life cycle. It is not a verticle's context, whose thread may
- *     end before the last verticle has stopped
+ * @param context the Vert.x context on which the member starts and stops. It belongs to no
+ *     verticle, because a verticle's thread may end before the member has finished stopping
  * @param config the configuration, with the ports that were actually bound
- * @param discovery null if the configuration lists the members, or the member is alone
- * @param warnings supplies the warnings of the components outside the engine; thread-safe
+ * @param discovery finds the peers' addresses; null if the configuration lists the members, or the
+ *     member is alone
+ * @param warnings supplies the status warnings of the components outside the replication engine;
+ *     thread-safe
  */
 record MemberContext(
     Vertx vertx,

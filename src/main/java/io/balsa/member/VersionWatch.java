@@ -9,9 +9,12 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
 /**
- * Polls the cluster version once a second and passes it to {@link MemberTls}. TLS needs the version
- * because release 0.5.0 parsed the cluster secret differently, and that reading is accepted too
- * until the cluster version rises. Polling then ends.
+ * Tells {@link MemberTls} when it no longer has to be compatible with release 0.5.0.
+ *
+ * <p>Members secure their connections with a shared secret, which release 0.5.0 parsed differently.
+ * So a member accepts both interpretations while a peer might run that release. The cluster version
+ * shows when that time is over, because it rises only after all members are upgraded. This verticle
+ * polls the version once a second and passes it on, until it has risen.
  */
 final class VersionWatch extends VerticleBase {
   private static final long POLL_MILLIS = 1_000;

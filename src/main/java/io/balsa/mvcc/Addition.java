@@ -14,9 +14,10 @@ import java.util.OptionalLong;
 /**
  * Applies an atomic counter update, which adds a delta to the decimal number stored under a key.
  *
- * <p>A refusal, such as an overflow, is stored in the client's session like any other result.
- * Otherwise a delayed duplicate of the request could be applied after the client was told that it
- * was refused.
+ * <p>A request can carry an idempotency key. The store then remembers the result in the client's
+ * session, so that a duplicate of the request is not applied again. A refusal, such as an overflow,
+ * is remembered too. Otherwise a delayed duplicate could succeed after the client was told that the
+ * update was refused.
  */
 final class Addition implements Store.Applying {
   private final Store store;

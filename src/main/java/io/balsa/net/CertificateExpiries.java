@@ -12,10 +12,15 @@ import java.util.stream.Stream;
  * Finds the certificate whose expiry will be the first to break the TLS connections of a member or
  * client.
  *
- * <p>The presented chain and the trusted CA that issued it are always considered. Any other trusted
- * CA may have issued the remote side's certificates, so it is considered until it expires. After
- * that it is ignored as a leftover, unless no valid CA remains. A CA certificate that has been
- * renewed with the same key is always ignored.
+ * <p>A trust store often contains old CA certificates that nothing uses, so not every expiry
+ * counts:
+ *
+ * <ul>
+ *   <li>This side's own certificate chain always counts, and so does the trusted CA that issued it.
+ *   <li>Any other trusted CA counts while it is valid, because the remote side may depend on it.
+ *       Once it has expired, it is assumed to be unused, unless all trusted CAs have expired.
+ *   <li>If a trusted CA has been renewed with the same key, only its renewed certificate counts.
+ * </ul>
  */
 public final class CertificateExpiries {
   /** The role of a certificate in the TLS configuration. */

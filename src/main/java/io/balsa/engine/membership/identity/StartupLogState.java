@@ -11,12 +11,13 @@ import java.util.Optional;
  * peers' responses to decide whether it can safely start.
  *
  * @param knowsMembers whether the log lists the members; false until a new member has caught up
- * @param isSoleVoter whether the member is the only voter at the end of its log. If so, no later
- *     entry can be committed without its disk
+ * @param isSoleVoter whether the log's latest configuration makes this member the only voter. If
+ *     so, the cluster cannot have committed an entry without this member
  * @param listedUrls the member's own peer URLs, as recorded in the log
- * @param service the record from when the member last had a leader; empty if it never had one, or
- *     does not know
- * @param conflict why an earlier start decided to wait for an operator; empty if no start did
+ * @param service when the member last applied a write, and its restore and recovery settings when
+ *     it last had a leader. Empty if it never had a leader, or if these facts are unknown
+ * @param conflict the message stored by an earlier start that found a competing cluster, and so
+ *     waited for an operator; empty if no start did
  */
 public record StartupLogState(
     boolean knowsMembers,

@@ -9,12 +9,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when a member stops accepting plain-text peer connections, while a cluster secret is
- * being rolled out to enable TLS. The switch is irreversible and spreads to the other members, so
- * it must not cut off a member that still lacks the secret.
+ * Decides when a member stops accepting plain-text connections from its peers.
  *
- * <p>A silent voter blocks the switch, because the quorum may need it. A silent learner blocks it
- * only for a while. This class is not thread-safe.
+ * <p>An operator enables TLS in a running cluster by giving the members a shared secret, one after
+ * another. Meanwhile, plain text must keep working for the members that lack the secret. The switch
+ * to TLS alone is irreversible, and spreads from one member to the others. So it waits until every
+ * peer has connected with the secret.
+ *
+ * <p>A disconnected voter blocks the switch, because the quorum may need it. A disconnected learner
+ * normally blocks it for at most 30 seconds. This class is not thread-safe.
  */
 public final class TlsTransition {
   static final long LEARNER_SILENCE_NANOS = 30_000_000_000L;

@@ -17,20 +17,18 @@ import java.util.stream.Stream;
 
 /**
  * Detects members that advertise a peer URL at which they cannot be reached, for example behind
- * NAT, and builds a warning for the operator.
- *
- * <p>A silent peer may simply be down. So each finding needs a peer that has a leader and responds
- * in several consecutive probe rounds. There are three findings:
+ * NAT, and builds a warning for the operator. It looks for three symptoms:
  *
  * <ul>
- *   <li>The peer advertises the same address as this member.
- *   <li>The peer responds at some other address, but not at its advertised address in the same
- *       round.
- *   <li>No peer has ever connected to this member, although members call back everyone who calls
- *       them.
+ *   <li>A peer advertises the same address as this member.
+ *   <li>A peer responds at some other address, but not at its advertised address.
+ *   <li>This member reaches its peers, but none has ever connected to it. Members normally connect
+ *       back to everyone who connects to them.
  * </ul>
  *
- * <p>A peer without a leader is not checked, because it cannot publish a new address.
+ * <p>Silence alone proves nothing, because the peer may be down. So a symptom counts only if the
+ * peer responds in several consecutive probe rounds. The peer must also have a leader. Without one,
+ * a peer that has just moved cannot publish its new address.
  */
 final class AddressCheck {
   private static final int ROUNDS_MIN = 3;

@@ -15,15 +15,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Explains why an instance that has found no cluster may not bootstrap one yet. For example, too
- * few instances are running, or a peer that may have data does not respond.
+ * Explains why an instance that sees no cluster may not bootstrap one yet. For example, too few
+ * instances are running, or a peer that may have data does not respond.
  *
- * <p>Most obstacles also appear briefly in a healthy deployment. So their messages include advice
- * for the operator only once the wait is overdue.
+ * <p>Most obstacles also appear briefly while a healthy deployment starts. So at first, their
+ * messages only state the fact. Advice for the operator is added once the wait has become unusually
+ * long.
  *
- * @param candidates one response from each instance that has the same cluster token
- * @param discoveryTrouble why discovery is failing; empty if it works
- * @param backupListing the contents of {@code backup-dir}, as far as they are known
+ * @param candidates one response from each instance that wants to form the same cluster, as
+ *     identified by the configured cluster token
+ * @param discoveryTrouble why the discovery of peers is failing; empty if it works
+ * @param backupListing the contents of the backup directory ({@code backup-dir}), as far as they
+ *     are known
+ * @param isOverdue whether the wait has become long enough for advice
  */
 record BootstrapObstacles(
     Candidate self,

@@ -26,17 +26,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Bootstraps or joins a cluster when the settings name the founders (the initial members) and
- * discovery supplies their addresses.
+ * Bootstraps or joins a cluster whose initial members are configured by name only. Discovery
+ * supplies their addresses.
  *
- * <p>Two processes might be started under the same name. So a process must collect grants before it
- * uses a member ID, and each peer grants an ID to only one process.
+ * <p>Two processes might be started under the same name, and would then claim the same member ID.
+ * To prevent that, a process asks its peers for permission to use the ID. This permission is called
+ * a grant, and each peer grants an ID to only one process.
  *
- * <p>Each attempt begins by probing all discovered peers. A founder then needs grants from all
- * other founders. Any other process requests that a member add it, and needs grants from a majority
- * of the voters. In both cases the process waits as long as necessary, and meanwhile responds to
- * other processes' requests for grants. After a restart, it repeats its requests and gets the same
- * responses.
+ * <p>The process first probes all discovered peers, and then collects grants:
+ *
+ * <ul>
+ *   <li>An initial member (a founder) needs grants from all other initial members.
+ *   <li>Any other process asks a member to add it to the cluster. It then needs grants from a
+ *       majority of the voters.
+ * </ul>
+ *
+ * <p>The process waits as long as necessary. Meanwhile, it responds to other processes that ask it
+ * for grants. If it restarts, it repeats its requests and gets the same responses.
  */
 final class DiscoveredJoining implements Joining {
 

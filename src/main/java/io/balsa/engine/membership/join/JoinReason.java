@@ -5,8 +5,9 @@ import io.balsa.storage.Identity;
 import java.util.Optional;
 
 /**
- * Describes why a managed instance must join as a new member: its data directory is empty, its data
- * is damaged, or another cluster has replaced its cluster.
+ * Describes why an instance with {@code membership=managed} must join a cluster as a new member,
+ * instead of restarting from its data. Its data directory may be empty or damaged. Or its cluster
+ * may have been replaced, for example by one that was restored from a backup.
  */
 public sealed interface JoinReason {
   /**

@@ -34,16 +34,25 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Joins or bootstraps a cluster for a new instance with {@code membership=managed}.
+ * Joins or bootstraps a cluster for a new instance with {@code membership=managed}, the mode in
+ * which the cluster chooses its voters automatically.
  *
- * <p>The instance generates a random ID, and enrolls as a learner in the cluster that it discovers.
- * It is admitted once a member lists that ID, which proves that a majority has committed it.
+ * <p>If the instance discovers a cluster, it asks to be added as a learner under a random ID. It
+ * may start once a member lists that ID, which proves that the addition is committed.
  *
- * <p>If no cluster is reachable, the instances without data bootstrap one. Each computes the same
- * {@link BootstrapPlan} from the same probe responses, stores it, and publishes it to its peers. An
- * instance bootstraps after a round in which it and all its peers published the same plan. So two
- * instances that see each other cannot bootstrap different clusters: each would have had to begin
- * its last round after the other did.
+ * <p>If no cluster is reachable, the instances without data bootstrap one:
+ *
+ * <ol>
+ *   <li>They probe each other in rounds.
+ *   <li>From the responses, each computes a {@link BootstrapPlan}, which names the first voters.
+ *       The same responses give the same plan.
+ *   <li>Each stores its plan, and then includes it in its own responses.
+ *   <li>An instance bootstraps after a round in which all its peers reported the same plan as its
+ *       own.
+ * </ol>
+ *
+ * <p>So two instances that see each other cannot bootstrap different clusters. Whichever began its
+ * last round later would have seen the other's final plan, and would have waited.
  */
 final class ManagedJoining implements Joining {
   static final long PAUSE_MILLIS = 300;

@@ -29,22 +29,25 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Probes peers for as long as a managed member runs, so that the member finds its cluster again
- * after addresses change. Unlike other implementations of {@link Joining}, it never ends with an
- * admission.
+ * Keeps probing peers while a member with {@code membership=managed} runs, so that the member finds
+ * its cluster again after addresses change. It probes the seeds, which are the addresses that
+ * discovery currently lists. Unlike other implementations of {@link Joining}, it does not finish
+ * when the cluster is found.
  *
- * <p>Without a leader, the member probes all seeds (the addresses from discovery), because every
- * address that it knows may be stale. {@link ProbeThrottle} limits the rate in a large fleet. The
- * member also probes {@link Referrals}, because the leader need not be a seed. The transport dials
- * each peer that responds, and that peer calls back. If the cluster has forgotten the member, it
- * enrolls again with its data. A member that only has to catch up, for example while it is queued
- * for a snapshot, probes a large fleet once and then only a few peers.
+ * <p>While the member has no leader, every address in its member list may be stale. So it probes
+ * all seeds, at a rate that {@link ProbeThrottle} limits. The leader need not be a seed, so it also
+ * probes members that its peers list ({@link Referrals}). Then it acts on the responses:
  *
- * <p>With a leader, the member probes only the seeds that are not in the member list. Such a seed
- * may belong to another cluster, or to a peer that is unreachable at its advertised address. In the
- * latter case the transport uses the seed's address, and {@link AddressCheck} warns.
+ * <ul>
+ *   <li>The member connects to each peer that has responded, and that peer connects back.
+ *   <li>If the cluster has dropped the member for being unreachable too long, the member asks to be
+ *       added again. It keeps its data.
+ *   <li>If no reachable member has a leader, {@link LostQuorum} decides what to do.
+ * </ul>
  *
- * <p>When no reachable member has a leader, {@link LostQuorum} decides what to do.
+ * <p>While the member has a leader, it probes only the seeds that are not in the member list. Such
+ * a seed may belong to another cluster. It may also be the real address of a peer that advertises a
+ * wrong one. The member then uses the real address, and {@link AddressCheck} warns the operator.
  */
 public final class PeerProber implements Joining {
   private static final long PAUSE_MILLIS = 1_000;
@@ -205,9 +208,10 @@ public final class PeerProber implements Joining {
   }
 
   /**
-   * Plans a small round while the cluster has a leader that this member has not caught up with. If
-   * many such members kept searching, their TLS handshakes would starve the snapshots that they are
-   * waiting for.
+   * Plans a small round for a member that only has to catch up with its leader, for example while
+   * it is queued for a snapshot. Such a member probes a large fleet once, and then only a few
+   * peers. If many such members kept searching, their TLS handshakes would starve the snapshots
+   * that they are waiting for.
    *
    * @param sponsor the address of a member that has a leader
    */

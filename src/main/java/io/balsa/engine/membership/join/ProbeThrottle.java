@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Limits how often an instance probes its seed addresses in a large fleet, once its cluster has
- * responded.
+ * Limits how often an instance probes its seeds, which are the addresses at which it looks for its
+ * cluster.
  *
- * <p>Each probe needs a connection, and the seeds may list every instance. So most rounds probe
- * only a sample, and the pauses between rounds grow. Rounds that probe all seeds become rarer as
- * the fleet grows: with 40 seeds, one is due every 10 seconds. With up to eight seeds, nothing is
- * limited.
+ * <p>In a large fleet, the seeds may list every instance, and each probe needs a connection. So
+ * once the cluster has responded, most rounds probe only a sample of the seeds, and the pauses
+ * between rounds grow. The more seeds there are, the rarer is a round that probes them all: with 40
+ * seeds, one is due every 10 seconds. With up to eight seeds, nothing is limited.
  */
 final class ProbeThrottle {
   static final int FEW = 8;

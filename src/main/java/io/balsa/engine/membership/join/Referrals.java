@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses extra addresses to probe when searching for the leader, because the configured seeds may
- * cover only some instances.
+ * Chooses extra addresses to probe when searching for the leader. The search begins at the
+ * configured addresses (the seeds), but the leader need not be among them.
  *
- * <p>The addresses come from the newest known member list. They include all voters, since one of
- * them leads, and a few learners in rotation, which may know newer voters. So their number does not
- * grow with the fleet.
+ * <p>The extra addresses come from the newest known member list. Each round includes all voters,
+ * since one of them leads. It also includes two learners in rotation, because a learner may know of
+ * newer voters. So the number of probes does not grow with the number of instances.
  */
 final class Referrals {
   private static final int LEARNERS_PER_ROUND = 2;

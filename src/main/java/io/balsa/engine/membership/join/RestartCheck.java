@@ -23,18 +23,20 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Checks with its peers whether a managed member can safely restart from its existing data. Most
- * members start at once, but these cases need probing first:
+ * Decides whether a member with {@code membership=managed} can safely restart from its existing
+ * data. Most members start at once. In these cases, the member probes its peers first:
  *
  * <ul>
- *   <li>A member without a log must fetch the member list.
- *   <li>A sole voter checks whether its data directory is a copy. It commits alone, so no peer
- *       could stop it once it runs.
- *   <li>A member with the setting {@code recover} or {@code restore-from} looks for a {@link
- *       SuccessorCluster} that has replaced its cluster. Otherwise, old voters that restart
- *       together could elect a competing leader.
- *   <li>A member whose {@code recover} value is new since it last had a leader waits until it knows
- *       the outcome of that recovery.
+ *   <li>Its log is still empty, so it must fetch the member list.
+ *   <li>It is the only voter. It commits alone, so no peer could stop it from running on a copy of
+ *       its data directory. It therefore checks for signs that the directory is a copy.
+ *   <li>It has the setting {@code recover} or {@code restore-from}. With these settings, an
+ *       operator replaces a failed cluster with a new one, built from a surviving member or from a
+ *       backup. The member looks for that {@link SuccessorCluster}. Otherwise, old voters that
+ *       restart together could elect a competing leader.
+ *   <li>Its {@code recover} setting was added or changed after it last had a leader. The new
+ *       cluster may then exist even if it does not respond. So the member waits until it knows
+ *       whether the recovery took place.
  * </ul>
  */
 final class RestartCheck implements Joining {

@@ -6,10 +6,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Detects seed addresses that do not map one-to-one to instances, which prevents a safe bootstrap.
- * Examples are a load balancer in front of several instances, and DNS responses that list only some
- * of them. The evidence is which instance without data responds at each address in successive probe
- * rounds.
+ * Detects seed addresses that do not map one-to-one to instances. The seeds are the addresses at
+ * which new instances look for each other. To bootstrap a cluster safely, each instance must see
+ * all the others there.
+ *
+ * <p>This class compares which new instance responds at each address in successive probe rounds. If
+ * instances take turns at one address, that address is shared, as with a load balancer. If
+ * addresses keep vanishing and returning, DNS is listing only some of the instances at a time.
  */
 final class SeedAnomalies {
   private static final long MEMORY_NANOS = 60_000_000_000L;

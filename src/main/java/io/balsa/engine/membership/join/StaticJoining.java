@@ -19,11 +19,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Bootstraps or joins a cluster whose members are listed in {@code --initial-cluster}.
+ * Bootstraps or joins a cluster whose members are listed in {@code --initial-cluster}, for a
+ * process with an empty data directory.
  *
- * <p>A founder (an initial member) computes its ID from the settings. It bootstraps only when every
- * other founder has responded or is known to be down. It refuses if a peer has seen it run before,
- * or belongs to another cluster. A member that was added later fetches its ID from a peer.
+ * <p>An initial member (a founder) computes its ID from the settings. It bootstraps only when every
+ * other initial member has responded or is known to be down. It refuses to start if a peer has seen
+ * it run before, because it must then have lost its data. It also refuses if a peer belongs to
+ * another cluster.
+ *
+ * <p>A member that was added later fetches its ID from a peer.
  */
 final class StaticJoining implements Joining {
   static final long PAUSE_MILLIS = 1_000;

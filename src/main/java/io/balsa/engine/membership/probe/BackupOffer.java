@@ -10,14 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells other instances which backup this instance has found at its {@code restore-from} path, and
- * whether that backup is usable. Instances without data compare their offers to choose the backup
- * for a new cluster.
+ * Tells other instances which backup this instance could restore. Each instance looks for a backup
+ * at the path in its own {@code restore-from} setting. Before they bootstrap a cluster, the
+ * instances compare their offers and choose one backup.
  *
- * @param detail the file's path if the backup is ready; otherwise the problem, for messages
- * @param clusterId the ID of the cluster that was backed up. Like {@code revision}, it is 0 unless
- *     the backup is ready
- * @param ranking empty if the offer comes from release 0.5.0
+ * @param state whether the backup is ready to be restored
+ * @param detail the file's path if the backup is ready; otherwise a description of the problem
+ * @param clusterId the ID of the cluster that was backed up; 0 unless the backup is ready
+ * @param revision the store's revision in the backup; 0 unless the backup is ready
+ * @param ranking the facts by which offers are compared, such as when the backup was taken. Empty
+ *     if the sender runs release 0.5.0
  */
 public record BackupOffer(
     State state, String detail, long clusterId, long revision, Optional<RankingInfo> ranking) {

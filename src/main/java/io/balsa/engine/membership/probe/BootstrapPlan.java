@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Specifies how a new managed cluster begins: which instances are its first voters, and whether it
- * restores a backup. All discovered instances must agree on the same plan before the cluster is
- * bootstrapped.
+ * Specifies how a new cluster with {@code membership=managed} begins. All discovered instances must
+ * agree on the same plan before the cluster is bootstrapped.
  *
- * @param voters the first voters, ordered by ID; other instances enroll afterwards
- * @param restores whether the cluster begins with the backup of its only voter
+ * <p>A cluster begins either empty or from a backup. An empty cluster can begin with several
+ * voters. A restored cluster begins with one voter: the instance that has the backup. In both
+ * cases, the remaining instances join afterwards.
+ *
+ * @param voters the voters with which the cluster begins, ordered by ID
+ * @param restores true if the cluster begins from a backup, false if it begins empty
  */
 public record BootstrapPlan(List<BootstrapPlan.Founder> voters, boolean restores) {
   /** One of the first voters. */

@@ -14,11 +14,12 @@ import java.util.Set;
  * description may be stale, because that member may lag behind the leader.
  *
  * @param memberId the member that responded
- * @param members all members, usually including {@code memberId}
- * @param learners IDs of the members that do not vote; empty from releases up to 0.2.0
+ * @param members all members, usually including the one that responded
+ * @param learners IDs of the members that do not vote; empty if the sender runs release 0.2.0 or
+ *     older
  * @param removed IDs of removed members, which are never used again
- * @param seen IDs of members whose data directory is known to have existed; empty from releases up
- *     to 0.4.0
+ * @param seen IDs of members that are known to have had a data directory. If such a member starts
+ *     empty, it has lost its data. The set is empty if the sender runs release 0.4.0 or older
  * @param pulse the responding member's own status, such as whether it has a leader
  */
 public record ClusterDescription(

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param dataDir the data directory, used only in messages
  * @param peerUrls the peer URLs that the process advertises
- * @param clusterId the ID of the cluster that the founders would bootstrap
+ * @param clusterId the ID of the cluster that the initial members would bootstrap
  * @param founders the initial members, with their peer URLs unless discovery supplies those
  * @param isNew false if the process must join an existing cluster
  */

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells the code that drives a {@code Joining} what to do next: either probe the peers again, or
- * act on a final outcome such as admission or refusal.
+ * The next action for a process that is looking for its cluster. It is either another round of
+ * probes, or a final decision such as "start as this member" or "refuse to start". A {@code
+ * Joining} chooses each step, and its caller performs the IO.
  */
 public sealed interface JoinStep {
   /** The file in the data directory that has the ids of {@link JoinStep.Refused#declined}. */

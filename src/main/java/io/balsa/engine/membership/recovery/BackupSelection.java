@@ -14,13 +14,17 @@ import java.util.stream.Collectors;
  * Resolves one instance's {@code restore-from} setting to the backup file that it should restore.
  *
  * <p>If the setting names a directory, the result is the newest backup there. If that directory
- * holds backups of unrelated clusters, an operator must choose. If the setting names a file, the
- * result is that file. However, a leftover setting must not discard newer data: the file is
- * withheld if the same setting has restored it before and the restored cluster has since written
- * backups.
+ * holds backups of unrelated clusters, an operator must choose.
  *
- * @param token the instance's cluster token
- * @param ownBackups the contents of the instance's {@code backup-dir}
+ * <p>If the setting names a file, the result is normally that file. But an operator may forget to
+ * remove the setting after a restore. The next loss of all data would then bring back the old file,
+ * although newer backups exist. So the file is refused if the same setting has restored it before,
+ * and the restored cluster has written backups since.
+ *
+ * @param token the configured cluster token, which tells this deployment's backups from those of
+ *     others
+ * @param ownBackups the contents of {@code backup-dir}, where the instance writes its scheduled
+ *     backups
  */
 public record BackupSelection(
     RestoreRequest request,

@@ -1,9 +1,12 @@
 package io.balsa.engine.membership.recovery;
 
 /**
- * Holds advice text for an operator who must choose between two clusters, for example the original
- * and a restored cluster. Several messages share the text, which explains how to keep fencing
- * tokens rising if the older cluster is chosen.
+ * Holds advice text that several messages share. It is for an operator who must choose between two
+ * clusters, such as the original and one that was restored from a backup.
+ *
+ * <p>The fencing tokens of locks must never decrease, but the newer cluster has issued higher
+ * tokens than the older one. The text explains how to raise the older cluster's tokens if the
+ * operator keeps that cluster.
  */
 public final class ClusterChoice {
   /**

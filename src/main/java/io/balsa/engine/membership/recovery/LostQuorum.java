@@ -18,12 +18,19 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Decides what a running managed member does while no reachable member has a leader.
+ * Decides what a running member with {@code membership=managed} does while no reachable member has
+ * a leader.
  *
- * <p>The member advises the operator on how to recover. It starts a recovery if the operator's
- * {@link RecoveryRequest} names it. If its cluster has already been recovered or restored
- * elsewhere, it may join that {@link SuccessorCluster}. A cluster that has a leader never yields to
- * a successor.
+ * <p>If a majority of the voters is gone for good, an operator must replace the cluster. The new
+ * cluster is built from one surviving member's data (a recovery), or from a backup. The member
+ * helps in three ways:
+ *
+ * <ul>
+ *   <li>It tells the operator how to proceed.
+ *   <li>It starts the recovery if the operator's {@link RecoveryRequest} selects its data.
+ *   <li>If the new cluster already exists, the member may join that {@link SuccessorCluster}. It
+ *       never does so while its own cluster has a leader.
+ * </ul>
  */
 public final class LostQuorum {
   private final ManagedSettings settings;

@@ -18,9 +18,12 @@ import java.util.stream.Collectors;
  * Chooses which instance restores its backup when several instances without data bootstrap a
  * cluster.
  *
- * <p>Their {@code restore-from} settings may differ, for example during a rollout that corrects the
- * setting. The setting with the later expiry date wins. On a tie, a file wins over a directory, and
- * then the newer backup wins. The losing settings cannot block the restore.
+ * <p>An operator requests a restore with the setting {@code restore-from=PATH@DATE}. The path is a
+ * backup file or a directory of backups, and the request expires after the date. Instances may have
+ * different values, for example during a rollout that corrects the setting.
+ *
+ * <p>The value with the later date wins. On a tie, a file wins over a directory, and then the newer
+ * backup wins. A problem with a losing value, such as a wrong path, does not block the restore.
  *
  * @param holder the instance that restores; empty if no instance has the setting, or none can
  *     restore

@@ -14,12 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what a member does when it finds a cluster that was restored or recovered from its own
- * cluster: join it, stay apart, or wait for an operator.
+ * Decides what a member does when it discovers that its cluster has a successor. A successor is a
+ * new cluster that an operator has built from the old cluster's backup, or from one surviving
+ * member's data. The member can join the successor, stay in the old cluster, or wait for an
+ * operator.
  *
- * <p>Joining sets the member's data aside. So the member joins only if that loses no writes beyond
- * those that an operator has already agreed to lose.
+ * <p>A member that joins stops using its own data, which may hold writes that the successor lacks.
+ * So it joins only if it has no such writes, or if an operator has already agreed to lose them.
  *
+ * @param isRecovered true if the successor was built from a surviving member, false if from a
+ *     backup
  * @param advice instructions for the operator; empty if the member joins
  */
 public record SuccessorCluster(

@@ -20,15 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the member from which a cluster can be recovered after losing its majority, and builds
+ * Chooses the member from whose data a cluster can be rebuilt after losing its majority, and builds
  * the advice for the operator.
  *
  * <p>The member must have the most up-to-date log among the reachable members, as in an election
  * (Raft paper §5.4.1). No member is chosen while a majority of the voters might be reachable,
  * because they could still elect a leader.
  *
- * @param members the members that are probed in every round, and the waiting members that report
- *     their logs
+ * @param members the members to choose from. A running member counts if it is probed in every
+ *     round. A member that is still waiting to start counts if its response describes its log
  * @param answers all responses of one probe round
  */
 public record Survivors(

@@ -8,13 +8,16 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Decides which state hash is correct, by counting the hashes that the current voters reported for
- * the same log index. A hash wins with a majority of the voters.
+ * Decides which state is correct when members compare hashes of their state at the same log index.
+ * A hash wins if a majority of the current voters has reported it.
  *
- * <p>Voters that are known to have diverged are excluded, so that they cannot help to outvote a
- * healthy voter. If the remaining voters are fewer than a majority, they must be unanimous. If
- * every voter has diverged, all are counted, which lets a cluster recover after it was restarted
- * with the wrong code.
+ * <p>An earlier comparison may have shown that some voters have diverged. Their hashes are not
+ * counted, so that they cannot help to outvote a healthy voter. If that leaves fewer voters than a
+ * majority, a hash wins only if all of them report it.
+ *
+ * <p>Even all voters can diverge, for example when the whole cluster is restarted with the wrong
+ * code. Then all hashes are counted, because otherwise none could win and the cluster could not
+ * recover.
  */
 final class HashVote {
   private final Map<Long, Integer> votes = new TreeMap<>(); // The number of votes for each hash.

@@ -17,8 +17,8 @@ import java.util.function.ToLongFunction;
  * has its own queue, and the queues are served round-robin, so that a busy caller cannot starve the
  * others.
  *
- * <p>A {@link ServiceTime} decides from earlier run times whether a call can still be started in
- * time.
+ * <p>The backlog also records how long earlier calls took, in a {@link ServiceTime}. From that, it
+ * estimates whether a waiting call can still meet its deadline.
  */
 final class Backlog<T> {
   private final Function<T, Object> caller;

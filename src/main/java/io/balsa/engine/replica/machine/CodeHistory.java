@@ -10,15 +10,16 @@ import io.balsa.mvcc.command.KeyRange;
 import java.util.List;
 
 /**
- * Records the order in which the builds of an application's state machine were deployed, so that a
- * leader can tell whether newer code may have set a timer.
+ * Records the order in which the builds of an application's state machine were deployed.
  *
- * <p>This matters when a timer's command has a record component that the running code does not
- * know. Either newer code has added the component, or the running code has removed it. Only the
- * deployment order tells the two cases apart.
+ * <p>A timer stores a command to run later, so one build may set a timer that another build runs.
+ * The stored command may then have a field that the running build does not know. Either a newer
+ * build has added that field, or the running build has removed it. The leader needs the deployment
+ * order to tell the two cases apart.
  *
- * <p>Before a leader runs any command, it writes a key with its code's fingerprint, unless that key
- * exists. The revisions of these keys give the order.
+ * <p>Each build is identified by a hash of its code, the fingerprint. Before a leader runs any
+ * command, it writes a key with its build's fingerprint, unless that key exists. The revisions of
+ * these keys give the order.
  */
 final class CodeHistory {
   private CodeHistory() {}

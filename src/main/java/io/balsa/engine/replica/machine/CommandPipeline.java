@@ -28,16 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the commands and timers of one application state machine on the leader, one at a time, and
- * proposes their outcomes. An outcome is the log entry with a command's result and writes. An
- * instance lasts for one term.
+ * Runs the commands and timers of one application state machine on the leader, one at a time. For
+ * each, it proposes a log entry with the result and the writes, called an outcome. An instance
+ * lasts for one term.
  *
  * <p>Each command sees the uncommitted writes of the commands before it, so no command waits for a
  * commit.
  *
- * <p>Safety does not depend on this class. Every member ignores an outcome as void if it was
- * computed on a state other than the applied state. The pipeline then waits until no outcome is in
- * flight, and runs the affected commands again in the same order.
+ * <p>If a proposal fails, later commands may have read writes that never took effect. Every member
+ * detects that when it applies their outcomes, and ignores those outcomes as void. So safety does
+ * not depend on this class. The pipeline waits until no outcome is in flight, and then runs the
+ * affected commands again in the same order.
  */
 final class CommandPipeline {
   private static final Logger LOG = LoggerFactory.getLogger(CommandPipeline.class);

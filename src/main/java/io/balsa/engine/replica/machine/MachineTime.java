@@ -9,9 +9,11 @@ import io.balsa.mvcc.command.MachineKeys;
 import java.util.Optional;
 
 /**
- * Warns when the time stored for an application's state machine is far ahead of the leader's clock.
- * That means that this leader's clock is behind, or that an earlier leader's clock was ahead. An
- * instance lasts for one term.
+ * Warns when the time of an application's state machine is far ahead of the leader's clock.
+ *
+ * <p>A machine takes its time from the leader's clock, and stores it in the replicated state. If
+ * the stored time is ahead, then either this leader's clock is behind, or an earlier leader's clock
+ * was ahead. An instance lasts for one term.
  */
 final class MachineTime {
   private static final long AHEAD_MILLIS_MAX = 5_000;

@@ -13,13 +13,14 @@ import java.util.function.Consumer;
  * Detects a state machine timer that crashes the leader, for example by exhausting the heap. Such a
  * timer stays due, so it would crash every later leader too.
  *
- * <p>Before a leader runs timers that were already due when its term began, it commits a {@link
- * MachineEntry.Trial} entry that names them. The next leader reads the last trial to narrow down
- * the cause of a crash:
+ * <p>Any timer that is already due when a term begins may have crashed the previous leader. So
+ * before the new leader runs such timers, it commits a log entry that names them, called a
+ * {@linkplain MachineEntry.Trial trial}. If this leader crashes too, the next one reads the last
+ * trial to narrow down the cause:
  *
  * <ul>
- *   <li>If the trial named a batch of timers, none of them is blamed. Each remaining timer of the
- *       batch gets its own trial.
+ *   <li>If the trial named several timers, any of them may be the cause. Each one that is still due
+ *       gets its own trial.
  *   <li>If the trial named one timer, that timer is the suspect, and runs first and alone. After
  *       three failed attempts it is parked, which means that it is set aside and no longer fires.
  * </ul>

@@ -30,13 +30,16 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Loads and holds the state that a member reads from its data directory at startup: the recovered
- * snapshot and log, its identity, and what it remembers about its peers. For an initial member with
- * an empty store, it bootstraps the cluster first.
+ * Loads and holds the state that a member reads from its data directory at startup: the snapshot
+ * and log, its identity, and what it remembers about its peers. For an initial member with an empty
+ * store, it bootstraps the cluster first.
  *
- * @param knownDirectories the known data directories, with this start already recorded
- * @param service empty if no record was stored before this start
- * @param conflict why an earlier start decided to wait for an operator; empty if none did
+ * @param knownDirectories which data directory each member has run on, including this member's
+ *     current start
+ * @param service when the member last applied a write, and its restore and recovery settings when
+ *     it last had a leader. Empty if no earlier run stored these facts
+ * @param conflict the message stored by an earlier start that found a competing cluster, and so
+ *     waited for an operator; empty if no start did
  */
 public record MemberStart(
     Recovery recovery,
@@ -77,8 +80,8 @@ public record MemberStart(
 
   /**
    * Loads the state with {@code membership=managed}. An empty store bootstraps the cluster that its
-   * directory agreed to as a candidate. The caller must then run {@link Joining#ofRestart},
-   * unless the member has just been admitted.
+   * directory agreed to as a candidate. The caller must then run {@link Joining#ofRestart}, unless
+   * the member has just been admitted.
    */
   public static MemberStart ofManaged(
       MemberStore store, JoinSettings settings, ValueOptions values, RandomGenerator random)

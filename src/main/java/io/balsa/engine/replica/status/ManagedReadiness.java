@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Adds the readiness conditions of managed mode, where the cluster chooses its voters
- * automatically.
+ * Delays a starting member's readiness in managed mode, so that a rolling update does not endanger
+ * the quorum.
  *
- * <p>A rolling update stops the next instance as soon as this member is ready. So the member
- * becomes ready only when the leader is able to promote it. If a voter is lost, impaired or
- * missing, the member also waits a limited time for that promotion.
+ * <p>In managed mode, a new member joins as a learner, and the leader promotes it when a voter is
+ * needed. A rolling update stops the next instance, possibly a voter, as soon as this member
+ * reports ready. So the member reports ready only when the leader would be able to promote it.
+ *
+ * <p>The cluster may need a voter already: it has too few, or one is unreachable or has a fault
+ * such as a full disk. A learner then also waits, for a limited time, until it has been promoted.
  */
 final class ManagedReadiness {
   private final ReplicaState state;
