@@ -112,7 +112,7 @@ public sealed interface RosterEntry extends Envelope.Notice {
     PROMOTE,
     /** A learner replaced a voter. */
     SWAP,
-    /** The number of voters fell, because of announced stops. */
+    /** The number of voters fell, because voters stopped gracefully and were not replaced. */
     SHRINK,
     /** Stopping members may exit. */
     DISMISS,

@@ -9,10 +9,12 @@ package io.balsa.machine;
  * Reservation reservation = stock.submitTyped(new Reserve("nails", 3));
  * }</pre>
  *
- * <p>A state machine declares one class for the results of all its commands. That class may be as
- * general as {@code Object} or a sealed interface, because the client decodes this command's result
- * as {@code T}. The machine must return a {@code T} or null for this command; otherwise the call
- * may fail as {@code bad-result}.
+ * <p>The client decodes this command's result as {@code T}, which is {@code Reservation} in the
+ * example. The state machine must therefore return a {@code T} or null for this command. Otherwise,
+ * the call may fail as {@code bad-result}.
+ *
+ * <p>Different commands of one machine can have different result classes. The machine itself then
+ * declares a common supertype as its result class, such as {@code Object} or a sealed interface.
  *
  * @param <T> the class of the result. It must have no type arguments, so wrap a {@code List<Item>}
  *     in a record. Use {@code Void} if the result is always null

@@ -51,8 +51,10 @@ import java.util.stream.Stream;
  *       own.
  * </ol>
  *
- * <p>So two instances that see each other cannot bootstrap different clusters. Whichever began its
- * last round later would have seen the other's final plan, and would have waited.
+ * <p>The last step keeps two instances that can reach each other from bootstrapping different
+ * clusters. Suppose that A and B end up with different plans, and that B begins its last round
+ * after A does. A's plan is final by then, so B sees the difference, and waits instead of
+ * bootstrapping.
  */
 final class ManagedJoining implements Joining {
   static final long PAUSE_MILLIS = 300;
