@@ -12,9 +12,14 @@ import java.util.List;
  * writes are.
  *
  * <p>After a disaster, an operator can request a new cluster, made from a backup or from one
- * survivor's data. With automatic membership ({@code membership=managed}), members use these
- * summaries to check a request to continue from a survivor. A member of the old cluster also uses
- * its summary to decide whether joining the new cluster would drop writes.
+ * survivor's data. With automatic membership ({@code membership=managed}), the summaries then
+ * answer two questions:
+ *
+ * <ul>
+ *   <li>Could the reachable voters still elect a leader? If so, no cluster is made from a
+ *       survivor's data.
+ *   <li>Would a member of the old cluster lose writes by joining the new one?
+ * </ul>
  *
  * @param clusterId the cluster ID that clients see in the status and in backups
  * @param lineage the earlier clusters from whose data the member's cluster was made

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * <p>The request names the last entry of the survivor's log. It therefore becomes invalid for good
  * once that log changes, for example when the next leader is elected.
  *
- * @param clusterId the cluster to abandon, by the ID in its peer messages. Clients may see a
- *     different ID
+ * @param clusterId the ID of the cluster to abandon, as its members use it among themselves. It may
+ *     differ from the cluster ID that clients see
  * @param survivor the surviving member's ID
  * @param last the term and index of the survivor's last log entry
  */

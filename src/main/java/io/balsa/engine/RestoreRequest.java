@@ -10,11 +10,12 @@ import java.time.LocalDate;
  * of a setting such as {@code restore-from=/backups@2027-01-05}.
  *
  * <p>The date is the last day on which the request is valid. It keeps a forgotten setting from
- * causing another restore later. The word {@code always} in its place never expires.
+ * causing another restore later. A request that has {@code always} in place of the date never
+ * expires.
  *
- * <p>A request may omit the date. It then applies whenever bootstrapping is permitted. That
- * permission comes from a separate setting, {@code found} (as in "to found a cluster"), whose date
- * the request inherits.
+ * <p>A separate setting, such as {@code found=2027-01-05}, permits bootstrapping ("founding") a
+ * cluster until its date. A request without a date of its own inherits that date, and applies
+ * whenever a bootstrap is permitted.
  *
  * @param path the path of a backup, or of a directory of scheduled backups
  * @param untilMillis the wall-clock time at which the last valid day ends; {@link #ALWAYS} if it

@@ -7,18 +7,25 @@ import io.balsa.data.MalformedException;
 import java.util.Optional;
 
 /**
- * Records two facts that a member's Raft log lacks: when the member last applied a client's write,
- * and which disaster recovery settings it had when it last knew a leader.
+ * Records facts that tell a member whether it may give up its data and join a cluster that has
+ * replaced its own ({@code membership=managed}).
  *
- * <p>An operator uses those settings to replace a failed cluster, either from a backup ({@code
- * restore-from}) or from one survivor's data ({@code recover}). A member of the old cluster may
- * come back afterwards. With automatic membership ({@code membership=managed}), it uses this record
- * to decide whether it may give up its data and join the new cluster.
+ * <p>An operator replaces a failed cluster with one of two settings: {@code restore-from} uses a
+ * backup, and {@code recover} uses one surviving member's data. A member of the old cluster may
+ * come back afterwards. It then needs two facts that its Raft log lacks:
+ *
+ * <ul>
+ *   <li>When it last applied a client's write. If that was after the new cluster began, the old
+ *       cluster was still in use, so the member does not join.
+ *   <li>The values that the two settings had when it last knew a leader. A value that was set since
+ *       then is the operator's response to this failure. For example, a new {@code restore-from}
+ *       lets the member give up writes that the backup lacks.
+ * </ul>
  *
  * @param restore the value that {@code restore-from} had, if any
  * @param wroteMillis a wall-clock time at or after the last client write that the member applied
- * @param recovery the value that "recover" had, or "" if it had none. An empty {@code Optional}
- *     means unknown, because release 0.6.0 did not store this value
+ * @param recovery the value that {@code recover} had, or "" if it had none. An empty {@code
+ *     Optional} means unknown, because release 0.6.0 did not store this value
  */
 public record ServiceRecord(
     Optional<RestoreRequest> restore, long wroteMillis, Optional<String> recovery) {

@@ -7,10 +7,11 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * Starts and stops a member, apart from the ports on which it listens for clients. It obtains the
- * member's ID, and runs the {@link MemberRuntime} that serves the clients' calls. One
- * implementation is for clusters whose members an operator adds and removes. The other is for
- * {@code membership=managed}, where the cluster does that itself.
+ * Starts and stops a member. It obtains the member's ID, and runs the {@link MemberRuntime} that
+ * serves the clients' calls. It does not open or close the client ports.
+ *
+ * <p>One implementation is for clusters whose members an operator adds and removes. The other is
+ * for {@code membership=managed}, where the cluster does that itself.
  *
  * <p>Call {@link #start} once. After the start has succeeded or failed, call {@link #beginStop} and
  * {@link #stop} once each. The methods may be called from any thread.

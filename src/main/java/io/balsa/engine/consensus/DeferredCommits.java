@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Saves messages by delaying a leader's empty appends, whose only purpose is to raise a follower's
+ * Reduces traffic by delaying a leader's empty appends, whose only purpose is to raise a follower's
  * commit index. The next message to that follower can then carry the index instead. The Raft core
  * sees only a delayed or lost message.
  *

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 
 /**
  * Reduces the traffic between members by delaying or dropping redundant Raft messages. {@link
- * ReadQuorum} saves heartbeats for reads, and {@link DeferredCommits} saves appends that carry only
- * a commit index.
+ * ReadQuorum} confirms linearizable reads with fewer heartbeats. {@link DeferredCommits} holds back
+ * appends that carry only a commit index.
  *
  * <p>This class sits between the Raft loop and the peers, so that the Raft core can keep matching
  * its reference implementation. Safety does not depend on when a delayed message is sent.

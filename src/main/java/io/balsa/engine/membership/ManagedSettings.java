@@ -11,12 +11,12 @@ import java.util.Optional;
  *
  * @param token the cluster's name; instances with a different token are ignored
  * @param instancesMin the minimum size of the deployment. A bootstrap needs that many instances,
- *     and graceful stops leave that many voters
+ *     and graceful stops do not reduce the voters below that number
  * @param voters the target number of voters
  * @param zone the member's failure domain, such as its availability zone; empty for none
  * @param node the machine that the member runs on, a failure domain within the zone; empty for none
- * @param bootstrapUntilMillis the wall-clock time until which the member may bootstrap a cluster,
- *     or {@link #BOOTSTRAP_NEVER} or {@link #BOOTSTRAP_ALWAYS}
+ * @param bootstrapUntilMillis the wall-clock time at which the operator's permission to bootstrap a
+ *     cluster expires, or {@link #BOOTSTRAP_NEVER} or {@link #BOOTSTRAP_ALWAYS}
  * @param isAlone whether the member has no way to find peers, and so bootstraps without looking for
  *     an existing cluster
  * @param voterTimeoutMillis how long a voter may be unreachable, lag behind, or have a full or hung
@@ -26,8 +26,8 @@ import java.util.Optional;
  * @param restore present if a new cluster must begin with a backup
  * @param recovery present if an operator has declared a majority lost for good, and has chosen a
  *     survivor to continue from
- * @param hasSecret whether the member has a secret for authenticating peers, which shows that it
- *     was not meant to run alone
+ * @param hasSecret whether the member has a secret for authenticating peers. A secret suggests that
+ *     the member was meant to have peers, even if {@code isAlone} is true
  * @param mistakes the errors in the settings, each with its fix. Any error prevents a bootstrap
  */
 public record ManagedSettings(

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Decides when a learner proposes its own promotion to voter. A member that finds its cluster
- * through discovery joins as a learner, and asks for a vote once it has caught up.
+ * through discovery joins as a learner, and asks to become a voter once it has caught up.
  *
  * <p>The settings may limit the number of voters. The learner then waits until its copy of the
  * member list shows a vacancy.

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 
 /**
  * Identifies a member's data directory and its recent starts. Raft assumes that a member never
- * loses its log or its votes. Peers use this history to detect a directory that breaks the
- * assumption, because it was replaced, rolled back or cloned.
+ * loses its log or its votes. A directory that was replaced, rolled back or cloned breaks that
+ * assumption. Peers use this record to detect such a directory.
  *
- * <p>A member sends its history to each peer before any other message, and again when it changes.
+ * <p>A member sends this record to each peer before any other message, and again when it changes.
  *
  * @param directory a random ID, generated when the directory got its data; 0 if it is unknown
  * @param starts how many times a member has started on the directory
@@ -19,7 +19,8 @@ import java.util.TreeMap;
  *     lacks the numbers of later starts
  * @param founders the directory ID of each of the cluster's initial members, as far as known. These
  *     IDs tell apart two clusters that were bootstrapped with the same settings
- * @param hasHistory whether the member's cluster may have served clients
+ * @param hasHistory whether the cluster may have served clients. Despite its name, this flag is not
+ *     about the directory's starts
  */
 public record DirectoryHistory(
     long directory,

@@ -9,8 +9,8 @@ import java.util.Set;
  * these facts to recognize peers from another cluster, and to decide whether this member must stop
  * in favour of that cluster.
  *
- * @param isFounder whether this is one of the initial members whose IDs are derived from the
- *     settings. A second bootstrap would reuse such an ID
+ * @param isFounder whether this is an initial member whose ID is computed from the settings. A
+ *     second cluster bootstrapped with the same settings would have a member with the same ID
  * @param hasHistory whether the member may have served clients: its log has grown since the
  *     bootstrap, or it is the only member
  * @param isRestored whether its cluster was restored from a backup, to replace another cluster

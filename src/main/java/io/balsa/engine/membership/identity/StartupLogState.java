@@ -14,10 +14,12 @@ import java.util.Optional;
  * @param isSoleVoter whether the log's latest configuration makes this member the only voter. If
  *     so, the cluster cannot have committed an entry without this member
  * @param listedUrls the member's own peer URLs, as recorded in the log
- * @param service when the member last applied a write, and its restore and recovery settings when
- *     it last had a leader. Empty if it never had a leader, or if these facts are unknown
- * @param conflict the message stored by an earlier start that found a competing cluster, and so
- *     waited for an operator; empty if no start did
+ * @param service the stored facts by which the member decides whether to join a cluster that has
+ *     replaced its own, such as the time of its last write. Empty if it never had a leader, or if
+ *     these facts are unknown
+ * @param conflict a message that asks the operator to choose between this member's cluster and one
+ *     restored from its backup. It is stored so that the member keeps waiting after a restart.
+ *     Empty if there is no such conflict
  */
 public record StartupLogState(
     boolean knowsMembers,

@@ -26,9 +26,11 @@ import java.util.stream.Stream;
  *       back to everyone who connects to them.
  * </ul>
  *
- * <p>Silence alone proves nothing, because the peer may be down. So a symptom counts only if the
- * peer responds in several consecutive probe rounds. The peer must also have a leader. Without one,
- * a peer that has just moved cannot publish its new address.
+ * <p>A silent address may only mean that the peer is down. So a symptom counts only if the peer
+ * keeps responding, at some address, for several consecutive probe rounds.
+ *
+ * <p>A peer that has just moved needs a leader to publish its new address. So responses from peers
+ * without a leader are ignored.
  */
 final class AddressCheck {
   private static final int ROUNDS_MIN = 3;

@@ -52,9 +52,9 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>The last step keeps two instances that can reach each other from bootstrapping different
- * clusters. Suppose that A and B end up with different plans, and that B begins its last round
- * after A does. A's plan is final by then, so B sees the difference, and waits instead of
- * bootstrapping.
+ * clusters. An instance's plan does not change once its last round has begun. So whichever of the
+ * two begins its last round later sees the other's final plan. If that plan differs from its own,
+ * it waits instead of bootstrapping.
  */
 final class ManagedJoining implements Joining {
   static final long PAUSE_MILLIS = 300;

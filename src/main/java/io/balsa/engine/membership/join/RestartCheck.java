@@ -28,16 +28,18 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>Its log is still empty, so it must fetch the member list.
- *   <li>It is the only voter. It commits alone, so no peer could stop it from running on a copy of
- *       its data directory. It therefore checks for signs that the directory is a copy.
+ *   <li>It is the only voter. Its data directory might be an old copy or a clone. A sole voter
+ *       commits alone, so no peer could stop it once it runs. It therefore looks for signs of a
+ *       copy before it starts.
  *   <li>It has the setting {@code recover} or {@code restore-from}. With these settings, an
  *       operator replaces a failed cluster with a new one, built from a surviving member or from a
- *       backup. The member looks for that {@link SuccessorCluster}. Otherwise, old voters that
- *       restart together could elect a competing leader.
- *   <li>Its {@code recover} setting was added or changed after it last had a leader. The new
- *       cluster may then exist even if it does not respond. So the member waits until it knows
- *       whether the recovery took place.
+ *       backup. The member looks for that {@link SuccessorCluster}. Without this check, old voters
+ *       that restart together could elect a competing leader.
  * </ul>
+ *
+ * <p>A {@code recover} setting needs more care if it was added or changed after the member last had
+ * a leader. The operator has then asked for a new cluster, which may exist even if it does not
+ * respond. So the member waits until it knows whether that cluster was created.
  */
 final class RestartCheck implements Joining {
   private final ManagedSettings settings;

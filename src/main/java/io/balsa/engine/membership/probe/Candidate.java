@@ -24,13 +24,14 @@ import java.util.Set;
  * when a peer probes it with {@link PeerQuestion.Describe}. Instances compare these records to
  * decide whether and how to bootstrap a cluster.
  *
- * <p>The record also helps with a recovery, in which an operator rebuilds a cluster that has lost
- * its majority from one surviving member.
+ * <p>The record also helps after a cluster has lost its majority. An operator can then rebuild the
+ * cluster from one surviving member's data, which is called a recovery.
  *
  * @param self the instance, under the member ID that it has or wants
  * @param run a random number that identifies the process. It tells apart two processes that run on
  *     copies of one data directory
- * @param mayBootstrap whether the instance's settings currently permit a bootstrap
+ * @param mayBootstrap whether the instance's settings permit a bootstrap now; that permission can
+ *     expire
  * @param hasData whether the instance's data directory has held a member. If so, a cluster already
  *     exists, and no instance bootstraps
  * @param plan the bootstrap plan to which the instance agrees
@@ -41,8 +42,9 @@ import java.util.Set;
  *     that setting
  * @param node the machine that the instance runs on; empty if it is not configured, or if the
  *     sender runs release 0.5.0
- * @param log a summary of the instance's Raft log. Present only while the instance waits, without
- *     voting, to learn whether a recovery has replaced its cluster
+ * @param log a summary of the instance's Raft log. A restarting instance may have to wait, without
+ *     voting, until it learns whether a recovery has replaced its cluster. The summary is present
+ *     only during that wait
  */
 public record Candidate(
     BootstrapPlan.Founder self,

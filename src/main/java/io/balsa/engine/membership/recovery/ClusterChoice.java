@@ -4,9 +4,9 @@ package io.balsa.engine.membership.recovery;
  * Holds advice text that several messages share. It is for an operator who must choose between two
  * clusters, such as the original and one that was restored from a backup.
  *
- * <p>The fencing tokens of locks must never decrease, but the newer cluster has issued higher
- * tokens than the older one. The text explains how to raise the older cluster's tokens if the
- * operator keeps that cluster.
+ * <p>A lock's fencing token is a revision of the store, and tokens must never decrease. A restore
+ * makes the revision jump ahead, so the restored cluster issues higher tokens than the original. An
+ * operator who keeps the original must therefore raise its revision too. The text explains how.
  */
 public final class ClusterChoice {
   /**

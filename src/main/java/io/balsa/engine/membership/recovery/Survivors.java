@@ -20,16 +20,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the member from whose data a cluster can be rebuilt after losing its majority, and builds
- * the advice for the operator.
+ * Chooses the surviving member whose data can rebuild a cluster that has lost its majority. It also
+ * builds the advice for the operator.
  *
  * <p>The member must have the most up-to-date log among the reachable members, as in an election
  * (Raft paper §5.4.1). No member is chosen while a majority of the voters might be reachable,
  * because they could still elect a leader.
  *
- * @param members the members to choose from. A running member counts if it is probed in every
- *     round. A member that is still waiting to start counts if its response describes its log
- * @param answers all responses of one probe round
+ * <p>An instance learns about its peers' logs by probing them in rounds. Some peers are probed in
+ * every round, and others only now and then.
+ *
+ * @param members the members to choose from. They are the running members that every round probes,
+ *     and the starting members that have described their logs
+ * @param answers all responses of one round
  */
 public record Survivors(
     long clusterId, List<ClusterDescription> members, List<PeerAnswer> answers) {

@@ -36,10 +36,12 @@ import java.util.random.RandomGenerator;
  *
  * @param knownDirectories which data directory each member has run on, including this member's
  *     current start
- * @param service when the member last applied a write, and its restore and recovery settings when
- *     it last had a leader. Empty if no earlier run stored these facts
- * @param conflict the message stored by an earlier start that found a competing cluster, and so
- *     waited for an operator; empty if no start did
+ * @param service the stored facts by which the member decides whether to join a cluster that has
+ *     replaced its own, such as the time of its last write. Empty if no earlier run stored these
+ *     facts
+ * @param conflict a message that asks the operator to choose between this member's cluster and one
+ *     restored from its backup. It is stored so that the member keeps waiting after a restart.
+ *     Empty if there is no such conflict
  */
 public record MemberStart(
     Recovery recovery,

@@ -10,8 +10,9 @@ import java.util.TreeMap;
  * Remembers the most recent hash checks, in which the members compare their state hashes at one log
  * index to detect divergence.
  *
- * <p>The checks are not part of the replicated state. They are kept beside it, so that a restarting
- * member can verify the state that it rebuilt from its log.
+ * <p>A restarting member rebuilds its state from its log. The checks let it compare that state with
+ * the hashes that were reported before the restart. They are not themselves part of the replicated
+ * state.
  */
 public final class HashRounds {
   private static final int ROUNDS_MAX = 16;

@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Remembers the value that a revision or log index had a fixed time ago. It samples the value ten
- * times per period: with a period of ten minutes, the result is accurate to one minute.
+ * Remembers what a revision or log index was a fixed time ago. It takes ten samples over that time.
+ * For example, to look back ten minutes it samples once a minute, so the result is accurate to one
+ * minute.
  */
 public final class PastValue {
   private static final int SAMPLES = 10;

@@ -8,9 +8,9 @@ import io.balsa.engine.request.Reply;
  * Receives a replica's events, such as ticks, leader changes and shutdown. Every replica component
  * that holds pending requests or open readers implements this interface.
  *
- * <p>The components are notified in the order in which {@code ReplicaParts} lists them. Their other
- * work is not driven through this interface: the replica calls those steps directly, in its own
- * order.
+ * <p>The components are notified in the order in which {@code ReplicaParts} lists them. This
+ * interface carries only these common events. For all other work, the replica calls a component's
+ * own methods, and need not follow that order.
  */
 public interface ReplicaPart {
   /** The refusal for reads that were using a store replaced by {@link Replacement#NEW_HISTORY}. */
