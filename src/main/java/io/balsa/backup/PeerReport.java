@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Holds what another member reports about its backups, so that the leader and its followers can
- * compare their views. It is parsed from the {@link io.balsa.engine.request.Reply.BackupState} in
- * that member's JSON status.
+ * Holds what another member reports about backups, such as the newest file that it sees in its
+ * backup directory. The leader and its followers compare these reports, for example to find out
+ * whether they share that directory. A report is parsed from the {@link
+ * io.balsa.engine.request.Reply.BackupState} in that member's JSON status.
  */
 record PeerReport(
     Optional<BackupName> last,

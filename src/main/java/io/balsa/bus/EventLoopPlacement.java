@@ -20,7 +20,8 @@ import java.util.List;
  *
  * <ul>
  *   <li>the loop on which the application created the member or client;
- *   <li>the loop on which Balsa calls those application handlers that belong to no verticle.
+ *   <li>the loop on which Balsa runs callbacks that the application has registered outside any
+ *       verticle.
  * </ul>
  *
  * <p>This class is thread-safe.

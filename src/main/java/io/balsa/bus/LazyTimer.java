@@ -4,8 +4,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 
 /**
- * Runs an action once after a fixed delay, each time that it is scheduled. It replaces a periodic
- * timer, which would wake the thread even when there is nothing to check.
+ * A reusable one-shot timer: {@link #schedule} runs the action once, after a fixed delay. It is
+ * used instead of a periodic timer, which would wake the thread even when there is nothing to
+ * check.
  *
  * <p>It must be used only on its verticle's context, and stops when that verticle is undeployed.
  */

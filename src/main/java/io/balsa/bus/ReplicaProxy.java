@@ -16,15 +16,17 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Forwards client calls to the member's replica, and queues them while no replica is running.
+ * Forwards client calls to the member's replica, and queues them while no replica is running. The
+ * replica is the component that drives Raft and applies the log.
  *
  * <p>In managed mode, where Balsa maintains the membership itself, clients can call a member before
  * its replica has started or while the replica is being replaced. Such calls wait for the next
  * replica, or are refused with the reason for the delay.
  *
  * <p>The replica receives calls through the Vert.x event bus, but clients call this proxy directly.
- * If the proxy took over the replica's bus address between replicas, each handover would reorder or
- * lose calls. If it had its own address, each batch of calls would cost an extra thread switch.
+ * Putting the proxy on the bus would have a price. If it had its own address, each batch of calls
+ * would need an extra thread switch. If the proxy and the replica took turns at one address, each
+ * handover would reorder or lose calls.
  *
  * <p>This class is thread-safe.
  */

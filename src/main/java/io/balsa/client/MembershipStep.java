@@ -10,16 +10,16 @@ import java.time.Instant;
  * <ul>
  *   <li>{@code enroll}: a process joined as a learner.
  *   <li>{@code heal}: a process whose data was corrupt or copied rejoined as a learner.
- *   <li>{@code copy-voted}: a process that had voted while running on a copied data directory
- *       rejoined as a learner.
+ *   <li>{@code copy-voted}: a process rejoined as a learner because its data directory was a copy.
+ *       It had already voted in an election with that copy, so acknowledged writes may be lost.
  *   <li>{@code promote}: learners became additional voters.
  *   <li>{@code swap}: a learner replaced a voter.
  *   <li>{@code shrink}: the number of voters fell, because voters were stopping or had stopped.
  *   <li>{@code dismiss}: the leader allowed members that were shutting down to exit.
  *   <li>{@code absent}: the leader recorded that a learner had been unreachable for too long.
  *   <li>{@code forget}: the leader removed such an unreachable learner.
- *   <li>{@code upgrade}: all members now run a newer release, and the period for rolling it back
- *       has begun.
+ *   <li>{@code upgrade}: all members now run a newer release. The upgrade can still be rolled back
+ *       for a limited time.
  * </ul>
  *
  * @param time when the change was decided, by the clock of the member that proposed it

@@ -18,10 +18,13 @@ import org.slf4j.LoggerFactory;
  * nodes do not both redeploy them.
  *
  * <p>Each node has an HA entry that lists its verticles. The entry of a dead node is called an
- * orphan. When Vert.x learns of a change in the node list, it fails over every orphan that it sees.
- * This class therefore intercepts the join and leave events of {@link Nodes}, and shows orphans to
- * Vert.x only while it holds a cluster-wide lock. Every node in the dead node's HA group retries
- * this until the orphan is gone.
+ * orphan. When Vert.x learns of a change in the node list, it redeploys the verticles of the
+ * orphans that it sees.
+ *
+ * <p>This class therefore intercepts the join and leave events of {@link Nodes}, and normally hides
+ * orphans from Vert.x. To fail over, it takes a cluster-wide lock and shows the orphans while it
+ * holds that lock. Every node in the dead node's HA group keeps trying to fail over until the
+ * orphan is gone.
  *
  * <p>Methods run on the thread that delivers those events, unless they say otherwise.
  */

@@ -6,8 +6,9 @@ import io.balsa.client.BalsaClient;
  * Tracks whether the Balsa member behind the Vert.x cluster manager has been ready at least once.
  * It polls the member's status until that first happens.
  *
- * <p>{@link BalsaClusterManager#isReady} relies on this if the Balsa cluster adds and removes its
- * members automatically ({@code membership=managed}).
+ * <p>It is used only with {@code membership=managed}, where the cluster adds and removes members
+ * automatically. In that mode, {@link BalsaClusterManager#isReady} becomes true when the member is
+ * first ready, and stays true if the quorum is lost later.
  */
 final class FirstReadiness {
   private static final long SAMPLE_MILLIS = 200;

@@ -15,9 +15,12 @@ import java.util.function.Supplier;
  * Implements the map in which Vert.x's high availability (HA) records the verticles of each node,
  * keyed by node ID.
  *
- * <p>Reads normally go to the store. While Vert.x handles a node's join or departure, it reads a
- * snapshot instead, which lets {@link Failovers} control which dead nodes it sees. Methods block,
- * and this class is thread-safe.
+ * <p>Reads normally go to the Balsa cluster. The exception is when Vert.x handles a node's join or
+ * departure, and searches this map for dead nodes whose verticles it should redeploy. Vert.x then
+ * sees only the entries that {@link Failovers} has selected, so that two nodes do not redeploy the
+ * same verticles.
+ *
+ * <p>Methods block, and this class is thread-safe.
  */
 final class HaMap extends AbstractMap<String, String> {
   private static final ThreadLocal<Map<String, String>> SNAPSHOT = new ThreadLocal<>();

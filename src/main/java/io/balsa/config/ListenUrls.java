@@ -12,7 +12,8 @@ import java.util.Optional;
  * application can also leave a port closed, with the value {@code none}.
  *
  * <p>A port must be fixed if another setting tells callers where to find it. For example, {@code
- * initial-cluster} requires a fixed peer port, though it still allows a closed client port.
+ * initial-cluster} lists the members' peer URLs, so it requires a fixed peer port. The client port
+ * can still be closed in that case.
  */
 final class ListenUrls {
   /** The value that disables the client port or the peer port. */

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  * placeholder. Each finding is a line for the operator that gives the setting, the problem and the
  * remedy. No finding quotes a secret.
  *
- * <p>Release 0.5.0 accepted such values, so existing clusters may use them. A member that has data
- * or joins a cluster therefore only warns, and interprets the value as 0.5.0 did.
+ * <p>Release 0.5.0 accepted such values, so existing clusters may use them. A finding can therefore
+ * stop only the bootstrap of a new cluster. A member that restarts with data or joins an existing
+ * cluster just warns, and interprets the value as 0.5.0 did.
  *
  * @param mistakes findings about values that are clearly unintended. They prevent bootstrapping a
  *     new cluster

@@ -12,8 +12,8 @@ import java.util.Optional;
  * "remove this member" becomes a {@code balsa} command for users of the command line, and a method
  * call for users who have only the Java API.
  *
- * <p>Advice that does not come from this interface is shown to both kinds of user. It must
- * therefore spell a setting as {@code name=value}, not as a command-line flag.
+ * <p>The rest of the doctor's advice has one wording for both kinds of user. In that advice, write
+ * a setting as {@code name=value}, not as a command-line flag.
  */
 public sealed interface Tools permits Commands, JavaCalls {
   /** Returns tools whose steps address the member with this client URL. */

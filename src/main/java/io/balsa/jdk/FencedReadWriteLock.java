@@ -20,9 +20,9 @@ import java.util.concurrent.locks.ReadWriteLock;
  * But a writer can downgrade to a reader. It acquires the read lock, which succeeds at once, and
  * then unlocks the write lock. No other writer gets in between.
  *
- * <p>Wait for your pending writes to finish before you downgrade. The read lock keeps the writer's
- * fencing token and its {@link FencedLock#held} condition, so neither would stop a write that
- * arrives late.
+ * <p>Wait for your pending writes to finish before you downgrade. After a downgrade, the read lock
+ * has the writer's fencing token, and the writer's transaction condition ({@link FencedLock#held})
+ * is still true. A delayed write would therefore be accepted while others are reading.
  */
 public class FencedReadWriteLock implements ReadWriteLock {
   private final FencedLock read;

@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
  * }
  * }</pre>
  *
- * <p>If clients disagree on the number of permits, as during a rolling deployment, the lowest
- * number among the holders and earlier waiters applies. If the cluster is unavailable, acquiring
- * throws a {@link BalsaException}.
+ * <p>Clients may disagree on the number of permits, as during a rolling deployment. A request then
+ * obeys the lowest number that it, a holder or an earlier waiter has specified. If the cluster is
+ * unavailable, acquiring throws a {@link BalsaException}.
  */
 public class FencedSemaphore {
   private final String name;

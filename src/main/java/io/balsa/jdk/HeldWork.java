@@ -9,9 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Runs the application's blocking or asynchronous work while a {@link FencedLock} is held. The work
- * is tied to a {@link ScopedCall}, so that closing the store cancels the work and waits for it to
- * end.
+ * Runs the application's blocking or asynchronous work while a {@link FencedLock} is held. Closing
+ * the {@link BalsaStore} cancels the work and waits for it to end. A {@link ScopedCall} tracks the
+ * work for that purpose.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Every outcome reaches the returned stage.
 final class HeldWork {

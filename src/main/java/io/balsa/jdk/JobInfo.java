@@ -7,7 +7,10 @@ import java.util.Optional;
 
 /**
  * Reports the status of a {@link Job} across all instances: the current run, the last success and
- * failure, missed periods and warnings. Runs by instances of release 0.5.0 appear only in {@link
+ * failure, missed periods and warnings. A period is the interval, such as an hour or a day, in
+ * which the job should succeed once.
+ *
+ * <p>Instances that use Balsa 0.5.0 record no run history. Their runs appear only in {@link
  * #lastDone} and {@link #holder}.
  */
 public class JobInfo {

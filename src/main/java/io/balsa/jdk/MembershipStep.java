@@ -9,16 +9,17 @@ import java.time.Instant;
  * <ul>
  *   <li>{@code enroll}: an instance joined as a learner.
  *   <li>{@code heal}: an instance with damaged data rejoined as a new learner.
- *   <li>{@code copy-voted}: an instance that had voted while running on a copied data directory
- *       rejoined as a new learner.
+ *   <li>{@code copy-voted}: an instance rejoined as a new learner because its data directory was a
+ *       copy. It had already voted in an election with that copy, so acknowledged writes may be
+ *       lost.
  *   <li>{@code promote}: learners became additional voters.
  *   <li>{@code swap}: a learner replaced a voter.
  *   <li>{@code shrink}: the number of voters was reduced.
  *   <li>{@code dismiss}: members that were stopping gracefully were allowed to exit.
  *   <li>{@code absent}: a learner was recorded as unreachable for too long.
  *   <li>{@code forget}: such a learner was removed from the member list.
- *   <li>{@code upgrade}: all members run a newer release, and the period for rolling it back has
- *       begun.
+ *   <li>{@code upgrade}: all members now run a newer release. The upgrade can still be rolled back
+ *       for a limited time.
  * </ul>
  *
  * @param time when the change was decided, by the clock of the member that proposed it

@@ -43,8 +43,11 @@ import javax.security.auth.x500.X500Principal;
  *
  * <p>In detail, the subject is {@code CN=} followed by the HMAC in hexadecimal. The HMAC's key is
  * the secret in UTF-8. Its input is {@code balsa peer key v1}, a zero byte, and the public key in
- * DER. The issuer field is computed in the same way, and either field is accepted as proof. All
- * other fields are ignored.
+ * DER.
+ *
+ * <p>The certificate's issuer holds such an HMAC too, usually the same one. It differs if release
+ * 0.5.0 would parse another secret from the same settings, so that one certificate can prove both
+ * secrets. Either field is accepted as proof, and all other fields are ignored.
  *
  * <p>This class is thread-safe.
  */

@@ -22,15 +22,15 @@ import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
  * Ties routines (background jobs and leader tasks) to the life cycle of a Spring application
- * context. It collects the context's routines, and starts its {@link Routine} beans once the
- * context has started. {@link ContextShutdown} stops them.
+ * context. It tracks which routines belong to the context, so that {@link ContextShutdown} can stop
+ * them. It also starts the {@link Routine} beans once the context has started.
  *
- * <p>Every routine is created through a {@link BalsaStore}, which is a member or a client. A
- * context that defines a store bean collects all routines of that store.
+ * <p>Every routine is created through a {@link BalsaStore}, which is a member or a client. If a
+ * context defines a store bean, all routines of that store belong to the context.
  *
- * <p>A child context may use its parent's store, and must not stop the parent's routines. It
- * therefore collects a routine of that store in only two cases: the routine is a bean of the child,
- * or a bean of the child created it while initializing.
+ * <p>A child context may use its parent's store, and must not stop the parent's routines. A routine
+ * of that store therefore belongs to the child in only two cases: the routine is a bean of the
+ * child, or a bean of the child created it while initializing.
  */
 final class ContextRoutines
     implements InstantiationAwareBeanPostProcessor,

@@ -11,9 +11,10 @@ import java.util.concurrent.TimeUnit;
  * member. It is used only with {@code membership=managed}, where the cluster adds and removes
  * members by itself.
  *
- * <p>The application becomes ready when the member first does. By default it then stays ready until
- * the member stops, even if the cluster loses its quorum. Otherwise, a platform that replaces
- * unready instances would destroy the surviving members and their disks.
+ * <p>The application becomes ready the first time that the member is ready. By default it then
+ * stays ready until the member stops, even if the cluster loses its quorum. The reason is that some
+ * platforms replace unready instances. During an outage, they would destroy the surviving members
+ * and their disks.
  *
  * <p>With {@code balsa.health.strict=true}, a loss of quorum does make the application unready.
  */

@@ -18,12 +18,17 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>When the heap is exhausted, the event bus may drop a message or stop delivering, without
  * calling any exception handler. A member cannot work correctly if it misses a message. The mailbox
- * therefore tracks the messages in flight, and delivers nothing more after a gap in their sequence.
+ * therefore tracks the messages in flight. A message counts as lost if both of these are true:
  *
- * <p>The mailbox suspects a loss when a message has not arrived, although later messages or event
- * loop tasks have. That alone is no proof, because the application may have an event bus
- * interceptor that delays messages. The message counts as lost only if the heap also ran short
- * while it was in flight.
+ * <ul>
+ *   <li>It was overtaken: a later message has arrived, or the receiver has run several later event
+ *       loop tasks.
+ *   <li>The heap ran short while the message was in flight.
+ * </ul>
+ *
+ * <p>Being overtaken is no proof by itself, because the application may have an event bus
+ * interceptor that delays messages. The mailbox delivers none of the messages that follow a lost
+ * one.
  *
  * <p>This class is thread-safe.
  */

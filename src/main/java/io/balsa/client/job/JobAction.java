@@ -10,8 +10,9 @@ import java.util.Optional;
 /**
  * An operator's command to pause a periodic job, resume it, or run it now.
  *
- * <p>A command computes a new {@link JobControl} from the job's stored keys alone. Every API can
- * therefore apply it without knowing the job's schedule.
+ * <p>A command takes effect by changing the job's stored {@link JobControl}, which says for example
+ * whether the job is paused. The new value depends only on the job's stored keys and the time. So
+ * even the HTTP API, which does not know the job's schedule, can apply a command.
  */
 public sealed interface JobAction {
   /**

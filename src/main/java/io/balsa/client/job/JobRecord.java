@@ -18,9 +18,9 @@ import java.util.Objects;
  *     new job first runs at the next scheduled time after that
  * @param forecast when the job is due next, and its attempt limit and timeout, according to the
  *     client that wrote the record
- * @param open the latest attempt, or null if it has succeeded. Its attempt number says how many of
- *     its period's attempts are used up. Every earlier period has either had a success or been
- *     missed
+ * @param open the latest attempt, unless it has succeeded. After a failure it stays here, so that
+ *     its number tells how many attempts its period has used. Earlier periods need no such count:
+ *     each has had a success or been missed
  * @param token the fencing token of the lock under which the latest attempt runs, or 0 once that
  *     attempt has reported its end
  * @param failures the number of failed attempts since the last success

@@ -8,8 +8,9 @@ import java.time.Duration;
  * for a daily job.
  *
  * <p>The job's schedule may change after the run. If the daily job moves from 03:00 to 04:00, it
- * should not run again an hour later. This class therefore keeps the interval's original start and
- * end, and finds where the new schedule should continue.
+ * should not run again an hour later. This record therefore keeps the start and end that the
+ * interval had under the old schedule. From them it computes the first run under the new schedule,
+ * here 04:00 tomorrow.
  *
  * @param end equal to the start if the end is unknown
  */

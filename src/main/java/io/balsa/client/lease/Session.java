@@ -30,10 +30,10 @@ import java.util.concurrent.TimeUnit;
  * session's newest writes, and answers a retry with the remembered response. It does so until the
  * session's lease ends.
  *
- * <p>Once an attempt may have been applied, the write is retried while the session lives. A plain
- * write is retried for at most the lease's TTL, and a state machine command until its deadline.
- * Retrying continues if the cluster is busy or has no leader, because such a refusal says nothing
- * about the earlier attempts.
+ * <p>Once an attempt may have been applied, the write is retried until the session ends or the time
+ * for retries runs out. That time is at most the lease's TTL for a plain write. A state machine
+ * command has until its deadline. A reply that the cluster is busy or has no leader does not end
+ * the retries, because it says nothing about the earlier attempts.
  *
  * <p>A write can fail in two ways. An <em>unknown outcome</em> means that it may have been applied.
  * The caller gets one in these cases:
@@ -55,8 +55,8 @@ import java.util.concurrent.TimeUnit;
  *       estimated by {@link ServiceTime}.
  *   <li>The first attempt is refused. If the reason is overload, a state machine command is first
  *       retried until its deadline is near.
- *   <li>A retry is refused for any reason not mentioned above. That refusal is the cluster's
- *       remembered response.
+ *   <li>A retry is refused for any reason not mentioned above. The cluster would have answered with
+ *       the remembered success if an earlier attempt had succeeded.
  * </ul>
  */
 public final class Session implements Sender {

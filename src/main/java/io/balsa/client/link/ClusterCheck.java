@@ -18,13 +18,15 @@ import java.util.stream.Collectors;
  * result. {@link ClusterGate} sends the requests.
  *
  * <p>Each check, called a round, asks all endpoints for their cluster ID at once. A member responds
- * only if it has a quorum. Restoring a cluster from a backup changes its ID, so IDs are compared
- * only within a round. Rounds are triggered by calls, so an idle client sends nothing.
+ * only if it has a quorum. IDs are compared only within a round. An ID that differs from an earlier
+ * round's is no error, because a cluster gets a new ID when it is restored from a backup. Rounds
+ * are triggered by calls, so an idle client sends nothing.
  *
  * <p>An endpoint may be a seed: a host name that can resolve to many members. At first, each round
  * asks every address of each seed. That costs a TLS handshake per address, which is too much to
- * repeat after each failover. Once the addresses have agreed on an ID, they are all asked again
- * only if a connection reports a different ID.
+ * repeat after each failover. So once the addresses have agreed on an ID, later rounds ask each
+ * seed only once. If a connection then reports a different ID, the next round asks every address
+ * again.
  *
  * <p>The caller passes in the time, as from {@link System#nanoTime}. This class is not thread-safe.
  */

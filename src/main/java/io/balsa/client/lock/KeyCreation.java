@@ -22,12 +22,12 @@ import io.vertx.core.buffer.Buffer;
  * Creates the key with which a request joins a lock's queue (a {@link QueueKey}), and retries until
  * it knows whether the key was created.
  *
- * <p>An attempt may be delayed in the network until after the client has deleted the key. If it
- * then recreated the key, that key would block the lock. All attempts therefore carry the same
- * idempotency key, for which the cluster applies at most one write.
+ * <p>The client later deletes this queue key to leave the queue. An attempt that was delayed in the
+ * network could then recreate it, and so block the lock. All attempts therefore carry the same
+ * request ID (an idempotency key). The cluster applies at most one write with that ID.
  *
- * <p>If no attempt is known to have arrived by the time of the deletion, the client first uses up
- * the idempotency key with another write. A late attempt then has no effect.
+ * <p>The client may have to leave the queue before any attempt is known to have arrived. It then
+ * first sends a deletion with the same ID. That uses up the ID, so a late attempt has no effect.
  */
 final class KeyCreation {
   /** The key's position in the queue when it was created. */

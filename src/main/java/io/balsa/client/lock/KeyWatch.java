@@ -12,8 +12,9 @@ import io.vertx.core.Future;
  * Watches a lock holder's key, and runs a callback when the key is deleted or the watch breaks.
  * {@link HolderCheck} uses it to avoid polling.
  *
- * <p>Unlike an ordinary watch, it never resumes on another member, because that member may have a
- * different history, as after a restore. This class must be used only on the client's scheduler.
+ * <p>An ordinary watch resumes on another member when it breaks, but this one does not. The other
+ * member may have been restored from a backup that lacks the key, and would then never report a
+ * deletion. This class must be used only on the client's scheduler.
  */
 final class KeyWatch implements Link.WatchSink {
   private final Channel channel;

@@ -22,18 +22,19 @@ import java.util.stream.Collectors;
  * queue in the cluster. Clients therefore take turns, and many waiters in one client put no extra
  * load on the cluster.
  *
- * <p>Only as many consecutive requests join as can hold the lock together: one for an exclusive
- * lock, and up to three for a semaphore with three permits. They must also be compatible, which
- * means that each could use the other's key in the cluster.
+ * <p>The oldest requests join first, and only as many as can hold the lock together. That is one
+ * for an exclusive lock, and up to three for a semaphore with three permits. Requests that join
+ * together must also be compatible, meaning that they could swap positions. For example, a reader
+ * and a writer are not compatible.
  *
- * <p>In a busy client, the oldest request may always be about to time out. If each timeout cost the
- * client its position in the cluster's queue, it would never reach the front. A position ({@link
- * LockQueueEntry}) is therefore not tied to one request ({@link Waiter}). When a request gives up,
- * the next compatible request inherits its position. When a position acquires the lock, the oldest
- * request gets it.
+ * <p>In a busy client, a request may use up most of its waiting time in memory, and time out soon
+ * after it joins. If each timeout cost the client its position in the cluster's queue, the client
+ * would never reach the front. A position ({@link LockQueueEntry}) is therefore not tied to one
+ * request ({@link Waiter}). When a request gives up, the next compatible request inherits its
+ * position. When a position acquires the lock, the oldest request gets it.
  *
- * <p>Both of those classes call back into this class while it is calling them, so all events are
- * queued and run one at a time.
+ * <p>{@code LockQueueEntry} and {@code Waiter} call back into this class while it is calling them,
+ * so all events are queued and run one at a time.
  */
 final class LocalQueue {
   private static final int ENTERED_MAX = 1_024;

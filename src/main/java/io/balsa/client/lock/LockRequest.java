@@ -12,11 +12,11 @@ import java.util.function.Supplier;
  * @param limit how many holders may share the lock: 1 if it is exclusive, the number of permits for
  *     a semaphore, or {@link HolderLimit#READERS} for any number of readers
  * @param value the value to store in the request's key
- * @param leases supplies the lease for a new key. Requests with equal suppliers can use each
- *     other's leases
+ * @param leases supplies the lease to which the request's key is attached. One request can take
+ *     over another's key only if their suppliers are equal
  * @param waitMillis the maximum time to wait for the lock; 0 for no limit
- * @param stop ends the wait early. Once this future completes, the request can still take a free
- *     lock, but is refused if it would have to wait
+ * @param stop a future that ends the wait early. Once it completes, the request can still take a
+ *     free lock, but is refused if it would have to wait
  */
 record LockRequest(
     Kind kind,

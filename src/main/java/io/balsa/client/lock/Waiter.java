@@ -12,9 +12,9 @@ import io.vertx.core.Promise;
  * Tracks one pending lock request in a {@link LocalQueue}: it runs the request's timers and
  * completes the caller's future.
  *
- * <p>The caller can limit how long to wait for the lock. When that time is up, the lock may be free
- * and the cluster's response still on its way. The request is therefore refused as busy only once
- * another request is known to be ahead of it.
+ * <p>The caller can limit how long to wait for the lock. That time can run out even though the lock
+ * is free, if the cluster's response is still on its way. The request therefore keeps waiting until
+ * it knows the outcome. It is refused as busy only if another request is ahead of it.
  *
  * <p>A second timer bounds this extra wait by the client's ordinary timeout for calls. If it fires,
  * the request fails with a timeout.

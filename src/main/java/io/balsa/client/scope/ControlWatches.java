@@ -19,12 +19,13 @@ import java.util.Map;
  * Wakes a client's scheduled jobs when an operator pauses, resumes or triggers them. It does so by
  * watching each job's key {@code control}, which stores those commands.
  *
- * <p>A watch on that key alone causes no traffic between commands, but a member serves only a
- * limited number of watches. The first few jobs therefore get a watch each, and all further jobs
- * share one watch on the keys of all jobs.
+ * <p>A separate watch for each job would cause the least traffic, because that key changes only
+ * with a command. But a member serves only a limited number of watches. The first few jobs
+ * therefore get a watch each, and all further jobs share one watch on the keys of all jobs.
  *
- * <p>The shared watch needs permission to read all those keys, so a job may be left without a
- * watch. Such a job still notices a command, because it also reads its keys periodically.
+ * <p>The client's user may lack permission to read all those keys. Jobs then get separate watches
+ * up to a higher limit, and the remaining jobs get none. A job without a watch still notices a
+ * command, because it also reads its keys periodically.
  *
  * <p>This class must be used only on the client's scheduler.
  */

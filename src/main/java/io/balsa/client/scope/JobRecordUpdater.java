@@ -15,9 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a periodic job's stored {@link JobRecord} up to date between runs. It records when a
- * calendar schedule was first used, corrects the next run time after the schedule has changed, and
- * stores the error if the calendar function fails. These writes do not need the job's lock.
+ * Keeps a periodic job's stored status ({@link JobRecord}) up to date between runs. It makes three
+ * kinds of write, none of which needs the job's lock:
+ *
+ * <ul>
+ *   <li>It records when the job was first given a calendar schedule, such as "daily at 03:00".
+ *   <li>It corrects the next run time after the schedule has changed.
+ *   <li>It stores the error if the application's function that computes the scheduled times fails.
+ * </ul>
  *
  * <p>This class must be used only on the client's scheduler.
  */

@@ -13,9 +13,10 @@ import java.nio.charset.StandardCharsets;
  * simulator repeats the run from this record to check that the application's state machine is
  * deterministic.
  *
- * @param isUpgraded whether the run used the new code of a simulated upgrade
- * @param isOfNewerCode whether the timer may have been set by newer application code than the code
- *     that ran it; false for a command
+ * @param isUpgraded whether the run used the new version of the state machine, in a simulation that
+ *     upgrades the application
+ * @param isOfNewerCode whether this run fired a timer that a newer version of the state machine may
+ *     have set. Such a timer's command is decoded more strictly
  * @param input a client's command, or the key of a timer
  */
 record Execution(
