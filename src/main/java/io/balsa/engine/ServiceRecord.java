@@ -11,7 +11,7 @@ import java.util.Optional;
  * replaced its own ({@code membership=managed}).
  *
  * <p>An operator replaces a failed cluster with one of two settings: {@code restore-from} uses a
- * backup, and {@code recover} uses one surviving member's data. A member of the old cluster may
+ * backup, and {@code --recover} uses one surviving member's data. A member of the old cluster may
  * come back afterwards. It then needs two facts that its Raft log lacks:
  *
  * <ul>
@@ -24,7 +24,7 @@ import java.util.Optional;
  *
  * @param restore the value that {@code restore-from} had, if any
  * @param wroteMillis a wall-clock time at or after the last client write that the member applied
- * @param recovery the value that {@code recover} had, or "" if it had none. An empty {@code
+ * @param recovery the value that {@code --recover} had, or "" if it had none. An empty {@code
  *     Optional} means unknown, because release 0.6.0 did not store this value
  */
 public record ServiceRecord(
@@ -32,7 +32,7 @@ public record ServiceRecord(
   /** The name of the scratch file that stores the record. */
   public static final String FILE = "service";
 
-  /** Returns the stored form of the setting {@code recover}. */
+  /** Returns the stored form of the setting {@code --recover}. */
   public static Optional<String> recoveryOf(Optional<RecoveryRequest> setting) {
     return Optional.of(setting.map(RecoveryRequest::toString).orElse(""));
   }

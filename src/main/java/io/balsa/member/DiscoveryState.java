@@ -6,11 +6,11 @@ import io.balsa.storage.DataDir;
 import io.balsa.storage.file.StorageException;
 
 /**
- * Holds what a member stores on disk when its peers are configured by name, and discovery supplies
- * their addresses.
+ * Combines the two things that a member stores for discovery: the member IDs that it has granted,
+ * and its peers' addresses. A member needs them if its peers are configured by name only.
  *
- * @param grants which joining process this member has allowed to use each member ID. This prevents
- *     two processes from joining under the same ID
+ * @param grants for each member ID, the one joining process that may use it. This prevents two
+ *     processes from joining under the same ID
  * @param addresses the peers' known addresses
  */
 record DiscoveryState(JoinGrantStore grants, AddressBook addresses) {

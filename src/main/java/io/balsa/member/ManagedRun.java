@@ -203,7 +203,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
         () ->
             disasterRecovery
                 .restore(files.directory(), restore)
-                .compose(done -> read(restore.identity(), /* isFounding= */ false)),
+                .compose(done -> read(restore.identity(), /* isBootstrap= */ false)),
         none -> then.run());
   }
 
@@ -265,7 +265,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
     Identity named = new Identity(stored.clusterId(), stored.memberId(), member.config().name());
     step(
         () ->
-            read(named, /* isFounding= */ false)
+            read(named, /* isBootstrap= */ false)
                 .compose(
                     done ->
                         runJoining(

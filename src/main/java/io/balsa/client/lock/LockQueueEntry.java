@@ -11,8 +11,8 @@ import io.vertx.core.Future;
 
 /**
  * Takes a position in a lock's queue by creating a key in the cluster, and waits until that key
- * holds the lock. If the request that the entry serves gives up, another request in this client's
- * {@link LocalQueue} can take the entry over.
+ * holds the lock. An entry waits on behalf of one caller. If that caller gives up, {@link
+ * LocalQueue} can pass the entry to another caller of the same client.
  *
  * <p>An entry waits in one of two ways. For an exclusive lock, it long-polls a member, which
  * responds when the key is first in the queue. For a read lock or semaphore, it watches the whole

@@ -1,11 +1,11 @@
 package io.balsa.engine.machine;
 
 /**
- * Provides what an application's state machine needs while its code executes: a lock, a clock, and
- * a way to wait for values from disk.
+ * Gives a {@link MachineRun} a lock, a clock, and a way to wait for values from disk. A run is one
+ * execution of an application's state machine, for example of one command.
  *
- * <p>One such execution is a {@link MachineRun}. The code that executes the run implements this
- * interface. All methods are called on the run's thread.
+ * <p>The part of Balsa that starts the run implements this interface. All methods are called on the
+ * run's thread.
  */
 public interface Host {
   /** Returns the monitor that guards the store and the run. */

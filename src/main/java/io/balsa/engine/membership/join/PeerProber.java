@@ -34,9 +34,10 @@ import java.util.stream.Stream;
  * discovery currently lists. Unlike other implementations of {@link Joining}, it does not finish
  * when the cluster is found.
  *
- * <p>While the member has no leader, every address in its member list may be stale. So it probes
- * all seeds, at a rate that {@link ProbeThrottle} limits. The leader need not be a seed, so it also
- * probes members that its peers list ({@link Referrals}). Then it acts on the responses:
+ * <p>While the member has no leader, every address in its member list may be stale. So the prober
+ * contacts all seeds, at a rate that {@link ProbeThrottle} limits. The leader need not be a seed,
+ * so the prober also follows the addresses in the responses ({@link Referrals}). Then it acts on
+ * the responses:
  *
  * <ul>
  *   <li>The member connects to each peer that has responded, and that peer connects back.
@@ -45,9 +46,10 @@ import java.util.stream.Stream;
  *   <li>If no reachable member has a leader, {@link LostQuorum} decides what to do.
  * </ul>
  *
- * <p>While the member has a leader, it probes only the seeds that are not in the member list. Such
- * a seed may belong to another cluster. It may also be the real address of a peer that advertises a
- * wrong one. The member then uses the real address, and {@link AddressCheck} warns the operator.
+ * <p>While the member has a leader, the prober contacts only the seeds that are not in the member
+ * list. Such a seed may belong to another cluster. It may also be the real address of a peer that
+ * advertises a wrong one. The member then uses the real address, and {@link AddressCheck} warns the
+ * operator.
  */
 public final class PeerProber implements Joining {
   private static final long PAUSE_MILLIS = 1_000;

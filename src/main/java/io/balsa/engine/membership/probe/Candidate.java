@@ -37,7 +37,7 @@ import java.util.Set;
  * @param plan the bootstrap plan to which the instance agrees
  * @param backup the result of the instance's search for a backup; present if its settings ask for a
  *     restore
- * @param recovery the operator's request for a recovery, from the instance's {@code recover}
+ * @param recovery the operator's request for a recovery, from the instance's {@code --recover}
  *     setting. The surviving member can learn of the request here, and so need not restart with
  *     that setting
  * @param node the machine that the instance runs on; empty if it is not configured, or if the
