@@ -198,7 +198,7 @@ class LostTaskTest {
     CompletableFuture<Context> disk = contextOf(member.loop().vertx(), ".disk");
     member.put("k", "v");
     shortenHeap();
-    done(disk).runOnContext(none -> resume.acquireUninterruptibly());
+    Context diskContext = done(disk);
     try {
       CompletableFuture<Void> sent = new CompletableFuture<>();
       member
@@ -207,10 +207,12 @@ class LostTaskTest {
           .eventBus()
           .addOutboundInterceptor(
               delivery -> {
-                delivery.next();
-                if (delivery.body() instanceof DiskInput.Append) {
-                  sent.complete(null);
+                // Stall just before a batch is delivered. An earlier stall could hold up an unseen
+                // batch with only the commit index, and no further batch would be sent.
+                if (delivery.body() instanceof DiskInput.Append && sent.complete(null)) {
+                  diskContext.runOnContext(none -> resume.acquireUninterruptibly());
                 }
+                delivery.next();
               });
       member.putAsync("queued", "v");
       done(sent);
