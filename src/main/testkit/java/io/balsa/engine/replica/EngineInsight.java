@@ -170,8 +170,8 @@ public final class EngineInsight {
    */
   public static Overlay overlay(Replica replica, String machine) {
     Object served = ((Map<?, ?>) at(parts(replica).machines, "served")).get(machine);
-    Object pipeline = served == null ? null : at(served, "pipeline");
-    return pipeline == null ? null : (Overlay) at(pipeline, "inFlight", "overlay");
+    Object pipeline = served == null ? null : at(served, "commandPipeline");
+    return pipeline == null ? null : (Overlay) at(pipeline, "inFlightOutcomes", "overlay");
   }
 
   /** Makes a run read the store beneath other writes. */
