@@ -33,7 +33,7 @@ final class OriginPolicy implements Handler<RoutingContext> {
   private static final CharSequence ALLOW_PRIVATE =
       HttpHeaders.createOptimized("Access-Control-Allow-Private-Network");
   private static final CharSequence PAGE = HttpHeaders.createOptimized("Balsa-Page");
-  private static final Pattern SCRIPT = Pattern.compile("/page/[a-z]+\\.js");
+  private static final Pattern SCRIPT = Pattern.compile("/page/[a-z-]+\\.js");
   private static final String METHODS = "GET, HEAD, PUT, POST, DELETE";
   private static final String PREFLIGHT_SECONDS = "600";
   // RFC 3986 without escapes: no client sends any, and Vert.x cannot read them.

@@ -7,6 +7,7 @@ import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempVertx;
 import io.balsa.port.WebAccess;
 import io.vertx.core.Vertx;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -146,6 +147,19 @@ class OriginPolicyTest {
                 .send("OPTIONS", "/v3/kv/put", from, "Access-Control-Request-Headers: balsa-page")
                 .status())
         .isEqualTo(403);
+  }
+
+  @Test
+  void everyScriptOfThePageLoadsThroughAProxy() {
+    start(WebAccess.OWN_PAGES);
+
+    assertThat(new File("src/main/resources/io/balsa/api/http/page").list())
+        .filteredOn(name -> name.endsWith(".js"))
+        .isNotEmpty()
+        .allMatch(
+            name ->
+                client.send("GET", "/page/" + name, "Origin: http://proxy.example").status()
+                    == 200);
   }
 
   @Test
