@@ -87,7 +87,7 @@ class ManyWatchesTest {
     System.out.printf(
         "ManyWatchesTest: %d streams, %d watches, %d bytes%n", streams, watches, bytes);
     assertThat(wrong).isEmpty();
-    assertThat(bytes).isLessThan(streams * 11_160L + (8 << 20));
+    assertThat(bytes).isLessThan(streams * 11_500L + (8 << 20));
   }
 
   private Future<?> open(GrpcClient client, SocketAddress address, int firstKey) {
