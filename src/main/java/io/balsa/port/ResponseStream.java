@@ -19,6 +19,12 @@ public final class ResponseStream {
   private static final int FIRST_BYTES_MAX = 32 << 10; // The same if nothing is buffered.
   private static final int UNTRIMMED_BYTES_MAX = 1 << 20;
 
+  /**
+   * The heap that a pending write retains beside its data: buffer objects, promises and listeners.
+   * For a short message, this overhead is several times the length of the message.
+   */
+  static final int WRITE_OVERHEAD_BYTES = 512;
+
   /** The protocol's side of a stream. */
   public interface Producer {
     /** Sends messages while the stream {@linkplain ResponseStream#hasRoomFor has room}. */
@@ -152,11 +158,12 @@ public final class ResponseStream {
     if (writingBytes == 0) {
       tookNanos = System.nanoTime();
     }
-    writingBytes += bytes;
+    writingBytes += bytes + WRITE_OVERHEAD_BYTES;
+    pool.fill(WRITE_OVERHEAD_BYTES);
     // A buffer grows by up to 4 MiB at a time, and only its length is booked.
     producer
         .write(bytes > UNTRIMMED_BYTES_MAX ? part.copy() : part)
-        .onSuccess(none -> taken(bytes));
+        .onSuccess(none -> taken(bytes + WRITE_OVERHEAD_BYTES));
   }
 
   private void taken(int bytes) {

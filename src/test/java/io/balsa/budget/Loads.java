@@ -16,6 +16,7 @@ final class Loads {
           "HTTP/2 descriptors .*", // Streaming calls.
           "HTTP/2 long headers .*",
           "HTTP/2 GET /v1/watch.prefix.*", // Watches and their events.
+          "HTTP/2 ended watches", // Pending writes.
           "HTTP/2 POST /v1/machines/echo/commands 150.*",
           "HTTP/2 connections",
           "event bus put 16.*",

@@ -161,6 +161,10 @@ final class MeasuredMember implements AutoCloseable {
     until(load + " releases its responses", () -> booked("answers"::equals) == 0);
   }
 
+  void awaitNoWatches() {
+    until("the replica has ended all watches", LIMIT, () -> status().counters().watches() == 0);
+  }
+
   /** Each attempt waits for a turn of the replica, so this needs no pause. */
   private static boolean repeat(Duration limit, BooleanSupplier attempt) {
     long end = System.nanoTime() + limit.toNanos();

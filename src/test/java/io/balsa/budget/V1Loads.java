@@ -114,7 +114,18 @@ final class V1Loads {
       String name = ask.method() + " " + ask.path().replace(KEY, "KEY");
       loads.addAll(List.of(Load.http1(name, ask), Load.http2(name, ask)));
     }
+    loads.add(new Load("HTTP/2 ended watches", Load.count(0), V1Loads::watchUntilEnded));
     return loads;
+  }
+
+  /**
+   * Opens watches and waits until the stalled member ends them for lack of a leader. The replica
+   * then releases its reservations, so those of the client port must cover the unread streams.
+   */
+  private static void watchUntilEnded(MeasuredMember measured, Flood flood) {
+    flood.http2(measured.member.port(), Ask.get(WATCH_ALL), Flood.FEW_CONNECTIONS);
+    measured.settle(flood);
+    measured.awaitNoWatches();
   }
 
   static List<Load> eventBus() {

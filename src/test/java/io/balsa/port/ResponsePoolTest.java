@@ -123,7 +123,8 @@ class ResponsePoolTest {
 
     pool.check(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
 
-    assertThat(stalled.stream.bufferedBytes()).isEqualTo(10_000);
+    assertThat(stalled.stream.bufferedBytes())
+        .isEqualTo(10_000 + ResponseStream.WRITE_OVERHEAD_BYTES);
   }
 
   @Test
@@ -139,6 +140,22 @@ class ResponsePoolTest {
 
     assertThat(stalled.stream.bufferedBytes()).isZero();
     assertThat(reader.hadRoomWhenWoken).isTrue();
+  }
+
+  @Test
+  void pendingWritesCountWithTheirOverheadUntilTheyCompleteOrTheStreamCloses() {
+    Client reader = new Client();
+    Client stalled = new Client();
+    for (int i = 0; i < 25; i++) {
+      reader.stream.send(out -> out.appendString("x"));
+      stalled.stream.send(out -> out.appendString("x"));
+    }
+    assertThat(pool.isCrowded()).as("with 50 pending writes of one byte").isTrue();
+
+    reader.written.complete();
+    assertThat(reader.stream.isDrained()).isTrue();
+    stalled.stream.close();
+    assertThat(pool.streamingBytes()).isZero();
   }
 
   /** Reads nothing until the test completes {@link #written}. */

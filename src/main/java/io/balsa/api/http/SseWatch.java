@@ -57,7 +57,6 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
         return whole.take().getBytes();
       };
 
-  private final JsonText text = new JsonText();
   private final EventLoopState loop;
   private final Exchange exchange;
   private final KeyRange keys;
@@ -67,6 +66,8 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   private final WatchPump pump = new WatchPump(this);
   private final Promise<Void> over = Promise.promise();
   private ReplicaClient.Watch source;
+  // Null between events, because the memory budget does not cover a buffer for each idle watch.
+  private JsonText eventText;
   private long aliveTimer = NO_TIMER;
   private long unwrittenBytes; // The credit of the changes that are sent and not yet written.
   private boolean isPinging;
@@ -159,7 +160,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     if (event instanceof WatchEvent.Changes changes) {
       changes(changes);
     } else if (event instanceof WatchEvent.Progress progress) {
-      text.raw(progress.complete() ? id(progress.revision()) : "");
+      text().raw(progress.complete() ? id(progress.revision()) : "");
       event("progress", json -> json.number("revision", progress.revision()));
     } else if (!out.isDrained() && loop.responses().isCrowded()) {
       cutOff(); // The replica no longer counts what the client has yet to read.
@@ -175,10 +176,10 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
 
   private void changes(WatchEvent.Changes changes) {
     if (changes instanceof WatchEvent.Part part) {
-      changes(text, part, part.offset() == 0, part.completes());
+      changes(text(), part, part.offset() == 0, part.completes());
       // Some clients take an id at once: that of an event which may be cut short comes last.
       if (part.completes()) {
-        text.raw(id(part.revision()) + "\n");
+        text().raw(id(part.revision()) + "\n");
       }
       sendText();
     } else {
@@ -231,6 +232,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   }
 
   private void event(String type, Consumer<JsonText> fields) {
+    JsonText text = text();
     text.raw("event: " + type + "\ndata: ");
     text.object();
     fields.accept(text);
@@ -239,8 +241,18 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     sendText();
   }
 
+  private JsonText text() {
+    if (eventText == null) {
+      eventText = new JsonText();
+    }
+    return eventText;
+  }
+
   private void sendText() {
-    out.send(buffer -> buffer.appendBuffer(text.take()));
+    out.send(buffer -> buffer.appendBuffer(eventText.take()));
+    if (!pump.isWithinRevision(this)) {
+      eventText = null;
+    }
   }
 
   /** Sends a heartbeat only if the replica responds: it may run on another event loop. */
