@@ -70,6 +70,7 @@ class LoadCoverageTest {
         Flood flood = new Flood(1)) {
       Loads.all().stream()
           .filter(load -> !load.isState() && load.count() > Load.count(Contents.SIZES.get(0)))
+          .filter(load -> !load.equals(V1Loads.ENDED_WATCHES))
           .forEach(load -> load.begin().accept(member, flood));
       List<Class<?>> kinds =
           kinds(Request.class).filter(each -> !FOLLOW_UPS.contains(each)).toList();

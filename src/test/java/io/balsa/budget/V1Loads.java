@@ -27,6 +27,10 @@ final class V1Loads {
   private static final String KEY = "k".repeat(4_096);
   private static final String WATCH_ALL = "/v1/watch?prefix=" + BIG + "&from=1";
 
+  /** A load that completes only on a stalled member. */
+  static final Load ENDED_WATCHES =
+      new Load("HTTP/2 ended watches", Load.count(0), V1Loads::watchUntilEnded);
+
   private V1Loads() {}
 
   /** The switch has no default, so a new kind of request does not compile without its load. */
@@ -114,7 +118,7 @@ final class V1Loads {
       String name = ask.method() + " " + ask.path().replace(KEY, "KEY");
       loads.addAll(List.of(Load.http1(name, ask), Load.http2(name, ask)));
     }
-    loads.add(new Load("HTTP/2 ended watches", Load.count(0), V1Loads::watchUntilEnded));
+    loads.add(ENDED_WATCHES);
     return loads;
   }
 
