@@ -9,6 +9,7 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.http.HttpLink;
+import io.balsa.data.Endpoint;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.kit.FaultyProxy;
@@ -97,9 +98,11 @@ class SlowHandshakeTest {
     connectToFrozenSeeds(2);
     failure(call());
     int other = 1 - link.endpoints.all().indexOf(link.endpoints.current());
+    // Look the endpoint up now, because the list grows once the client has fetched the members.
+    Endpoint thawed = link.endpoints.all().get(other);
 
     seeds.get(other).thaw();
 
-    until(() -> link.endpoints.current().equals(link.endpoints.all().get(other)));
+    until(() -> link.endpoints.current().equals(thawed));
   }
 }
