@@ -38,7 +38,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @Tag("packaged")
 class EnvironmentsTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  // Beside another suite on two cores, "balsa archive" alone can take two minutes.
+  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String KEY = "TITLE/größe";
 
   @RegisterExtension final Servers servers = new Servers();
