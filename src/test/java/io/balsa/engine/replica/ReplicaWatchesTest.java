@@ -315,6 +315,20 @@ class ReplicaWatchesTest {
   }
 
   @Test
+  void aWatchThatWaitedForALateFirstLeaderOpensOnceTheMemberHasCaughtUp() {
+    solo.commitAtStart = RaftView.UNKNOWN;
+    solo.leader(0, 1);
+    solo.ticks(60);
+    solo.ask(needingLeader(1, 0));
+
+    solo.leader(2, 2);
+    solo.give(new ReplicaInput.ReadReady(solo.readContext(), solo.index + 1));
+    solo.commitNoop(2);
+
+    assertThat(solo.events).containsExactly(new WatchEvent.Progress(1, 1, true));
+  }
+
+  @Test
   void anElectionWithASplitVoteEndsNoWatch() {
     solo.commitNoop(1);
     solo.ask(needingLeader(1, 2));

@@ -71,7 +71,9 @@ public final class LeaderContact {
   }
 
   public boolean isCutOff() {
-    return silentNanos >= ELECTION_TIMEOUTS_MAX * electionNanos;
+    // An entry that was applied since the last tick already proves contact with the leader.
+    return state.applied().index() == applied
+        && silentNanos >= ELECTION_TIMEOUTS_MAX * electionNanos;
   }
 
   /** Why the member is cut off, for its clients. */
