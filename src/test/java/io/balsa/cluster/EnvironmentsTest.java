@@ -38,8 +38,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @Tag("packaged")
 class EnvironmentsTest {
-  // Beside another suite on two cores, "balsa archive" alone can take two minutes.
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  // Beside another suite on two cores, "balsa archive" can take more than two minutes.
+  private static final Duration ARCHIVE_LIMIT = Duration.ofMinutes(5);
   private static final String KEY = "TITLE/größe";
 
   @RegisterExtension final Servers servers = new Servers();
@@ -97,7 +98,9 @@ class EnvironmentsTest {
         () -> Command.run(List.of("sh", "-c", "rm -rf \"$0\"/*/", directory.toString())));
     Path jar = BalsaJar.jar();
     run("cp '" + jar + "' '" + jar.resolveSibling("balsa") + "' .");
-    run("./balsa archive");
+    Job archive = start("./balsa archive");
+    Signals.awaitExit(archive.process(), ARCHIVE_LIMIT);
+    archive.succeeded();
 
     List<Member> members = IntStream.of(1, 2, 3).mapToObj(i -> member("n" + i)).toList();
     endpoints = members.stream().map(Member::clientUrl).collect(Collectors.joining(","));
