@@ -41,7 +41,7 @@ public final class ResponseStream {
   private final Executor endOfTurn;
   private final Producer producer;
   private Buffer unwritten = Buffer.buffer(0);
-  private long writingBytes; // Given to the socket, which has not taken them yet.
+  private long writingBytes; // Bytes and overhead of the writes that the socket has not taken.
   private long tookNanos; // When the socket last took bytes, or was given some while idle.
   private boolean isScheduled;
   private boolean isProducing;

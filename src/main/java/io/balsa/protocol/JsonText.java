@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * time, also in the middle of a document, so that a long one can be sent in parts.
  *
  * <p>Jackson's generator keeps 16 KiB of buffers while it is open, and there is one writer for each
- * open watch.
+ * response or watch event that is being sent in parts.
  */
 public final class JsonText implements JsonWriter {
   private static final int ROOM_BYTES = 256;

@@ -34,10 +34,10 @@ import java.util.function.Consumer;
  * The service {@code etcdserverpb.Maintenance}. All methods but MoveLeader are about the member
  * that gets the call.
  *
- * <p>An alarm is not a state of its own: NOSPACE is active while the quota or the index has no room
- * for a write as large as the largest so far, and CORRUPT while a member's state differs. Disarming
- * one succeeds and changes nothing. There is nothing to defragment either, and no older version
- * that could take over the data.
+ * <p>An alarm is not a state of its own: NOSPACE is active while the index is full or the quota has
+ * no room for a write as large as the largest so far, and CORRUPT while a member's state differs.
+ * Disarming one succeeds and changes nothing. There is nothing to defragment either, and no older
+ * version that could take over the data.
  */
 public final class MaintenanceService {
   private static final String NAME = "/etcdserverpb.Maintenance/";
