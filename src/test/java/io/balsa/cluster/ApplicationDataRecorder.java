@@ -20,13 +20,13 @@ import net.javacrumbs.shedlock.core.LockProvider;
  * Writes the data that {@link ReleasedApplicationDataTest} opens. The script {@code
  * keep-application.sh} runs this program on the jar of a release, so it uses only the public API.
  *
- * <p>A managed cluster runs jobs and takes ShedLock locks, and is then restored from its backups.
- * The folder {@code data} is the restored member's directory, and {@code backups} has the backups
- * of both clusters.
+ * <p>A managed cluster runs and controls jobs and takes ShedLock locks, and is then restored from
+ * its backups. The folder {@code data} is the restored member's directory, and {@code backups} has
+ * the backups of both clusters.
  */
 final class ApplicationDataRecorder {
   // Periods and locks must still be current whenever the test runs.
-  static final Instant SECOND_PERIOD = Instant.parse("2100-01-01T00:00:00Z");
+  static final Instant LAST_PERIOD = Instant.parse("2100-01-01T00:00:00Z");
   private static final Duration LOCK_DURATION = Duration.ofDays(30_000);
 
   private ApplicationDataRecorder() {}
@@ -36,6 +36,7 @@ final class ApplicationDataRecorder {
     Path directory = Path.of(arguments[0]);
     try (BalsaMember first = start(settings(directory, "lost").set("found", "always"))) {
       runJobs(first);
+      JobControlRecorder.record(first);
       LockProvider locks = new BalsaLockProvider(first);
       locks.lock(lock("held", Duration.ZERO));
       locks.lock(lock("held-at-least", LOCK_DURATION.dividedBy(2))).orElseThrow().unlock();
@@ -63,12 +64,15 @@ final class ApplicationDataRecorder {
     balsa.job("hourly", Duration.ofHours(1)).runIfDue(run -> {});
   }
 
-  /** Returns a job whose calendar has two times: the given one, and {@link #SECOND_PERIOD}. */
-  static Job job(BalsaMember balsa, String name, Instant firstPeriod) {
+  /**
+   * Returns a job whose calendar has the given times in ascending order, and then {@link
+   * #LAST_PERIOD}.
+   */
+  static Job job(BalsaMember balsa, String name, Instant... times) {
     return balsa.job(
         name,
         (LocalDateTime after) ->
-            Stream.of(firstPeriod, SECOND_PERIOD)
+            Stream.concat(Stream.of(times), Stream.of(LAST_PERIOD))
                 .map(time -> LocalDateTime.ofInstant(time, ZoneOffset.UTC))
                 .filter(after::isBefore)
                 .findFirst()

@@ -22,7 +22,8 @@ enum Release {
   V0_3_0("e0394c80", 3),
   V0_4_0("ee20a313", 4),
   V0_5_0("40ed63b2", 5),
-  V0_6_0("ca107192", 6);
+  V0_6_0("ca107192", 6),
+  V0_7_0("73007e71", 6);
 
   private final String commit;
   private final int clusterVersion;
