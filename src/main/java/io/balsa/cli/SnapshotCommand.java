@@ -4,8 +4,10 @@ import io.balsa.config.BadSettingException;
 import io.balsa.restore.Restoration;
 import io.balsa.restore.Restoration.Contents;
 import io.balsa.restore.Restoration.Reading;
+import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,8 +87,13 @@ final class SnapshotCommand {
   }
 
   static void checkExists(Path file) throws BadSettingException {
-    if (!Files.exists(file)) {
-      throw BadSettingException.of("FILE", file.toString(), "there is no such file");
+    try {
+      if (!new LocalFileSystem().exists(file)) {
+        throw BadSettingException.of("FILE", file.toString(), "there is no such file");
+      }
+    } catch (IOException e) {
+      throw BadSettingException.of(
+          "FILE", file.toString(), "cannot be read: " + FileFailure.reason(e, "file"));
     }
     if (!Files.isRegularFile(file)) { // To open a pipe would wait for its writer.
       throw BadSettingException.of("FILE", file.toString(), "must be a regular file");

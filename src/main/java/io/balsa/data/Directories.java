@@ -12,7 +12,7 @@ public final class Directories {
 
   /** Deletes a directory and its contents, if it exists. Does not follow symbolic links. */
   public static void delete(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
+    if (Files.notExists(directory)) {
       return;
     }
     try (Stream<Path> paths = Files.walk(directory)) {

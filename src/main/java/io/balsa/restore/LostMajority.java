@@ -21,6 +21,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
@@ -173,13 +174,17 @@ public final class LostMajority implements AutoCloseable {
    * @param written whether they never change, so that both directories may have the same
    */
   private static void copy(Path from, Path to, boolean written) throws IOException {
-    if (!Files.exists(from)) {
+    LocalFileSystem files = new LocalFileSystem();
+    if (!files.exists(from)) {
       return; // Release 0.1.0 had no values.
     }
-    LocalFileSystem files = new LocalFileSystem();
     files.createDirectories(to);
     try (Stream<Path> all = Files.list(from)) {
-      for (Path file : all.filter(Files::isRegularFile).toList()) {
+      for (Path file : all.toList()) {
+        // Files.isRegularFile would skip a log segment after an I/O error, and so lose its writes.
+        if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+          continue;
+        }
         Path target = to.resolve(file.getFileName());
         if (!written || !link(file, target)) {
           Files.copy(file, target);

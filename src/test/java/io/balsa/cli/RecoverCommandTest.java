@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RecoverCommandTest {
@@ -113,6 +115,23 @@ class RecoverCommandTest {
       assertThat(held.err())
           .contains("cannot take data directory " + running.root(), "held by this process");
     }
+    assertThat(StoppedMember.read(data).identity().clusterId()).isEqualTo(0xc1);
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+  void doesNotRecoverWithoutALogSegmentThatItCannotRead() throws StorageException, IOException {
+    Path data = root.resolve("data");
+    StoppedMember.write(data, "n1", "n2", "n3");
+    // A link to itself fails every access, even root's.
+    Path segment = data.resolve("member/wal/00000000000000ff.wal");
+    Files.createSymbolicLink(segment, segment);
+
+    Console console = recover("", data, "--yes");
+
+    assertThat(console.err()).contains("cannot copy " + data);
+    assertThat(console.exitCode()).isEqualTo(1);
+    Files.delete(segment);
     assertThat(StoppedMember.read(data).identity().clusterId()).isEqualTo(0xc1);
   }
 

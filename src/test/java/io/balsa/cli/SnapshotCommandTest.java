@@ -24,6 +24,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +53,16 @@ class SnapshotCommandTest {
     assertThat(saved.err()).startsWith("warning: " + url + " has no leader");
     assertThat(saved.out()).contains(", 1 keys, ");
     assertThat(saved.exitCode()).isZero();
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+  void anUnreadableSnapshotIsNotCalledMissing() throws IOException {
+    Path broken = Files.createSymbolicLink(directory.resolve("b.db"), Path.of("b.db"));
+
+    assertThat(Console.run("snapshot", "status", broken.toString()).err())
+        .contains("cannot be read: ")
+        .doesNotContain("no such file");
   }
 
   @Test

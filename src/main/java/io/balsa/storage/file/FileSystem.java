@@ -19,7 +19,11 @@ public interface FileSystem {
   /** Creates the directory and all that lead to it; fine when it is there already. */
   void createDirectories(Path directory) throws IOException;
 
-  /** Whether a file or directory of this name is there. */
+  /**
+   * Whether a file or directory of this name is there.
+   *
+   * @throws IOException if that is unknown; an I/O error is never reported as absence
+   */
   boolean exists(Path path) throws IOException;
 
   /** The names in a directory, sorted. */

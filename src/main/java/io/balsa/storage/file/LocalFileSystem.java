@@ -16,6 +16,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -51,16 +52,32 @@ public final class LocalFileSystem implements FileSystem {
   }
 
   @Override
-  public boolean exists(Path path) throws AccessDeniedException {
+  public boolean exists(Path path) throws IOException {
     try {
       path.getFileSystem().provider().checkAccess(path);
       return true;
+    } catch (NoSuchFileException e) {
+      return false;
     } catch (IOException e) {
       // Data that is hidden must not pass for missing. Windows also denies what is being deleted.
-      if (POSIX && e instanceof AccessDeniedException denied) {
-        throw denied;
+      if (e instanceof AccessDeniedException ? !POSIX : isBelowFile(path)) {
+        return false;
       }
-      return false;
+      throw e;
+    }
+  }
+
+  /**
+   * Returns whether an ancestor is known not to be a directory. The JDK reports that error only as
+   * a text in the system's language.
+   */
+  private static boolean isBelowFile(Path path) {
+    Path parent = path.toAbsolutePath().getParent();
+    try {
+      return parent != null
+          && !Files.readAttributes(parent, BasicFileAttributes.class).isDirectory();
+    } catch (IOException e) {
+      return isBelowFile(parent);
     }
   }
 
@@ -236,7 +253,7 @@ public final class LocalFileSystem implements FileSystem {
    * The id of the process that holds a lock, or "unknown"; empty if nobody does. Changes nothing.
    */
   public Optional<String> holder(Path file) throws IOException {
-    if (!Files.exists(file)) {
+    if (!exists(file)) {
       return Optional.empty();
     }
     if (System.getProperty(heldName(file)) != null) {

@@ -1,8 +1,10 @@
 package io.balsa.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.data.Directories;
 import io.balsa.kit.Subprocess;
 import java.io.Closeable;
 import java.io.IOException;
@@ -142,6 +144,28 @@ class LocalFileSystemTest {
         .isInstanceOf(FileAlreadyExistsException.class);
     assertThatThrownBy(() -> files.open(directory.resolve("g")))
         .isInstanceOf(NoSuchFileException.class);
+  }
+
+  @Test
+  void aMissingFileAndAPathBelowAFileAreAbsent() throws IOException {
+    Path file = Files.createFile(directory.resolve("f"));
+
+    assertThat(files.exists(file)).isTrue();
+    assertThat(files.exists(directory.resolve("missing/g"))).isFalse();
+    assertThat(files.exists(file.resolve("g"))).isFalse();
+    assertThat(files.exists(file.resolve("g/h"))).isFalse();
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+  void anIoErrorIsNotAbsence() throws IOException {
+    // A link to itself fails every access, even root's.
+    Path broken = Files.createSymbolicLink(directory.resolve("f"), Path.of("f"));
+
+    assertThatIOException().isThrownBy(() -> files.exists(broken));
+    assertThatIOException().isThrownBy(() -> files.exists(broken.resolve("g")));
+    assertThatIOException().isThrownBy(() -> files.holder(broken));
+    assertThatIOException().isThrownBy(() -> Directories.delete(broken.resolve("g")));
   }
 
   @Test
