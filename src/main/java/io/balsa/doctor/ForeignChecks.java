@@ -124,6 +124,7 @@ final class ForeignChecks {
     }
     Stream.of(
             "Choose the cluster to keep. Writes to any other are lost, so first copy the keys that you need",
+            "Stop all writers, including jobs and lock holders. Otherwise they resume as soon as one cluster stops, and may get fencing tokens that are too low",
             "Stop the members of the other clusters",
             "Move their data directories aside",
             "If the cluster that you keep has no quorum without them, diagnose it again: that gives the steps to recover it")
@@ -137,13 +138,14 @@ final class ForeignChecks {
       steps.add(
           Step.todo(
               "Start the stopped instances with membership=managed: they join as new members by themselves"));
-      return steps;
+    } else {
+      Stream.of(
+              "Add each stopped member as a new one: remove it if it is listed, then add it as a learner",
+              "Start it with " + RejoinSteps.AS_EXISTING + ", and promote it")
+          .map(Step::todo)
+          .forEach(steps::add);
     }
-    Stream.of(
-            "Add each stopped member as a new one: remove it if it is listed, then add it as a learner",
-            "Start it with " + RejoinSteps.AS_EXISTING + ", and promote it")
-        .map(Step::todo)
-        .forEach(steps::add);
+    steps.add(Step.todo("Start the writers again"));
     return steps;
   }
 

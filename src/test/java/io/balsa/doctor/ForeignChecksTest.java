@@ -44,6 +44,17 @@ class ForeignChecksTest {
   }
 
   @Test
+  void theWritersStopBeforeEitherClusterAndStartLast() {
+    assertThat(advice(grown()))
+        .containsSubsequence(
+            "Stop all writers",
+            "Stop the members of the other clusters",
+            "keep fencing tokens rising: stop all writers, then stop the other cluster, save a fresh backup",
+            "promote it",
+            "Start the writers again");
+  }
+
+  @Test
   void earlierReleasesShowTwoClustersByTheirRefusals() {
     assertThat(cluster.findings(grown())).extracting(Finding::name).containsExactly("two-clusters");
   }

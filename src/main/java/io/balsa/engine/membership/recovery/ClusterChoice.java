@@ -11,10 +11,11 @@ package io.balsa.engine.membership.recovery;
 public final class ClusterChoice {
   /**
    * A newer cluster has issued higher fencing tokens, and only a restore raises those of the older
-   * cluster.
+   * cluster. The writers stop first, because clients that refuse calls while both clusters respond
+   * resume as soon as one stops, and would get the lower tokens.
    */
   public static final String TOKEN_STEPS =
-      "keep fencing tokens rising: stop the other cluster and all writers, save a fresh backup, and restore that file; repeat that until the revision exceeds the other cluster's";
+      "keep fencing tokens rising: stop all writers, then stop the other cluster, save a fresh backup, and restore that file; repeat that until the revision exceeds the other cluster's";
 
   private ClusterChoice() {}
 }

@@ -64,7 +64,7 @@ final class SelfCheck {
     return warning(
         !foreign.isEmpty(),
         Warning.FOREIGN_CLUSTER,
-        "another cluster is in contact with this one: %s%s; %s: diagnose the cluster, choose one, stop all instances of the other, and keep their data directories; if you choose the older cluster, "
+        "another cluster is in contact with this one: %s%s; %s: diagnose the cluster, choose one, stop all writers, then stop all instances of the other, and keep their data directories; if you choose the older cluster, "
             + ClusterChoice.TOKEN_STEPS,
         foreign.stream()
             .limit(FOREIGN_NAMES_MAX)

@@ -26,13 +26,13 @@ class SelfCheckTest {
     assertThat(foreign(new Reply.Foreign(0xc2, "n2"), new Reply.Foreign(0xc3, "")))
         .isEqualTo(
             "another cluster is in contact with this one: n2 of cluster c2, a member of cluster c3;"
-                + " the clusters share neither data nor locks: diagnose the cluster, choose one, stop all instances of the other, and keep their data directories; if you choose the older cluster, "
+                + " the clusters share neither data nor locks: diagnose the cluster, choose one, stop all writers, then stop all instances of the other, and keep their data directories; if you choose the older cluster, "
                 + ClusterChoice.TOKEN_STEPS);
     assertThat(foreign(new Reply.Foreign(0xc1, "n2")))
         .isEqualTo(
             "another cluster is in contact with this one: n2 of cluster c1; the same founders have"
                 + " founded twice, so there are two histories, whose members refuse each other:"
-                + " diagnose the cluster, choose one, stop all instances of the other, and keep their data directories; if you choose the older cluster, "
+                + " diagnose the cluster, choose one, stop all writers, then stop all instances of the other, and keep their data directories; if you choose the older cluster, "
                 + ClusterChoice.TOKEN_STEPS);
   }
 
