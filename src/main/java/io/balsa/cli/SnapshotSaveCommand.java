@@ -91,6 +91,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
                     + source.member()
                     + " has no leader: the snapshot may lack writes that other members have");
       }
+      // Standard output keeps its one line, which scripts parse.
+      spec.commandLine()
+          .getErr()
+          .println("the snapshot is of cluster " + Long.toHexString(contents.clusterId()));
       SnapshotCommand.print(spec, contents, "snapshot saved at " + file);
       return BalsaCommand.OK;
     } catch (IOException e) {

@@ -30,7 +30,7 @@ public final class ClusterDoctor {
           ConditionChecks::versions);
 
   private static final List<BiFunction<ClusterFacts, Tools, List<Finding>>> EFFECTS =
-      List.of(ConditionChecks::notReady);
+      List.of(ConditionChecks::notReady, ConditionChecks::tooFewInstances);
 
   private ClusterDoctor() {}
 

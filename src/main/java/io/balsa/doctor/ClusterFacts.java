@@ -91,6 +91,7 @@ public record ClusterFacts(
    * @param clockAheadMillis how far its clock is ahead of ours; empty if unknown
    * @param leader the id of the leader that it follows; empty for none
    * @param failuresTolerated -1 if it reaches no quorum
+   * @param instancesMin its setting {@code min-instances}; empty if it does not report one
    * @param notReady why it should get no traffic
    */
   public record Report(
@@ -112,6 +113,7 @@ public record ClusterFacts(
       List<Progress> progress,
       List<Link> links,
       OptionalInt failuresTolerated,
+      Optional<Integer> instancesMin,
       List<Silent> silent,
       List<Foreign> foreign,
       Hashes hashes,

@@ -326,6 +326,32 @@ final class ConditionChecks {
                 List.of(Step.todo("Finish the rolling upgrade"))));
   }
 
+  /**
+   * Reports a managed cluster that is smaller than {@code min-instances}, as after a recovery. The
+   * lowest value counts, because the members disagree during a rollout that changes the setting.
+   */
+  static List<Finding> tooFewInstances(ClusterFacts facts, Tools tools) {
+    int count = facts.expected().size();
+    return facts.reports().stream()
+        .flatMap(report -> report.instancesMin().stream())
+        .min(Comparator.naturalOrder())
+        .filter(minimum -> facts.isManaged() && count < minimum)
+        .map(
+            minimum ->
+                new Finding(
+                    NOTICE,
+                    CERTAIN,
+                    "too-few-instances",
+                    Text.format(
+                        "The cluster has %d member%s, but min-instances is %d",
+                        count, count == 1 ? "" : "s", minimum),
+                    List.of(
+                        Step.todo(
+                            "Start the missing instances: they join by themselves. If you mean to run fewer, lower min-instances"))))
+        .stream()
+        .toList();
+  }
+
   /** Only where nothing else explains it. */
   static List<Finding> notReady(ClusterFacts facts, Tools tools) {
     List<Finding> findings = new ArrayList<>();

@@ -131,6 +131,7 @@ public final class StatusJson {
   private static void management(JsonWriter json, Reply.Management management) {
     json.text("membership", management.isManagedMember() ? "managed" : "manual");
     json.flag("foundsAlways", management.foundsAlways());
+    management.instancesMin().ifPresent(count -> json.number("minInstances", count));
     json.flag("managed", management.isManaged());
     json.array("roster");
     for (Reply.Member member : management.roster()) {

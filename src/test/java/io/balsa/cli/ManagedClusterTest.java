@@ -204,7 +204,12 @@ class ManagedClusterTest {
 
     Console recovery = Console.run("recover", directory.resolve("data0").toString(), "--yes");
     assertThat(recovery.out()).endsWith("then the others with empty data directories\n");
-    start(place -> settings(place, place == 0 ? "data" : "empty"), 0, 1, 2);
+    start(place -> settings(place, "data"), 0);
+    until(
+        "doctor misses two instances",
+        LIMIT,
+        () -> run("doctor").out().contains("The cluster has 1 member, but min-instances is 3"));
+    start(place -> settings(place, "empty"), 1, 2);
 
     awaitThreeVoters();
     assertThat(running.get(2).get("k").orElseThrow().text()).isEqualTo("v");

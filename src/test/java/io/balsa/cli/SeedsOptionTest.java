@@ -63,6 +63,9 @@ class SeedsOptionTest {
       assertThat(doctor.out()).as(doctor.err()).contains("findings");
       assertThat(doctor.exitCode()).as(doctor.out()).isIn(0, 3);
       assertThat(save.exitCode()).as(save.err()).isZero();
+      assertThat(save.err()).containsPattern("the snapshot is of cluster [0-9a-f]{8,}\\R");
+      assertThat(status.out()).contains(save.err().strip().replaceFirst("(?s).* is of ", ""));
+      assertThat(save.out()).startsWith("snapshot saved at ").hasLineCount(1);
       assertThat(backup).isNotEmptyFile();
     }
   }

@@ -36,7 +36,8 @@ class SettingSourcesTest {
     backup = shared.resolve("backup.db").toString();
 
     member.put("k", "v");
-    assertThat(Console.run("snapshot", "save", backup, "--endpoints", member.url).err()).isEmpty();
+    Console saved = Console.run("snapshot", "save", backup, "--endpoints", member.url);
+    assertThat(saved.exitCode()).as(saved.err()).isZero();
   }
 
   @ParameterizedTest

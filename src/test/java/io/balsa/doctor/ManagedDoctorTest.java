@@ -58,6 +58,30 @@ class ManagedDoctorTest {
   }
 
   @Test
+  void aClusterBelowMinInstancesIsNotHealthy() {
+    cluster.processes.values().forEach(each -> each.instancesMin = Optional.of(3));
+    assertThat(cluster.findings()).isEmpty();
+
+    cluster.without("n2").without("n3").withLearner("old", true);
+
+    assertThat(cluster.worst())
+        .isEqualTo("NOTICE too-few-instances: The cluster has 1 member, but min-instances is 3");
+  }
+
+  @Test
+  void theLowestMinInstancesCountsDuringARollout() {
+    cluster.process("n1").instancesMin = Optional.of(5);
+    cluster.process("n2").instancesMin = Optional.of(3);
+
+    assertThat(cluster.findings()).isEmpty();
+  }
+
+  @Test
+  void minInstancesIsNotGuessedForAnEarlierRelease() {
+    assertThat(cluster.without("n2").without("n3").findings()).isEmpty();
+  }
+
+  @Test
   void aSilentVoterNeedsASpareInstance() {
     cluster.withLearner("old", true).silent("n3", "cannot connect");
     assertThat(steps(cluster.findings(), "member-down"))

@@ -47,6 +47,7 @@ final class SickCluster {
     List<Progress> progress = List.of();
     List<Link> links = List.of();
     OptionalInt failuresTolerated = OptionalInt.empty();
+    Optional<Integer> instancesMin = Optional.empty();
     List<ClusterFacts.Silent> silent = List.of();
     List<ClusterFacts.Foreign> foreign = List.of();
     ClusterFacts.Hashes hashes = ClusterFacts.Hashes.EQUAL;
@@ -80,6 +81,7 @@ final class SickCluster {
           progress,
           links,
           failuresTolerated,
+          instancesMin,
           silent,
           foreign,
           hashes,

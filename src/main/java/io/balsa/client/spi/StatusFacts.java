@@ -76,6 +76,7 @@ public final class StatusFacts {
             each ->
                 new Link(each.getString("id"), each.getString("url"), each.getString("trouble"))),
         new MemberStatus(status).failuresTolerated(),
+        Optional.ofNullable(status.getInteger("minInstances")),
         list(
             status,
             "silentMembers",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -339,6 +340,8 @@ public sealed interface Reply {
    * @param roster the members that are not {@link MemberState#MANUAL}
    * @param steps the last ones, the oldest first
    * @param stepCounts in the cluster's life, by kind; empty while this member has no cluster
+   * @param instancesMin the setting {@code min-instances}; empty in manual mode, and while this
+   *     member has no cluster
    */
   record Management(
       boolean isManagedMember,
@@ -348,7 +351,30 @@ public sealed interface Reply {
       boolean awaitsHistory,
       List<Member> roster,
       List<Step> steps,
-      Map<String, Long> stepCounts) {
+      Map<String, Long> stepCounts,
+      OptionalInt instancesMin) {
+    /** Creates the status of a process that does not report {@code min-instances}. */
+    public Management(
+        boolean isManagedMember,
+        boolean foundsAlways,
+        boolean isManaged,
+        boolean owesLastBackup,
+        boolean awaitsHistory,
+        List<Member> roster,
+        List<Step> steps,
+        Map<String, Long> stepCounts) {
+      this(
+          isManagedMember,
+          foundsAlways,
+          isManaged,
+          owesLastBackup,
+          awaitsHistory,
+          roster,
+          steps,
+          stepCounts,
+          OptionalInt.empty());
+    }
+
     public Management {
       roster = List.copyOf(roster);
       steps = List.copyOf(steps);

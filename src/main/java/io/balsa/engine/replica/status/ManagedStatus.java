@@ -48,7 +48,8 @@ final class ManagedStatus {
         membership.roster().steps().stream()
             .map(step -> new Reply.Step(step.clockMillis(), step.kind().label(), step.reason()))
             .toList(),
-        counts);
+        counts,
+        settings.stream().mapToInt(ManagedSettings::instancesMin).findAny());
   }
 
   /**
