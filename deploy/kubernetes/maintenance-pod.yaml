@@ -11,6 +11,7 @@
 #   kubectl scale statefulset balsa --replicas=3
 # To use a backup from a bucket, download it, and copy it to /var/lib/balsa with "kubectl cp".
 # After "balsa recover" or "balsa snapshot restore", the other pods need empty volumes.
+# "Restoring over a cluster" in docs/runbook.md also uses this pod, for servers and applications.
 apiVersion: v1
 kind: Pod
 metadata:

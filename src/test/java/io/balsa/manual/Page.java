@@ -55,6 +55,16 @@ public record Page(Path file, String text) {
     return blocks;
   }
 
+  /** The part from a second-level heading to the next one. Its line numbers start again. */
+  Page section(String heading) {
+    int start = text.indexOf("\n## " + heading + "\n");
+    if (start < 0) {
+      throw new AssertionError(file + " has no section " + heading);
+    }
+    int end = text.indexOf("\n## ", start + 1);
+    return new Page(file, text.substring(start, end < 0 ? text.length() : end));
+  }
+
   /** The cells of the rows of the first table whose first column has this heading. */
   public List<List<String>> table(String heading) {
     return text.lines()
