@@ -19,6 +19,13 @@ final class DivergenceCheck {
   private static final String NAME = "diverged";
   private static final Pattern SUSPECTS =
       Pattern.compile("machine \\S+ may not be deterministic.*");
+  // A part of the warning that a member gives about itself.
+  private static final String LOG_CONTRADICTED = "has committed entries that the leader lacks";
+  private static final String OLD_COPIES =
+      "Most likely members were started from volume snapshots or other old copies of their data."
+          + " Acknowledged writes may be missing, and fencing tokens may repeat";
+  private static final String RUNBOOK =
+      "the section \"Volumes were restored from snapshots\" of the runbook";
 
   private DivergenceCheck() {}
 
@@ -38,12 +45,37 @@ final class DivergenceCheck {
                           facts.report(member).stream())));
     }
     if (!findings.isEmpty() && !hasSoundMajority(facts)) {
-      return List.of(withCause(facts, withoutSoundMajority(tools), facts.reports().stream()));
+      return List.of(
+          facts.reports().stream().anyMatch(DivergenceCheck::isLogContradicted)
+              ? contradictedWithoutSoundMajority(facts)
+              : withCause(facts, withoutSoundMajority(tools), facts.reports().stream()));
     }
     if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
       findings.add(withCause(facts, withoutMajority(facts), facts.reports().stream()));
     }
     return findings;
+  }
+
+  /** Returns whether the member has left consensus, because the leader contradicts its log. */
+  static boolean isLogContradicted(Report report) {
+    return report.warnings().stream()
+        .anyMatch(
+            warning -> warning.name().equals(NAME) && warning.detail().contains(LOG_CONTRADICTED));
+  }
+
+  private static Finding contradictedWithoutSoundMajority(ClusterFacts facts) {
+    List<Report> members =
+        facts.reports().stream().filter(DivergenceCheck::isLogContradicted).toList();
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        NAME,
+        Text.format(
+            "Half of the voters or more have diverged, and reject client requests. The leader lacks entries that %s committed. %s",
+            facts.labels(members), OLD_COPIES),
+        List.of(
+            Step.todo("Do not remove or empty any member"),
+            Step.todo("Stop all writers, and follow " + RUNBOOK)));
   }
 
   /** Whether the voters that nobody reports as diverged are a majority. */
@@ -113,6 +145,9 @@ final class DivergenceCheck {
     List<Step> steps = new ArrayList<>();
     steps.add(Step.todo("Stop " + member.label()));
     steps.addAll(RejoinSteps.replace(facts, tools, member, List.of(dataDir)));
+    if (facts.report(member).filter(DivergenceCheck::isLogContradicted).isPresent()) {
+      return contradicted(member, index, steps);
+    }
     return new Finding(
         CRITICAL,
         CERTAIN,
@@ -122,6 +157,22 @@ final class DivergenceCheck {
                 + " rejects client requests",
             member.label(), index),
         steps);
+  }
+
+  private static Finding contradicted(Member member, long index, List<Step> replacement) {
+    Step choice =
+        Step.todo(
+            Text.format(
+                "To keep the data of %s, or to raise the fencing tokens, follow %s. If you need neither, continue with the next step",
+                member.label(), RUNBOOK));
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        NAME,
+        Text.format(
+            "%s has diverged: it %s, at index %d. It rejects client requests, and is part of no quorum. %s",
+            member.label(), LOG_CONTRADICTED, index, OLD_COPIES),
+        Stream.concat(Stream.of(choice), replacement.stream()).toList());
   }
 
   private static Finding withoutMajority(ClusterFacts facts) {

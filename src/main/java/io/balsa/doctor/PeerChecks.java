@@ -131,7 +131,10 @@ final class PeerChecks {
       boolean isRunning = facts.report(member).isPresent() || !member.hasStarted();
       List<Report> warners =
           facts.reports().stream().filter(report -> warnsOf(facts, report, member)).toList();
-      if (isRunning && SilenceChecks.isConnected(facts, member) && !warners.isEmpty()) {
+      if (isRunning
+          && SilenceChecks.isConnected(facts, member)
+          && !warners.isEmpty()
+          && facts.report(member).filter(DivergenceCheck::isLogContradicted).isEmpty()) {
         findings.add(unheard(facts, member, warners));
       }
     }

@@ -73,6 +73,12 @@ public sealed interface ReplicaInput {
   /** A snapshot from the leader is durable and marked in the log: restore it. */
   record Install(Snapshot snapshot) implements ReplicaInput {}
 
+  /**
+   * The leader's log lacks the entry that this member has committed at {@code index}. The member
+   * has diverged, and commits nothing more.
+   */
+  record LogContradicted(long index) implements ReplicaInput {}
+
   /** The newest snapshot is damaged: take another, even of the same state. */
   record SnapshotLost() implements ReplicaInput {}
 

@@ -28,14 +28,17 @@ final class Follower extends ActiveRole {
     RaftLog log = raft.log;
     EntryId previous = message.previous();
     if (previous.index() < log.committed()) {
-      // An old append: all before the commit index is known to agree.
-      acknowledge(message, log.committed());
+      // An old append, or the leader lacks committed entries.
+      if (raft.leaderLog.check(message)) {
+        acknowledgeCommitted(message, previous.index() + message.entries().size());
+      }
       return;
     }
     long last = log.maybeAppend(previous, message.entries(), message.commit());
     if (last >= 0) {
+      raft.leaderLog.matched(last);
       acknowledge(message, last);
-    } else {
+    } else if (raft.leaderLog.check(message.from(), previous)) {
       // The leader skips a whole term with each rejection (Raft paper §5.3, end).
       EntryId hint =
           log.lastAtMostTerm(Math.min(previous.index(), log.lastIndex()), previous.term());
@@ -49,6 +52,8 @@ final class Follower extends ActiveRole {
   public void onHeartbeat(Message.Heartbeat message) {
     raft.heardFromLeader(message.from());
     raft.log.commitTo(message.commit());
+    // A heartbeat commits no more than this member has acknowledged, maybe before a restart.
+    raft.leaderLog.matched(message.commit());
     raft.send(
         new Message.HeartbeatResponse(
             raft.id, message.from(), raft.term(), message.readPosition()));
@@ -57,8 +62,11 @@ final class Follower extends ActiveRole {
   @Override
   public void onInstallSnapshot(Message.InstallSnapshot message) {
     raft.heardFromLeader(message.from());
-    raft.restore(message);
-    acknowledge(message, raft.log.committed());
+    EntryId last = message.snapshot().last();
+    if (raft.leaderLog.check(message.from(), last)) {
+      raft.restore(message);
+      acknowledgeCommitted(message, last.index());
+    }
   }
 
   @Override
@@ -69,7 +77,12 @@ final class Follower extends ActiveRole {
 
   @Override
   public void onReadIndexResponse(Message.ReadIndexResponse message) {
-    raft.readReady(new ReadState(message.index(), message.context()));
+    // A higher index is safe, because nothing more is committed until the leader's log is verified.
+    if (message.index() <= raft.log.committed() && !raft.leaderLog.isVerified()) {
+      raft.ignore(message, "the leader's log may lack committed entries");
+    } else {
+      raft.readReady(new ReadState(message.index(), message.context()));
+    }
   }
 
   // ---- For the leader
@@ -128,6 +141,15 @@ final class Follower extends ActiveRole {
   @Override
   public void onHeartbeatResponse(Message.HeartbeatResponse message) {
     ignore(message);
+  }
+
+  /**
+   * Acknowledges the commit index if the leader is known to have all committed entries. Otherwise
+   * acknowledges only the end of the message, so that the leader sends the entries that follow.
+   */
+  private void acknowledgeCommitted(Message message, long lastInMessage) {
+    raft.leaderLog.matched(lastInMessage);
+    acknowledge(message, raft.leaderLog.isVerified() ? raft.log.committed() : lastInMessage);
   }
 
   private void acknowledge(Message message, long index) {

@@ -29,6 +29,7 @@ final class Raft {
   final long id;
   final RaftConfig config;
   final RaftLog log;
+  final LeaderLogCheck leaderLog;
 
   private ProgressTracker tracker;
   // A snapshot brings its configuration at once, while the application may still be applying
@@ -54,6 +55,7 @@ final class Raft {
     this.log =
         new RaftLog(
             config.storage(), !config.asyncStorageWrites(), config.maxCommittedBytesPerReady());
+    this.leaderLog = new LeaderLogCheck(log, config);
     LogStorage.InitialState initial = config.storage().initialState();
     this.tracker = Changer.restore(initial.confState(), log.lastIndex(), config.inflightLimits());
     this.term = initial.hardState().term();
@@ -168,6 +170,8 @@ final class Raft {
     if (electionElapsed >= randomizedElectionTimeout && isPromotable()) {
       electionElapsed = 0;
       campaign();
+    } else if (electionElapsed >= randomizedElectionTimeout && leaderLog.isContradicted()) {
+      setLeader(Message.NOBODY);
     }
   }
 
@@ -191,7 +195,9 @@ final class Raft {
   void step(Message message) throws ProposalDroppedException {
     long committedBefore = log.committed();
     dropReason = null;
-    if (isOutsideOfTerms(message) || enterTermOf(message)) {
+    if (leaderLog.isContradicted() && !isTakenDespiteContradiction(message)) {
+      onlyNoteLeader(message);
+    } else if (isOutsideOfTerms(message) || enterTermOf(message)) {
       deliver(message);
     }
     observeCommit(committedBefore);
@@ -202,6 +208,20 @@ final class Raft {
 
   void deliver(Message message) {
     message.deliverTo(role);
+  }
+
+  private static boolean isTakenDespiteContradiction(Message message) {
+    return message instanceof Message.Propose
+        || message instanceof Message.StorageAppendResponse
+        || message instanceof Message.StorageApplyResponse;
+  }
+
+  /** A contradicted member responds to nothing, so that it is part of no quorum. */
+  private void onlyNoteLeader(Message message) {
+    if (isFromLeader(message) && message.term() >= term && enterTermOf(message)) {
+      heardFromLeader(message.from());
+    }
+    ignore(message, "a leader has contradicted the committed log");
   }
 
   private static boolean isOutsideOfTerms(Message message) {
@@ -340,7 +360,10 @@ final class Raft {
 
   private boolean isPromotable() {
     Progress own = tracker.progress(id);
-    return own != null && !own.learner() && !log.hasUnstableSnapshot();
+    return own != null
+        && !own.learner()
+        && !log.hasUnstableSnapshot()
+        && !leaderLog.isContradicted();
   }
 
   // A member that does not count by the newest committed configuration could win by an older one.
@@ -392,6 +415,7 @@ final class Raft {
     if (newTerm != term) {
       term = newTerm;
       vote = Message.NOBODY;
+      leaderLog.termChanged();
     }
     leader = newLeader;
     role = newRole;

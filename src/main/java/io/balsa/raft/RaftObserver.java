@@ -108,6 +108,18 @@ public interface RaftObserver {
   default void readsLost(int reads) {}
 
   /**
+   * Called at most once, when the leader's log lacks an entry that this member has committed. That
+   * happens only if members have lost stored data, for example by starting from old copies of it.
+   *
+   * <p>The application must stop serving its state. From now on the node responds to no message,
+   * neither votes nor campaigns, and completes no read. It still tracks the leader, and forwards
+   * proposals to it.
+   *
+   * @param index a committed index at which the logs differ; they may differ earlier too
+   */
+  default void logContradicted(long leader, long index) {}
+
+  /**
    * Called when a message is ignored.
    *
    * @param reason an explanation for logs

@@ -87,5 +87,9 @@
  *
  * <p>An {@link java.lang.IllegalStateException} means that this contract or an invariant is broken,
  * for example because acknowledged entries were lost. Stop using the node.
+ *
+ * <p>If other members have lost entries, they can elect a leader whose log contradicts this
+ * member's committed entries. The node then leaves consensus, and calls {@link
+ * io.balsa.raft.RaftObserver#logContradicted}.
  */
 package io.balsa.raft;

@@ -56,11 +56,9 @@ class LogTest {
   @Test
   void committedEntryIsNeverReplaced() {
     Core core = core(1).log(1, 1).hardState(1, 0, 2).build();
-    // Before the commit index nothing is compared: all there is known to agree.
     core.stepAndRun(core.append(2, 2, EntryId.ZERO, 0, 2, 2));
     assertThat(core.logTerms()).containsExactly(1L, 1L);
-    assertThat(core.take())
-        .containsExactly(new Message.AppendResponse(1, 2, 2, 2, false, EntryId.ZERO));
+    assertThat(core.take()).isEmpty();
   }
 
   @Test

@@ -59,6 +59,11 @@ class Mirror implements RaftObserver {
   }
 
   @Override
+  public void logContradicted(long leader, long index) {
+    throw new AssertionError("false alarm: leader " + leader + " contradicts entry " + index);
+  }
+
+  @Override
   public void stateChanged(long newTerm, Role newRole, long newLeader) {
     if (newTerm != term) {
       vote = 0;

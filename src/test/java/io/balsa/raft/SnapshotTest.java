@@ -45,6 +45,7 @@ class SnapshotTest {
   void snapshotFromBeforeTheLogDoesNotTakeTheLogBack() {
     Core core = core(1).snapshot(1, 10).log(1).hardState(1, 0, 10).build();
 
+    core.stepAndRun(core.append(2, 1, at(1, 11), 10)).take();
     core.stepAndRun(install(1, at(1, 5), MEMBERS));
 
     assertThat(acknowledged(core)).containsExactly(10L);

@@ -84,6 +84,7 @@
  * <tr><td>logger: the observer, told also what has no effect</td><td>{@code RaftObserverTest#readWithoutALeaderIsTold}, {@code RaftObserverTest#droppedProposalsAreToldWithTheReasonAndHowMany}</td></tr>
  * <tr><td>wire format</td><td>{@code wire.WireTest#bringsBackEveryKindOfMessage}</td></tr>
  * <tr><td>a suite of its own: dialogues, and members under random faults</td><td>{@code FaultyClusterTest#noFaultBreaksSafetyAndTheClusterHealsAfterwards}</td></tr>
+ * <tr><td>a leader that lacks committed entries is detected, and gets no acknowledgement</td><td>{@code ContradictedLogTest#leaderHasWrittenFewerAsManyOrMoreEntriesAtCommittedIndexes}, {@code ContradictedLogTest#acknowledgesOnlyWhatTheLeaderHasShownUntilItShowsTheLastCommittedEntry}, {@code ContradictedLogTest#respondsToNothingAndNeverCampaigns}</td></tr>
  * <tr><th colspan="2">Safety points</th></tr>
  * <tr><td>1. only entries of the own term are committed by counting</td><td>{@code LogTest#entryOfAnOlderTermIsCommittedByALaterOneOnly}</td></tr>
  * <tr><td>2. the own append and the own vote count when they are durable</td><td>{@code AsyncStorageTest#appendsLeaveAtOnceWhileTheOwnCopyCountsOnlyWhenItIsDurable}, {@code AsyncStorageTest#othersMayCommitAnEntryBeforeTheLeadersOwnDisk}, {@code AsyncStorageTest#ownVoteCountsOnlyWhenItIsDurable}</td></tr>

@@ -5,6 +5,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.MemberConditions;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
@@ -69,6 +70,7 @@ public final class RaftLoop {
   private final ImpairmentDetector impairmentDetector;
   private final PeerMessageOptimizer optimizer;
   private final SnapshotQueue snapshots;
+  private final ContradictingFollowers contradictingFollowers;
 
   private final CommitNotices commitNotices = new CommitNotices();
   private final List<Message> outgoing = new ArrayList<>();
@@ -87,6 +89,7 @@ public final class RaftLoop {
   private boolean hasNews; // More than ticks and heartbeats since the last view.
   private boolean leading;
   private boolean diverged;
+  private boolean isLogContradicted;
   private boolean isDisqualified; // Then nothing happens until the disk writer ends the member.
 
   /**
@@ -143,6 +146,7 @@ public final class RaftLoop {
         new ProposalIntake(options, node, handover, disks, activity, out, outgoing::add, logger);
     this.optimizer = new PeerMessageOptimizer(options, node, log::configuration, out);
     this.snapshots = new SnapshotQueue(options, node, outgoing::add, onChange, logger);
+    this.contradictingFollowers = new ContradictingFollowers(node, logger);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
 
@@ -308,6 +312,7 @@ public final class RaftLoop {
 
   private void gone(long member) {
     handover.gone(member);
+    contradictingFollowers.gone(member);
     reports.memberExited(member);
     if (!node.isLeader() && member == node.leader()) {
       logger.info("the leader's process has exited leader={}", hex(member));
@@ -319,6 +324,9 @@ public final class RaftLoop {
   // ---- From peers
 
   private void fromPeer(Message message) {
+    if (contradictingFollowers.mustDrop(message)) {
+      return;
+    }
     if (reports.take(message) || impairmentDetector.take(message)) {
       return; // They wake the replica only if they bring a change.
     }
@@ -534,7 +542,11 @@ public final class RaftLoop {
     if (disks.hasFullFollowers()) {
       disks.withhold(outgoing, diverged ? Optional.empty() : log.snapshot());
     }
-    optimizer.send(outgoing);
+    if (isLogContradicted) {
+      sendOnlyProposals();
+    } else {
+      optimizer.send(outgoing);
+    }
     outgoing.clear();
     // After the messages: when the replica applies the removal of a member, the stream to that
     // member ends, and the member must first learn from it that the removal is committed.
@@ -544,6 +556,17 @@ public final class RaftLoop {
       mayViewDiffer = false;
       hasNews = false;
       tellView();
+    }
+  }
+
+  /**
+   * Sends the proposal in which the replica reports its divergence. Any other message would make
+   * the leader count this member as active, and so as redundancy.
+   */
+  private void sendOnlyProposals() {
+    outgoing.removeIf(message -> !(message instanceof Message.Propose));
+    if (!outgoing.isEmpty()) {
+      out.toPeers(new PeerInput.Send(outgoing));
     }
   }
 
@@ -624,7 +647,7 @@ public final class RaftLoop {
    * lasts for {@link #HOLD_MILLIS}, {@link RaftInput.HoldEnded} is due.
    */
   public boolean isHolding() {
-    return optimizer.isHolding();
+    return !isLogContradicted && optimizer.isHolding();
   }
 
   /**
@@ -716,6 +739,18 @@ public final class RaftLoop {
           "snapshot from the leader member={} index={}",
           hex(options.memberId()),
           snapshot.last().index());
+    }
+
+    @Override
+    public void logContradicted(long leader, long index) {
+      isLogContradicted = true;
+      forReplica.add(new ReplicaInput.LogContradicted(index));
+      logger.error(
+          "the leader's log lacks entries that this member has committed, no longer serving"
+              + " member={} leader={} index={} cure=diagnose the cluster",
+          hex(options.memberId()),
+          hex(leader),
+          index);
     }
 
     @Override

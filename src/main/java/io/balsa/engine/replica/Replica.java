@@ -134,6 +134,9 @@ public final class Replica {
       parts.status.addressesChecked(checked.warning());
     } else if (input instanceof ReplicaInput.LeaderPaused paused) {
       parts.status.leaderPaused(paused.nanos());
+    } else if (input instanceof ReplicaInput.LogContradicted contradicted) {
+      parts.checks.logContradicted(contradicted.index());
+      followVerdict();
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       parts.clientGone(gone.answerTo());
     } else if (input instanceof ReplicaInput.Leave) {
@@ -443,7 +446,10 @@ public final class Replica {
   }
 
   private void proposeOwn(Envelope.Payload payload, ConfChange change) {
-    parts.proposals.addOwn(Envelope.encode(payload), change);
+    // Other proposals would stem from a state that the cluster does not have.
+    if (!state.isLogContradicted() || payload instanceof Envelope.Diverged) {
+      parts.proposals.addOwn(Envelope.encode(payload), change);
+    }
   }
 
   private void stop() {

@@ -488,13 +488,20 @@ public sealed interface Reply {
   }
 
   /**
-   * A member whose state hash differs from the majority's.
+   * A member whose state hash differs from the majority's, or whose log contradicts the leader's.
    *
    * @param sinceIndex the first log index at which the difference was seen
+   * @param isLogContradicted whether the member has committed entries that the leader lacks. Only
+   *     the member itself knows that.
    */
-  record Diverged(long member, long sinceIndex) {
+  record Diverged(long member, long sinceIndex, boolean isLogContradicted) {
     /** The steps that heal it. */
     public static final String CURE = "diagnose the cluster before you remove or empty any member";
+
+    /** A member whose log is not known to contradict the leader's. */
+    public Diverged(long member, long sinceIndex) {
+      this(member, sinceIndex, false);
+    }
   }
 
   /** The replication progress of a member, as its leader sees it. */

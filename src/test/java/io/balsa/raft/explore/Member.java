@@ -5,6 +5,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.raft.LateStorage;
 import io.balsa.raft.ProposalDroppedException;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftObserver;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.ReadState;
 import io.balsa.raft.Ready;
@@ -45,6 +46,13 @@ final class Member {
 
   private static final Bytes DATA = Bytes.utf8("x");
   private static final int ELECTION_TICKS = 3;
+  private static final RaftObserver NO_FALSE_ALARM =
+      new RaftObserver() {
+        @Override
+        public void logContradicted(long leader, long index) {
+          throw new IllegalStateException("the leader contradicts committed entry " + index);
+        }
+      };
 
   final long id;
   final RawNode node;
@@ -80,6 +88,7 @@ final class Member {
                 .preVote(scenario.preVote())
                 .checkQuorum(scenario.checkQuorum())
                 .readOnlyOption(scenario.reads())
+                .observer(NO_FALSE_ALARM)
                 .build());
     settle();
   }

@@ -239,7 +239,7 @@ class SafetyTest {
     Core core = core(1).log(1, 1, 1).hardState(1, 0, 2).build();
     core.run();
 
-    core.stepAndRun(core.append(2, 3, EntryId.ZERO, 0, 3, 3, 3));
+    core.stepAndRun(core.append(2, 3, EntryId.ZERO, 0, 1, 1, 3));
 
     assertThat(core.logTerms()).containsExactly(1L, 1L, 1L);
     assertThat(core.take())

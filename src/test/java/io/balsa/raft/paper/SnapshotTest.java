@@ -50,17 +50,17 @@ class SnapshotTest {
   /** Paper §7: a snapshot keeps the last entry's place, for the check of the append after it. */
   @ParameterizedTest
   @CsvSource({"5, false", "4, true"})
-  void appendBehindASnapshotIsCheckedAgainstTheSnapshotsLastEntry(long term, boolean rejected) {
+  void appendBehindASnapshotIsCheckedAgainstTheSnapshotsLastEntry(long term, boolean differs) {
     Core core = core(1).snapshot(5, 10).hardState(5, 0, 0).log(5).build();
 
     core.stepAndRun(core.append(2, 6, at(term, 10), 0, 6));
 
-    // What lies before the commit index is known to agree, and needs no check.
+    // A leader that contradicts a committed entry gets no response.
     assertThat(core.node.commit()).isEqualTo(10);
     assertThat(core.take(Message.AppendResponse.class))
         .extracting(Message.AppendResponse::rejected)
-        .containsExactly(rejected);
-    assertThat(core.logTerms()).containsExactly(rejected ? 5L : 6L);
+        .isEqualTo(differs ? List.of() : List.of(false));
+    assertThat(core.logTerms()).containsExactly(differs ? 5L : 6L);
   }
 
   /** Paper §7, §5.4.1: a log that is a snapshot alone ends with the snapshot's last entry. */
@@ -189,6 +189,7 @@ class SnapshotTest {
   void snapshotFromBeforeTheCommitIndexChangesNothing() {
     Core core = core(1).snapshot(1, 5).log(1, 1).hardState(1, 0, 6).build().run();
 
+    core.stepAndRun(core.append(2, 1, at(1, 7), 6)).take();
     core.stepAndRun(core.install(2, 1, at(1, 3)));
 
     assertThat(core.logTerms()).containsExactly(1L, 1L);

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * hash at that entry, and the voters report it. A member whose hash differs from the one that a
  * majority of the voters reports has diverged. It serves no more, and says so in the log, so that
  * all members show it and it remembers it after a restart. So has a member whose replay of the log
- * gives another hash than it reported at the time; for that, a sole member makes checks too.
+ * gives another hash than it reported at the time; for that, a sole member makes checks too. A
+ * member has also diverged if the leader's log {@linkplain #logContradicted contradicts} its own.
  *
  * <p>A state is <em>trusted</em> once a majority has confirmed it, or nobody has contradicted it
  * for three seconds. Only then may it leave the member as a snapshot. A verdict may need the vote
@@ -41,6 +42,8 @@ public final class HashChecks implements ReplicaPart {
   public static final long VERDICT_NANOS_MAX = 3_000_000_000L;
 
   private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
+  // A member with a contradicted log never sees its notice applied, so it cannot wait for that.
+  private static final int CONTRADICTION_NOTICES = 3;
 
   private final ReplicaState state;
   private final long self;
@@ -58,6 +61,7 @@ public final class HashChecks implements ReplicaPart {
   private boolean isReplayWrong;
   private Round disputed; // The last check without a majority; null after a later verdict.
   private int handovers;
+  private int contradictionNotices;
   private long trustedIndex;
   private long trustedHash;
   private long toldTrustedIndex = -1; // To the value keeper.
@@ -161,6 +165,12 @@ public final class HashChecks implements ReplicaPart {
     }
   }
 
+  /** Marks this member as diverged, because the leader lacks the entry that it has committed. */
+  public void logContradicted(long index) {
+    state.setLogContradicted();
+    divergedIndex = divergedIndex == 0 ? index : divergedIndex;
+  }
+
   /** The removal of a member may have ended the dispute. */
   private boolean isUndecided() {
     return disputed != null && new HashVote(state, disputed).isSplit();
@@ -253,6 +263,13 @@ public final class HashChecks implements ReplicaPart {
     if (!state.cluster().isVersioned()) {
       return;
     }
+    if (state.isLogContradicted()) {
+      if (contradictionNotices < CONTRADICTION_NOTICES && verdict.isDue(state)) {
+        contradictionNotices++;
+        proposals.accept(new Envelope.Diverged(divergedIndex));
+      }
+      return;
+    }
     if (!isReported && mayReport()) {
       isReported = true;
       proposals.accept(
@@ -327,7 +344,12 @@ public final class HashChecks implements ReplicaPart {
         state.cluster().version(),
         agreedIndex,
         diverged.entrySet().stream()
-            .map(each -> new Reply.Diverged(each.getKey(), each.getValue()))
+            .map(
+                each ->
+                    new Reply.Diverged(
+                        each.getKey(),
+                        each.getValue(),
+                        each.getKey() == self && state.isLogContradicted()))
             .toList(),
         isUndecided());
   }

@@ -232,6 +232,9 @@ public final class ManagedMembershipDriver {
     if (state.options().managed.isEmpty() || !membership.isManaged() || !isMember()) {
       return Optional.of("the cluster does not manage this member's role");
     }
+    if (state.isLogContradicted()) {
+      return Optional.of("it has diverged, and is part of no quorum");
+    }
     if (membership.presentCount() == 1 && membership.isVoter(state.self())) {
       return Optional.of("no other member runs");
     }

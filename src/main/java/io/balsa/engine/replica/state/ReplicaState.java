@@ -35,6 +35,7 @@ public final class ReplicaState {
   private boolean isLeaving;
   private String wayOut = "";
   private boolean isStopped;
+  private boolean isLogContradicted;
 
   /** The state before the raft loop has reported anything. */
   public ReplicaState(ReplicaOptions options, StateMachine machine, Outbox out, long nowNanos) {
@@ -190,6 +191,16 @@ public final class ReplicaState {
 
   public boolean knowsLeader() {
     return view.leader() != 0;
+  }
+
+  /** Returns whether a leader's log has contradicted this member's committed entries. */
+  public boolean isLogContradicted() {
+    return isLogContradicted;
+  }
+
+  /** Records the contradiction, which is final until the process ends. */
+  public void setLogContradicted() {
+    isLogContradicted = true;
   }
 
   /** For how long no leader has been known; 0 while one is. */

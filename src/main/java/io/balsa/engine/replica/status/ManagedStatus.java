@@ -62,6 +62,7 @@ final class ManagedStatus {
         && !state.isStopped()
         && !state.isCatchingUp()
         && !state.cluster().awaitsHistory()
+        && !state.isLogContradicted()
         && !state.cluster().divergedSince().containsKey(state.self())
         && LastVoters.include(state.self(), state.membership(), state.knowsLeader());
   }

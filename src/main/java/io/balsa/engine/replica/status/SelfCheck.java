@@ -95,8 +95,11 @@ final class SelfCheck {
             .map(
                 each ->
                     Text.format(
-                        "the state of %s differs from the majority's since index %d",
-                        names.apply(each.member()), each.sinceIndex()))
+                        each.isLogContradicted()
+                            ? "%s has committed entries that the leader lacks, at index %d"
+                            : "the state of %s differs from the majority's since index %d",
+                        names.apply(each.member()),
+                        each.sinceIndex()))
             .collect(Collectors.joining(", and ")),
         Reply.Diverged.CURE);
   }
