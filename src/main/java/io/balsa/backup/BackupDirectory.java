@@ -1,22 +1,23 @@
 package io.balsa.backup;
 
 import io.balsa.backupstore.BackupStore;
-import io.balsa.backupstore.BucketException;
 import io.balsa.backupstore.DirectoryStore;
 import io.balsa.backupstore.StoredFile;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Sha256;
 import io.balsa.data.Text;
-import io.balsa.engine.backup.AppliedIndex;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.recovery.BackupListing;
+import io.balsa.engine.membership.recovery.DataCopies;
 import io.balsa.engine.request.Reply;
+import io.balsa.raft.message.EntryId;
 import io.balsa.restore.BackupFile;
+import io.balsa.restore.BackupHeaders;
 import io.balsa.restore.BackupName;
 import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,8 +25,10 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Lists, writes, pins and deletes the backup files in a directory or an S3 bucket. Pinning a backup
@@ -99,19 +102,14 @@ final class BackupDirectory {
     return Listing.strayMarks(store.open().list(), clusterId);
   }
 
-  /** Returns the applied index of a backup, or 0 if the file is missing or unreadable. */
-  long appliedIndex(BackupName backup) throws BucketException {
-    return appliedIndex(backup.fileName());
-  }
-
-  private long appliedIndex(String name) throws BucketException {
-    try (StoreFile file = store.open().open(name)) {
-      return AppliedIndex.of(file, file.size() - Sha256.BYTES);
-    } catch (BucketException e) {
-      throw e; // A failed request must not make the newest backup look like the oldest.
-    } catch (IOException | MalformedException e) {
-      return 0;
-    }
+  /** Reads the headers that decide which of these backups has the newest state. */
+  DataCopies copies(Listing listing, BackupHeaders headers) throws IOException {
+    Set<String> marks =
+        listing.shutdownBackups().stream()
+            .map(backup -> backup.fileName() + BackupName.SHUTDOWN_MARK)
+            .collect(Collectors.toSet());
+    return DataCopies.ofBackups(
+        "", new BackupListing(location, headers.describe(store.open(), listing.all(), marks), ""));
   }
 
   /** Returns whether the directory exists on the same file system as the data directory. */
@@ -132,13 +130,13 @@ final class BackupDirectory {
 
   /** Creates the marker file of a shutdown backup. Returns false if the marker already exists. */
   boolean mark(BackupName backup) throws IOException {
-    return store.open().createEmpty(backup.fileName() + Listing.SHUTDOWN_MARK);
+    return store.open().createEmpty(backup.fileName() + BackupName.SHUTDOWN_MARK);
   }
 
   /** Deletes a shutdown backup, and only then its marker file. */
   void deleteMarked(BackupName backup) throws IOException, StorageException {
     delete(backup.fileName());
-    delete(backup.fileName() + Listing.SHUTDOWN_MARK);
+    delete(backup.fileName() + BackupName.SHUTDOWN_MARK);
   }
 
   /** Writes a backup. The file gets its final name only after it is durable and verified. */
@@ -181,8 +179,13 @@ final class BackupDirectory {
       return new BackupName(found.clusterId(), request.taken(), found.revision());
     }
 
-    long appliedIndex() throws BucketException {
-      return BackupDirectory.this.appliedIndex(name);
+    /** Returns the last log entry in the verified file. */
+    EntryId applied() throws IOException, StorageException {
+      try {
+        return BackupFile.headerOf(new StoredFile(store.open(), name)).applied();
+      } catch (MalformedException e) {
+        throw new StorageException(Text.format("backup: %s has changed: %s", name, e.getMessage()));
+      }
     }
 
     void name(BackupName backup, Progress progress) throws IOException, StorageException {

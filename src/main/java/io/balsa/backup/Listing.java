@@ -18,9 +18,6 @@ import java.util.stream.Stream;
  *     schedule nor the number of scheduled backups that are kept
  */
 record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
-  /** The suffix of the marker file that identifies a backup as a shutdown backup. */
-  static final String SHUTDOWN_MARK = ".last";
-
   static final Listing EMPTY = new Listing(List.of(), List.of());
 
   Listing {
@@ -37,15 +34,15 @@ record Listing(List<BackupName> backups, List<BackupName> shutdownBackups) {
             .filter(backup -> backup.clusterId() == clusterId)
             .collect(
                 Collectors.partitioningBy(
-                    backup -> all.contains(backup.fileName() + SHUTDOWN_MARK)));
+                    backup -> all.contains(backup.fileName() + BackupName.SHUTDOWN_MARK)));
     return new Listing(byMark.get(false), byMark.get(true));
   }
 
-  /** Returns the cluster's backups whose {@link #SHUTDOWN_MARK} exists without the backup file. */
+  /** Returns the cluster's backups whose marker file exists without the backup file. */
   static List<BackupName> strayMarks(List<String> fileNames, long clusterId) {
     return fileNames.stream()
-        .filter(name -> name.endsWith(SHUTDOWN_MARK))
-        .map(name -> name.substring(0, name.length() - SHUTDOWN_MARK.length()))
+        .filter(name -> name.endsWith(BackupName.SHUTDOWN_MARK))
+        .map(name -> name.substring(0, name.length() - BackupName.SHUTDOWN_MARK.length()))
         .filter(name -> !fileNames.contains(name))
         .flatMap(name -> BackupName.parse(name).stream())
         .filter(backup -> backup.clusterId() == clusterId)

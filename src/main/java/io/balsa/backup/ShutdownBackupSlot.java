@@ -1,29 +1,37 @@
 package io.balsa.backup;
 
+import io.balsa.engine.Lineage;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.recovery.BackupListing.ListedBackup;
+import io.balsa.engine.membership.recovery.DataCopies;
+import io.balsa.engine.membership.recovery.DataCopy;
+import io.balsa.engine.membership.recovery.DataPosition;
+import io.balsa.raft.message.EntryId;
+import io.balsa.restore.BackupHeaders;
 import io.balsa.restore.BackupName;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps only the newest of the final backups that a cluster's voters take when they shut down.
  * Several voters may write these shutdown backups to the same directory at once, without a lock.
  *
  * <p>The newest backup is the one with the highest revision. If revisions are equal, the applied
- * log index decides, because changes to users and leases do not raise the revision.
+ * log entry decides, because changes to users and leases do not raise the revision. A file that
+ * cannot be read may be the newest or be useless, so it is kept, and a new backup is written beside
+ * it.
  *
  * <p>Every call blocks, and may hang.
  */
 final class ShutdownBackupSlot {
   private final BackupDirectory directory;
   private final long clusterId;
+  private final BackupHeaders headers = new BackupHeaders();
 
   ShutdownBackupSlot(BackupDirectory directory, long clusterId) {
     this.directory = directory;
@@ -31,40 +39,49 @@ final class ShutdownBackupSlot {
   }
 
   /**
-   * Returns the newest scheduled or shutdown backup, if its state is at least as new as the given
-   * state.
+   * Returns the newest readable backup, scheduled or not, if its state is at least as new as the
+   * given state.
    */
   Optional<BackupName> covering(long revision, long appliedIndex) throws IOException {
-    Optional<BackupName> newest = newest();
-    return newest.isPresent() && covers(newest.get(), revision, appliedIndex)
-        ? newest
-        : Optional.empty();
+    return newest()
+        .filter(backup -> covers(backup, revision, new EntryId(0, appliedIndex)))
+        .map(ShutdownBackupSlot::nameOf);
   }
 
-  private Optional<BackupName> newest() throws IOException {
-    return directory.list(clusterId).all().stream().max(BackupName.OLDEST_FIRST);
+  private Optional<ListedBackup> newest() throws IOException {
+    return directory.copies(directory.list(clusterId), headers).all(DataCopy.Backup.class).stream()
+        .map(DataCopy.Backup::file)
+        .findFirst();
   }
 
-  private boolean covers(BackupName backup, long revision, long appliedIndex) throws IOException {
+  private static BackupName nameOf(ListedBackup backup) {
+    return new BackupName(
+        backup.clusterId(), Instant.ofEpochMilli(backup.takenMillis()), backup.revision());
+  }
+
+  private boolean covers(ListedBackup backup, long revision, EntryId applied) {
+    DataPosition state =
+        new DataPosition(clusterId, Lineage.NONE, applied, applied.index(), revision, 0);
     return backup.revision() > revision
-        || (backup.revision() == revision && directory.appliedIndex(backup) >= appliedIndex);
+        || (backup.revision() == revision && backup.position().includes(state));
   }
 
   /**
    * Writes a backup and returns it. If another member has meanwhile saved the same or a newer
    * state, returns that member's backup instead.
    *
-   * <p>A restore chooses a backup by file name, which contains the revision and a timestamp but not
-   * the applied index. This method therefore advances the timestamp if necessary, so that the newer
-   * state sorts last.
+   * <p>Operators and releases up to 0.7.0 choose a backup by file name, which contains the revision
+   * and a timestamp but not the applied index. This method therefore advances the timestamp if
+   * necessary, so that the newer state sorts last.
    */
   BackupName fill(
       BackupDirectory.WriteRequest request, BackupDirectory.Source source, Progress progress)
       throws IOException, StorageException {
     try (BackupDirectory.Draft draft = directory.new Draft(request)) {
       BackupName backup = draft.fill(source, progress);
-      Optional<BackupName> existing = newest();
-      if (existing.isPresent() && covers(existing.get(), backup.revision(), draft.appliedIndex())) {
+      Optional<ListedBackup> newest = newest();
+      Optional<BackupName> existing = newest.map(ShutdownBackupSlot::nameOf);
+      if (newest.isPresent() && covers(newest.get(), backup.revision(), draft.applied())) {
         return existing.get();
       }
       if (existing.isPresent() && BackupName.OLDEST_FIRST.compare(existing.get(), backup) >= 0) {
@@ -86,23 +103,19 @@ final class ShutdownBackupSlot {
   }
 
   /**
-   * Deletes all shutdown backups except the one with the newest state. If two members write at the
-   * same time, at least one of them sees both files.
+   * Deletes the shutdown backups that are known not to have the newest state. If two members write
+   * at the same time, at least one of them sees both files.
    */
   void prune(Instant now, Progress progress) throws IOException, StorageException {
     List<BackupName> backups = directory.list(clusterId).shutdownBackups();
-    Map<BackupName, Long> indexes = new HashMap<>();
-    for (BackupName backup : backups) {
-      indexes.put(backup, directory.appliedIndex(backup));
-    }
-    List<BackupName> oldestFirst =
-        backups.stream()
-            .sorted(
-                Comparator.comparingLong(BackupName::revision)
-                    .thenComparing(indexes::get)
-                    .thenComparing(BackupName::taken))
+    DataCopies copies = directory.copies(new Listing(List.of(), backups), headers);
+    List<BackupName> kept =
+        Stream.concat(
+                copies.all(DataCopy.Backup.class).stream().map(DataCopy.Backup::file),
+                copies.all(DataCopy.UnknownBackup.class).stream().map(DataCopy.UnknownBackup::file))
+            .map(ShutdownBackupSlot::nameOf)
             .toList();
-    for (BackupName old : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - 1))) {
+    for (BackupName old : backups.stream().filter(backup -> !kept.contains(backup)).toList()) {
       progress.reached(0, 0);
       directory.deleteMarked(old);
     }

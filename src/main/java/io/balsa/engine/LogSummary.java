@@ -29,6 +29,8 @@ import java.util.List;
  * @param pendingIndex the index of the last unapplied entry that may be a write; 0 if there is none
  * @param wroteMillis a wall-clock time at or after the last client write that the member applied; 0
  *     if unknown
+ * @param recoversFromBackups whether the member can carry out a recovery from a backup; false up to
+ *     release 0.7.0
  */
 public record LogSummary(
     long clusterId,
@@ -37,15 +39,11 @@ public record LogSummary(
     List<Long> outgoing,
     long revision,
     long pendingIndex,
-    long wroteMillis) {
+    long wroteMillis,
+    boolean recoversFromBackups) {
   public LogSummary {
     voters = List.copyOf(voters);
     outgoing = List.copyOf(outgoing);
-  }
-
-  /** Returns whether the member may have writes that the successor cluster lacks. */
-  public boolean mayHaveWritesAfter(Lineage.Link successor) {
-    return revision > successor.revision() || pendingIndex > successor.index();
   }
 
   /** Encodes the summary. Later releases may append fields. */
@@ -56,7 +54,12 @@ public record LogSummary(
       writer.varint(ids.size());
       ids.forEach(writer::fixed64);
     }
-    return writer.fixed64(revision).fixed64(pendingIndex).fixed64(wroteMillis).toBytes();
+    return writer
+        .fixed64(revision)
+        .fixed64(pendingIndex)
+        .fixed64(wroteMillis)
+        .bool(recoversFromBackups)
+        .toBytes();
   }
 
   public static LogSummary decode(Bytes bytes) throws MalformedException {
@@ -68,7 +71,8 @@ public record LogSummary(
         ids(reader),
         reader.fixed64(),
         reader.fixed64(),
-        reader.fixed64());
+        reader.fixed64(),
+        reader.remaining() > 0 && reader.bool());
   }
 
   private static List<Long> ids(ByteReader reader) throws MalformedException {

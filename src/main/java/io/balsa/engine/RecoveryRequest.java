@@ -8,15 +8,17 @@ import java.util.regex.Pattern;
 
 /**
  * Represents an operator's request to abandon a cluster that has lost its majority, and to continue
- * with the data of one surviving member. It is the parsed value of the setting {@code recover}.
+ * on one surviving member. It is the parsed value of the setting {@code recover}.
  *
  * <p>The request names the last entry of the survivor's log. It therefore becomes invalid for good
- * once that log changes, for example when the next leader is elected.
+ * once that log changes, for example when the next leader is elected. If a backup is newer than the
+ * log, the request can name the backup's last entry instead. The survivor then continues from that
+ * backup, unless its log has meanwhile caught up.
  *
  * @param clusterId the ID of the cluster to abandon, as its members use it among themselves. It may
  *     differ from the cluster ID that clients see
  * @param survivor the surviving member's ID
- * @param last the term and index of the survivor's last log entry
+ * @param last the term and index of the last entry in the survivor's log or in the backup
  */
 public record RecoveryRequest(long clusterId, long survivor, EntryId last) {
   private static final Pattern FORM =

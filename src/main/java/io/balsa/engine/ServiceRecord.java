@@ -42,6 +42,11 @@ public record ServiceRecord(
     return recovery.isPresent() && !recovery.get().equals(value.toString());
   }
 
+  /** Returns whether the member did not have this request when it last had a leader. */
+  public boolean lacks(RestoreRequest request) {
+    return restore.filter(request::isSame).isEmpty();
+  }
+
   public Bytes encode() {
     ByteWriter writer = new ByteWriter(64).fixed64(wroteMillis).bool(restore.isPresent());
     restore.ifPresent(it -> it.encode(writer));

@@ -1,7 +1,6 @@
 package io.balsa.member;
 
 import static io.balsa.bus.Steps.ifFailed;
-import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.backup.Progress;
@@ -10,7 +9,9 @@ import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.restore.LostMajority;
 import io.balsa.restore.Restoration;
 import io.balsa.storage.DataDir;
+import io.balsa.storage.file.StorageException;
 import io.vertx.core.Future;
+import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,24 +79,22 @@ final class DisasterRecovery {
   }
 
   /**
-   * Turns the member's data into a new cluster. The future never fails: after an error the old
-   * member keeps running, because its disk may have the last copy of the data.
+   * Turns the member's data or a newer backup into a new cluster. The future never fails: after an
+   * error the old member keeps running, because its disk may have the last copy of the data.
    */
   Future<Void> recover(JoinStep.Recover step) {
-    MemberConfig config = member.config();
     return member
         .vertx()
         .executeBlocking(
-            () -> LostMajority.recover(config.dataDir(), step, config.machines(), untilAborted),
+            () -> {
+              if (step.backup().isPresent()) {
+                recoverFromBackup(step, step.backup().get());
+              } else {
+                recoverFromLog(step);
+              }
+              return null;
+            },
             false)
-        .andThen(
-            ifSucceeded(
-                contents ->
-                    LOG.warn(
-                        "recovered from a lost majority; writes that only the lost members had are gone revision={} keys={} oldData={}",
-                        contents.revision(),
-                        contents.keys(),
-                        config.dataDir().resolve(DataDir.REPLACED))))
         .andThen(
             ifFailed(
                 failure ->
@@ -103,5 +102,35 @@ final class DisasterRecovery {
                         "cannot recover from a lost majority reason={}", failure.getMessage())))
         .<Void>mapEmpty()
         .otherwiseEmpty();
+  }
+
+  private void recoverFromLog(JoinStep.Recover step) throws StorageException {
+    MemberConfig config = member.config();
+    LostMajority.Contents contents =
+        LostMajority.recover(config.dataDir(), step, config.machines(), untilAborted);
+    LOG.warn(
+        "recovered from a lost majority; writes that only the lost members had are gone revision={} keys={} oldData={}",
+        contents.revision(),
+        contents.keys(),
+        config.dataDir().resolve(DataDir.REPLACED));
+  }
+
+  private void recoverFromBackup(JoinStep.Recover step, String file)
+      throws IOException, StorageException {
+    MemberConfig config = member.config();
+    LOG.info("verifying the backup for a recovery path={}", file);
+    Restoration.Contents contents =
+        Restoration.recover(
+            step,
+            member.backups().stores().file(file, isAborted),
+            config.dataDir(),
+            config.advertisePeerUrls(),
+            untilAborted);
+    LOG.warn(
+        "recovered from a lost majority; the writes since the backup are gone path={} revision={} keys={} oldData={}",
+        file,
+        contents.revision(),
+        contents.keys(),
+        config.dataDir().resolve(DataDir.REPLACED));
   }
 }

@@ -36,6 +36,8 @@ final class JoinDriver {
   private static final Logger LOG = LoggerFactory.getLogger(JoinDriver.class);
   private static final long LOG_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
   private static final long LOG_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+  // Advice after a disaster names several files, and its caveats at the end must not be cut off.
+  private static final int LINE_CHARACTERS_MAX = 12_000;
 
   private final MemberContext member;
   private final Vertx vertx;
@@ -190,7 +192,7 @@ final class JoinDriver {
   }
 
   private Future<Void> pause(JoinStep.ProbeRound probe) {
-    waiting.accept(ForeignText.of(logged));
+    waiting.accept(ForeignText.of(logged, LINE_CHARACTERS_MAX));
     return vertx.timer(Math.max(1, probe.pauseMillis()));
   }
 
@@ -225,9 +227,9 @@ final class JoinDriver {
     loggedNanos = System.nanoTime();
     hasWarned = isWarning;
     if (isWarning) {
-      LOG.warn("{}", ForeignText.of(line));
+      LOG.warn("{}", ForeignText.of(line, LINE_CHARACTERS_MAX));
     } else {
-      LOG.info("{}", ForeignText.of(line));
+      LOG.info("{}", ForeignText.of(line, LINE_CHARACTERS_MAX));
     }
   }
 }

@@ -274,7 +274,9 @@ final class ManagedRun implements Run, MemberRuntime.Events {
                                 member.managed(),
                                 data.identity(),
                                 data.start().logState(),
-                                new SecureRandom())))
+                                new SecureRandom(),
+                                System::currentTimeMillis,
+                                backups)))
                 .compose(last -> findDiscovered().map(last)),
         then);
   }

@@ -16,12 +16,17 @@ public final class ForeignText {
 
   /** The text with an escape in place of each such character. */
   public static String of(String text) {
-    if (text.length() <= CHARACTERS_MAX && text.codePoints().allMatch(ForeignText::isPlain)) {
+    return of(text, CHARACTERS_MAX);
+  }
+
+  /** Escapes the text like {@link #of(String)}, and cuts it at the given length. */
+  public static String of(String text, int charactersMax) {
+    if (text.length() <= charactersMax && text.codePoints().allMatch(ForeignText::isPlain)) {
       return text;
     }
     StringBuilder plain = new StringBuilder();
     text.codePoints()
-        .limit(CHARACTERS_MAX)
+        .limit(charactersMax)
         .forEach(
             c -> {
               if (isPlain(c)) {
@@ -30,7 +35,7 @@ public final class ForeignText {
                 plain.append(Text.format("\\u%04x", c));
               }
             });
-    return text.codePointCount(0, text.length()) > CHARACTERS_MAX
+    return text.codePointCount(0, text.length()) > charactersMax
         ? plain.append("...").toString()
         : plain.toString();
   }

@@ -4,8 +4,6 @@ import io.balsa.backupstore.StoredFile;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Sha256;
 import io.balsa.data.Text;
-import io.balsa.engine.BackupLabel;
-import io.balsa.engine.backup.AppliedIndex;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.StorageException;
@@ -61,17 +59,11 @@ public final class BackupFile implements AutoCloseable {
     }
   }
 
-  /** What a backup says about its cluster, and the log index of its state. */
-  record Header(BackupLabel label, long appliedIndex) {
-    static final Header NONE = new Header(BackupLabel.NONE, 0);
-  }
-
   /** Reads what a backup of Balsa says about its cluster, without verifying it. */
-  static Header headerOf(StoredFile path) throws IOException, MalformedException, StorageException {
+  public static EtcdBackupCheck.Header headerOf(StoredFile path)
+      throws IOException, MalformedException, StorageException {
     try (BackupFile backup = new BackupFile(path, false)) {
-      return new Header(
-          EtcdBackupCheck.labelOf(backup.file, backup.contentBytes),
-          AppliedIndex.of(backup.file, backup.contentBytes));
+      return EtcdBackupCheck.headerOf(backup.file, backup.contentBytes);
     }
   }
 

@@ -26,6 +26,9 @@ public record BackupName(long clusterId, Instant taken, long revision) {
    */
   public static final String PIN = ".keep";
 
+  /** The suffix of the marker file that identifies a backup as a shutdown backup. */
+  public static final String SHUTDOWN_MARK = ".last";
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final Pattern FORM =

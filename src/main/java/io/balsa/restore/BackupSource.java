@@ -5,24 +5,17 @@ import io.balsa.backupstore.BackupStores;
 import io.balsa.backupstore.BucketException;
 import io.balsa.backupstore.StoredFile;
 import io.balsa.data.BucketUrl;
-import io.balsa.data.MalformedException;
-import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.membership.probe.BackupOffer;
 import io.balsa.engine.membership.probe.BackupOffer.State;
 import io.balsa.engine.membership.recovery.BackupFiles;
 import io.balsa.engine.membership.recovery.BackupListing;
-import io.balsa.restore.BackupFile.Header;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,7 +31,7 @@ public final class BackupSource implements BackupFiles {
 
   private final BackupStores stores;
   private final Progress progress;
-  private final Map<String, Header> headers = new HashMap<>();
+  private final BackupHeaders headers = new BackupHeaders();
   private Stamp verified; // Null before the first file.
   private BackupOffer offer;
 
@@ -83,48 +76,13 @@ public final class BackupSource implements BackupFiles {
     try {
       return new BackupListing(location, listBackups(stores.open(location, () -> false)), "");
     } catch (IOException e) {
-      return BackupListing.unreadable(location, why(location, e));
+      return BackupListing.unreadable(location, BackupHeaders.why(location, e));
     }
   }
 
   private List<BackupListing.ListedBackup> listBackups(BackupStore store) throws IOException {
     Set<String> files = Set.copyOf(store.list());
-    List<BackupName> names = BackupName.parseAll(files);
-    Map<Long, BackupName> newest = new HashMap<>();
-    names.forEach(name -> newest.put(name.clusterId(), name));
-    List<BackupListing.ListedBackup> backups = new ArrayList<>();
-    for (BackupName name : names) {
-      StoredFile file = new StoredFile(store, name.fileName());
-      Header header = newest.containsValue(name) ? headerOf(file) : Header.NONE;
-      backups.add(
-          new BackupListing.ListedBackup(
-              file.toString(),
-              name.clusterId(),
-              name.taken().toEpochMilli(),
-              name.revision(),
-              files.contains(name.fileName() + BackupName.PIN),
-              header.label(),
-              header.appliedIndex()));
-    }
-    return backups;
-  }
-
-  /**
-   * Reads a backup's header. An unreadable file gets an empty header without lineage, so an
-   * operator must choose the backup. A failed S3 request throws instead, because it proves nothing
-   * about the file.
-   */
-  private Header headerOf(StoredFile file) throws BucketException {
-    try {
-      if (!headers.containsKey(file.toString())) {
-        headers.put(file.toString(), BackupFile.headerOf(file));
-      }
-      return headers.get(file.toString());
-    } catch (BucketException e) {
-      throw e;
-    } catch (IOException | MalformedException | StorageException e) {
-      return Header.NONE;
-    }
+    return headers.describe(store, BackupName.parseAll(files), files);
   }
 
   @Override
@@ -134,7 +92,7 @@ public final class BackupSource implements BackupFiles {
     } catch (NoSuchFileException e) {
       return BackupOffer.notReady(State.MISSING, e.getFile() + " does not exist");
     } catch (IOException e) {
-      return BackupOffer.notReady(State.UNUSABLE, why(file, e));
+      return BackupOffer.notReady(State.UNUSABLE, BackupHeaders.why(file, e));
     }
   }
 
@@ -175,11 +133,5 @@ public final class BackupSource implements BackupFiles {
     } catch (IOException e) {
       return 0;
     }
-  }
-
-  private static String why(String path, IOException failure) {
-    return failure instanceof AccessDeniedException denied
-        ? "this user may not read " + denied.getFile()
-        : Text.format("%s cannot be read: %s", path, failure);
   }
 }

@@ -50,7 +50,7 @@ public final class LostMajority implements AutoCloseable {
     this.directory = directory;
     this.draft = directory.root().resolve(DataDir.RECOVERING);
     this.old = directory.identity().orElseThrow();
-    this.identity = new Identity(newId(), newId(), old.name());
+    this.identity = successorOf(old);
   }
 
   /**
@@ -75,6 +75,11 @@ public final class LostMajority implements AutoCloseable {
       lost.found(step.clusterVersion());
       return lost.contents;
     }
+  }
+
+  /** Returns the identity under which a survivor continues. */
+  static Identity successorOf(Identity old) {
+    return new Identity(newId(), newId(), old.name());
   }
 
   /** Random, because several survivors may be recovered by mistake. */

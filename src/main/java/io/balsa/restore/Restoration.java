@@ -184,16 +184,61 @@ public final class Restoration {
       throws StorageException {
 
     long beganMillis = System.currentTimeMillis();
+    return replace(
+        directory,
+        file,
+        step.identity(),
+        restorer -> restorer.found(step, peerUrls, beganMillis),
+        progress);
+  }
+
+  /**
+   * Turns a stopped survivor into a cluster of one voter that continues from a backup. The
+   * survivor's files move to {@link DataDir#REPLACED} only after the backup has been verified and
+   * read. What an earlier recovery has kept there is deleted.
+   *
+   * @throws StorageException if the file is corrupt or unreadable; then nothing is changed
+   */
+  public static Contents recover(
+      JoinStep.Recover step,
+      StoredFile file,
+      Path dataDir,
+      List<String> peerUrls,
+      Progress progress)
+      throws StorageException {
+    long beganMillis = System.currentTimeMillis();
+    try (DataDir directory = DataDir.open(new LocalFileSystem(), dataDir)) {
+      Identity old =
+          directory
+              .identity()
+              .filter(found -> found.memberId() == step.request().survivor())
+              .orElseThrow(
+                  () ->
+                      new StorageException(
+                          Text.format(
+                              "data directory %s does not hold member %x",
+                              dataDir, step.request().survivor())));
+      directory.discard(DataDir.RECOVERING);
+      return replace(
+          directory,
+          file,
+          LostMajority.successorOf(old),
+          restorer -> restorer.found(step, peerUrls, beganMillis),
+          progress);
+    }
+  }
+
+  private static Contents replace(
+      DataDir directory, StoredFile file, Identity identity, Founder founder, Progress progress)
+      throws StorageException {
     Reading reading = new Reading(false, progress);
     Path draft = directory.root().resolve(DataDir.RECOVERING);
     try {
       Contents contents = inspect(file, reading, PASSES);
-      write(
-          file,
-          step.identity(),
-          restorer -> restorer.found(step, peerUrls, beganMillis),
-          reading,
-          draft);
+      write(file, identity, founder, reading, draft);
+      if (directory.identity().isPresent()) {
+        directory.discard(DataDir.REPLACED);
+      }
       directory.replaceBy(draft);
       return contents;
     } catch (OutOfMemoryError e) {

@@ -1,9 +1,11 @@
 package io.balsa.restore;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Lineage;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
@@ -99,22 +101,53 @@ public final class Restorer {
   public void found(List<MemberInfo> founders) throws StorageException {
     found(
         founders,
-        new ClusterState.Beginning(ClusterVersion.LATEST, 0, lineage(0, Optional.empty())));
+        Set.of(),
+        new ClusterState.Beginning(
+            ClusterVersion.LATEST, 0, lineage(0, Optional.empty(), Optional.empty())));
   }
 
   /** The same for the only founder of a managed cluster, at this time of day. */
   public void found(JoinStep.Restore step, List<String> peerUrls, long clockMillis)
       throws StorageException {
-    Identity identity = step.identity();
+    Optional<RestoreRequest> request =
+        step.backup().ranking().map(BackupOffer.RankingInfo::request);
     found(
-        List.of(new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of())),
+        self(peerUrls),
+        Set.of(),
         new ClusterState.Beginning(
             step.clusterVersion(),
-            identity.clusterId(),
-            lineage(clockMillis, step.backup().ranking().map(BackupOffer.RankingInfo::request))));
+            store.identity().clusterId(),
+            lineage(clockMillis, request, Optional.empty())));
   }
 
-  private Lineage lineage(long beganMillis, Optional<RestoreRequest> order) {
+  /**
+   * Founds the cluster of a survivor that recovers from the backup. As after a recovery from a log,
+   * the new cluster treats the old members as removed.
+   */
+  public void found(JoinStep.Recover step, List<String> peerUrls, long clockMillis)
+      throws StorageException {
+    if (!backup.origin().applied().equals(step.request().last())) {
+      throw new StorageException(
+          Text.format(
+              "snapshot: the backup ends at entry %s, but the recover setting names entry %s",
+              backup.origin().applied(), step.request().last()));
+    }
+    found(
+        self(peerUrls),
+        Set.copyOf(step.members()),
+        new ClusterState.Beginning(
+            step.clusterVersion(),
+            store.identity().clusterId(),
+            lineage(clockMillis, Optional.empty(), Optional.of(step.request()))));
+  }
+
+  private List<MemberInfo> self(List<String> peerUrls) {
+    Identity identity = store.identity();
+    return List.of(new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of()));
+  }
+
+  private Lineage lineage(
+      long beganMillis, Optional<RestoreRequest> order, Optional<RecoveryRequest> recovery) {
     Backup.Origin origin = backup.origin();
     return origin
         .lineage()
@@ -125,16 +158,16 @@ public final class Restorer {
                 origin.applied().index(),
                 beganMillis,
                 order,
-                Optional.empty()));
+                recovery));
   }
 
-  private void found(List<MemberInfo> founders, ClusterState.Beginning beginning)
+  private void found(List<MemberInfo> founders, Set<Long> gone, ClusterState.Beginning beginning)
       throws StorageException {
     Store keys =
         StoreLoader.goOnAt(
             backup.revision() + ClusterState.REVISIONS_LEFT_OUT, backup.state().store());
     values.force(); // The snapshot names their places.
     check();
-    Recovery.found(store, founders, Set.of(), beginning, keys, backup.state().auth(), values);
+    Recovery.found(store, founders, gone, beginning, keys, backup.state().auth(), values);
   }
 }

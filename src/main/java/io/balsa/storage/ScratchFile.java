@@ -30,6 +30,7 @@ public final class ScratchFile {
   private final FileSystem files;
   private final Path path;
   private Slot newest; // Null before the first look.
+  private boolean wasWritten;
 
   private record Slot(long number, Bytes content) {
     static final Slot NONE = new Slot(0, null);
@@ -52,6 +53,11 @@ public final class ScratchFile {
     }
   }
 
+  /** Returns whether the file has been written, but no content in it is whole. */
+  public boolean isCorrupt() throws StorageException {
+    return read().isEmpty() && wasWritten;
+  }
+
   private Slot find() throws IOException {
     Slot found = Slot.NONE;
     try (StoreFile file = files.openForRead(path)) {
@@ -62,6 +68,7 @@ public final class ScratchFile {
         int checksum = slot.getInt();
         int length = slot.getInt();
         long number = slot.getLong();
+        wasWritten |= checksum != 0 || length != 0 || number != 0;
         if (number > found.number() && length >= 0 && length <= BYTES_MAX) {
           Bytes content = Bytes.copyOf(slot.array(), HEADER_BYTES, length);
           found = checksum == checksum(number, content) ? new Slot(number, content) : found;

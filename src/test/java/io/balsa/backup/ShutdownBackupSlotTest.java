@@ -3,6 +3,7 @@ package io.balsa.backup;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.backupstore.StoredFile;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.request.Reply;
@@ -10,6 +11,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.kit.StoredBackups;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
+import io.balsa.restore.BackupFile;
 import io.balsa.restore.BackupName;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
@@ -116,7 +118,8 @@ class ShutdownBackupSlotTest {
     assertThat(fill(withKey, 30)).isEqualTo(newest);
 
     assertOnly(newest);
-    long index = directory.appliedIndex(newest);
+    long index =
+        BackupFile.headerOf(StoredFile.of(backups.resolve(newest.fileName()))).applied().index();
     assertThat(slot.covering(newest.revision(), index)).contains(newest);
     assertThat(slot.covering(newest.revision(), index + 1)).isEmpty();
   }

@@ -21,7 +21,9 @@ enum CombinedDisasterScenario implements ManagedScenario {
       operator.obey(world.any(world.wanted()));
 
       world.settle();
-      assertThat(world.counts).containsEntry("restored", 1).doesNotContainKey("recovered");
+      assertThat(world.counts)
+          .containsEntry("recovered from a backup", 1)
+          .doesNotContainKey("restored");
     }
   },
 

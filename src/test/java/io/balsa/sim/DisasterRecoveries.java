@@ -62,14 +62,11 @@ final class DisasterRecoveries {
   SimDisk restore(ManagedProcess founder, JoinStep.Restore step) throws StorageException {
     SimBackups.Taken taken = world.volume.at(step.backup().detail());
     judgeRestore(founder, step.backup().ranking().orElseThrow(), taken);
-    SimDisk disk = world.emptyDisk();
-    try (MemberStore store = open(disk, step.identity())) {
-      Restorer restorer = new Restorer(store);
-      restorer.read(new MemoryFile(taken.file()), taken.file().length(), Progress.NONE);
-      restorer.found(step, List.of(founder.url), world.wallMillis());
-    } catch (IOException | MalformedException e) {
-      throw new Violation("a backup cannot be restored", e);
-    }
+    SimDisk disk =
+        fromBackup(
+            taken,
+            step.identity(),
+            restorer -> restorer.found(step, List.of(founder.url), world.wallMillis()));
     begun.add(
         new Begun(
             world.timeline.now(),
@@ -78,6 +75,23 @@ final class DisasterRecoveries {
             founder.managed.restore(),
             taken.facts().path()));
     begin("restored", disk, taken.history(), taken.writes());
+    return disk;
+  }
+
+  private interface Founding {
+    void found(Restorer restorer) throws StorageException;
+  }
+
+  private SimDisk fromBackup(SimBackups.Taken taken, Identity identity, Founding founding)
+      throws StorageException {
+    SimDisk disk = world.emptyDisk();
+    try (MemberStore store = open(disk, identity)) {
+      Restorer restorer = new Restorer(store);
+      restorer.read(new MemoryFile(taken.file()), taken.file().length(), Progress.NONE);
+      founding.found(restorer);
+    } catch (IOException | MalformedException e) {
+      throw new Violation("a backup cannot be restored", e);
+    }
     return disk;
   }
 
@@ -213,6 +227,22 @@ final class DisasterRecoveries {
                 key -> reached.stream().anyMatch(each -> each.engine.state().store().contains(key)))
             .toList();
     Identity identity = new Identity(drawId(), drawId(), survivor.host.name);
+    if (step.backup().isPresent()) {
+      SimBackups.Taken taken = world.volume.at(step.backup().get());
+      SimDisk disk =
+          fromBackup(
+              taken,
+              identity,
+              restorer -> restorer.found(step, List.of(survivor.url), world.wallMillis()));
+      begun.add(new Begun(world.timeline.now(), history, disk.clusterId, Optional.empty(), ""));
+      world.count("recovered from a backup");
+      begin(
+          "recovered",
+          disk,
+          history,
+          Stream.concat(taken.writes().stream(), writes.stream()).distinct().toList());
+      return disk;
+    }
     SimDisk old = new SimDisk(survivor.disk.files.copy());
     old.files.restart(1);
     SimDisk disk = world.emptyDisk();

@@ -52,9 +52,10 @@ enum ManagedFlaw {
           real.knowsMembers(),
           false,
           real.last(),
-          real.listedUrls(),
+          real.members(),
           real.log(),
           real.service(),
+          real.serviceFailure(),
           real.conflict());
     }
   },
@@ -106,9 +107,10 @@ enum ManagedFlaw {
           real.knowsMembers(),
           real.isSoleVoter(),
           real.last(),
-          real.listedUrls(),
+          real.members(),
           real.log(),
           Optional.of(new ServiceRecord(Optional.empty(), 0, Optional.empty())),
+          real.serviceFailure(),
           real.conflict());
     }
   },

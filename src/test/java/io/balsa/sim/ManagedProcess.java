@@ -254,7 +254,13 @@ final class ManagedProcess extends SimProcess implements Run {
           List<SimProcess> witnesses = witnesses(identity, start.logState());
           drive(
               Joining.ofRestart(
-                  settings, managed, identity, flaw.logState(start.logState()), world.random),
+                  settings,
+                  managed,
+                  identity,
+                  flaw.logState(start.logState()),
+                  world.random,
+                  world::wallMillis,
+                  platform.volume.viewOf(host, managed)),
               last -> {
                 hadWitness =
                     last instanceof JoinStep.Admitted
@@ -272,7 +278,8 @@ final class ManagedProcess extends SimProcess implements Run {
     return world.running().stream()
         .filter(
             each ->
-                (each == disk.copiedUnder && logState.listedUrls().contains(each.url))
+                (each == disk.copiedUnder
+                        && logState.listedUrls(identity.memberId()).contains(each.url))
                     || world
                         .discovered(host)
                         .peers()

@@ -2,7 +2,6 @@ package io.balsa.sim;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
-import io.balsa.engine.backup.AppliedIndex;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.membership.ManagedSettings;
@@ -13,6 +12,7 @@ import io.balsa.engine.membership.recovery.BackupSelection;
 import io.balsa.engine.membership.recovery.BackupView;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.raft.message.EntryId;
 import io.balsa.sim.Histories.History;
 import io.balsa.storage.file.MemoryFile;
 import io.balsa.storage.file.StorageException;
@@ -86,16 +86,23 @@ final class SimBackups {
           takenMillis,
           found.revision(),
           false,
-          world.planted.label(EtcdBackupCheck.labelOf(new MemoryFile(file), file.length())),
-          world.planted == ManagedFlaw.ADVISES_WITHOUT_THE_BACKUPS ? 0 : indexOf(file));
+          world.planted.label(headerOf(file).label()),
+          world.planted == ManagedFlaw.ADVISES_WITHOUT_THE_BACKUPS
+              ? EntryId.ZERO
+              : headerOf(file).applied(),
+          "");
     } catch (IOException | MalformedException | StorageException e) {
       throw new Violation("a backup cannot be read", e);
     }
   }
 
   static long indexOf(Bytes file) {
+    return headerOf(file).applied().index();
+  }
+
+  private static EtcdBackupCheck.Header headerOf(Bytes file) {
     try {
-      return AppliedIndex.of(new MemoryFile(file), file.length());
+      return EtcdBackupCheck.headerOf(new MemoryFile(file), file.length());
     } catch (IOException | MalformedException e) {
       throw new Violation("a backup cannot be read", e);
     }

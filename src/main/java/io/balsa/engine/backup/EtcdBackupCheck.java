@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.BackupLabel;
+import io.balsa.raft.message.EntryId;
 import io.balsa.storage.bolt.BoltReader;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
@@ -19,6 +20,9 @@ import java.io.IOException;
 public final class EtcdBackupCheck {
   /** The cluster ID and the revision found in a backup. */
   public record Found(long clusterId, long revision) {}
+
+  /** What a backup says about its cluster, and the last log entry in its state. */
+  public record Header(BackupLabel label, EntryId applied) {}
 
   private final BoltReader database;
   private final long length;
@@ -42,10 +46,11 @@ public final class EtcdBackupCheck {
     return new EtcdBackupCheck(new BoltReader(file, length), length, progress).check();
   }
 
-  /** Reads only the label, without a check of the rest. */
-  public static BackupLabel labelOf(StoreFile file, long length)
+  /** Reads only the header, without a check of the rest. */
+  public static Header headerOf(StoreFile file, long length)
       throws IOException, MalformedException {
-    return OwnState.originOf(new BoltReader(file, length)).label();
+    OwnState origin = OwnState.originOf(new BoltReader(file, length));
+    return new Header(origin.label(), origin.applied());
   }
 
   private Found check() throws IOException, MalformedException, StorageException {

@@ -152,7 +152,7 @@ public final class LifeCycle {
       startup.rejoinAfterDamage(damage);
     } else if (why.orElse(null) instanceof RestartCause.Replacement replacement) {
       become(State.WAITING);
-      startup.joinSuccessor(replacement.successor());
+      startup.joinSuccessor(replacement.step());
     } else if (why.orElse(null) instanceof RestartCause.Recovery recovery) {
       become(State.RECOVERING);
       run.recover(recovery.step(), () -> resumeOrEnroll(startup));
@@ -359,7 +359,7 @@ public final class LifeCycle {
         step instanceof JoinStep.Recover recover
             ? Optional.of(new RestartCause.Recovery(recover))
             : step instanceof JoinStep.Replaced replaced
-                ? Optional.of(new RestartCause.Replacement(replaced.successor()))
+                ? Optional.of(new RestartCause.Replacement(replaced))
                 : Optional.empty();
     String reason =
         next.map(RestartCause::explain)
@@ -370,8 +370,8 @@ public final class LifeCycle {
   }
 
   /** Restarts to join the cluster that was recovered or restored without the stored member. */
-  void replaced(long successor) {
-    release(Optional.empty(), () -> rejoin(new RestartCause.Replacement(successor)));
+  void replaced(JoinStep.Replaced step) {
+    release(Optional.empty(), () -> rejoin(new RestartCause.Replacement(step)));
   }
 
   private void rejoin(RestartCause why) {

@@ -40,11 +40,12 @@ sealed interface RestartCause {
   }
 
   /** The member joins the cluster that was recovered or restored without it. */
-  record Replacement(long successor) implements RestartCause {
+  record Replacement(JoinStep.Replaced step) implements RestartCause {
     @Override
     public String explain() {
       return Text.format(
-          "the member is rejoining, because cluster %x has taken over from its own", successor);
+          "the member is rejoining, because cluster %x has taken over from its own",
+          step.successor());
     }
   }
 }

@@ -46,8 +46,9 @@ record StartupSequence(LifeCycle lifeCycle, Run run) {
   }
 
   /** Enrolls as a new member of the cluster that has replaced the stored member's cluster. */
-  void joinSuccessor(long successor) {
-    run.open(() -> enroll(new JoinReason.Replaced(successor), run::setAsideReplaced));
+  void joinSuccessor(JoinStep.Replaced step) {
+    run.open(
+        () -> enroll(new JoinReason.Replaced(step.successor(), step.url()), run::setAsideReplaced));
   }
 
   /**
@@ -75,7 +76,7 @@ record StartupSequence(LifeCycle lifeCycle, Run run) {
           restore,
           () -> lifeCycle.admitted(new JoinStep.Admitted(restore.identity(), Optional.empty())));
     } else if (step instanceof JoinStep.Replaced replaced) {
-      lifeCycle.replaced(replaced.successor());
+      lifeCycle.replaced(replaced);
     } else if (step instanceof JoinStep.Outdated outdated) {
       run.disqualify(outdated);
     } else if (step instanceof JoinStep.Refused refused) {

@@ -34,7 +34,14 @@ class ManagedFuzzTest {
         .samples(
             random ->
                 new LogSummary(
-                        random.nextLong(), lineage(random), List.of(1L, 2L), List.of(3L), 4, 5, 6)
+                        random.nextLong(),
+                        lineage(random),
+                        List.of(1L, 2L),
+                        List.of(3L),
+                        4,
+                        5,
+                        6,
+                        random.nextBoolean())
                     .encode()
                     .toArray())
         .encodedBy(summary -> summary.encode().toArray())

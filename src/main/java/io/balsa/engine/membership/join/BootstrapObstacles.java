@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Explains why an instance that sees no cluster may not bootstrap one yet. For example, too few
@@ -43,7 +45,13 @@ record BootstrapObstacles(
     if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
       return because(
           "an instance has data of a cluster, but no member of it answers",
-          "start its voters; if all are lost, move the contents of every data directory to a safe place, and set restore-from");
+          Text.format(
+              "start its voters, and follow the log of %s; if all are lost, move the contents of every data directory to a safe place, which gives up the writes that only they have, and set restore-from",
+              Stream.concat(Stream.of(self), candidates.stream())
+                  .filter(Candidate::hasData)
+                  .map(Candidate::name)
+                  .distinct()
+                  .collect(Collectors.joining(", "))));
     }
     if (!discoveryTrouble.isEmpty()) {
       return Optional.of(discoveryTrouble);
@@ -171,10 +179,13 @@ record BootstrapObstacles(
   private static String bootstrapAdvice(BackupListing backupListing, long clockMillis) {
     return Text.format(
         "to restore a backup, set restore-from=%s@%s%s; to begin a new, empty cluster, set"
-            + " found=%2$s",
+            + " found=%2$s%s",
         backupListing.backups().isEmpty() ? "PATH" : backupListing.directory(),
         RestoreRequest.tomorrow(clockMillis),
-        backupListing.newest().map(it -> " (the newest is of " + it.origin() + ")").orElse(""));
+        backupListing.newest().map(it -> " (the newest is of " + it.origin() + ")").orElse(""),
+        backupListing.failure().isEmpty()
+            ? ""
+            : "; there may be a newer backup, but " + backupListing.failure());
   }
 
   private Optional<String> because(String fact, String advice) {

@@ -25,6 +25,10 @@ public sealed interface JoinReason {
    */
   record Damaged(Optional<Identity> former, boolean hasVoted) implements JoinReason {}
 
-  /** The stored member's cluster was recovered or restored under a new cluster ID. */
-  record Replaced(long successor) implements JoinReason {}
+  /**
+   * The stored member's cluster was recovered or restored under a new cluster ID.
+   *
+   * @param url the address at which the successor has responded, which need not be a seed
+   */
+  record Replaced(long successor, String url) implements JoinReason {}
 }

@@ -64,7 +64,7 @@ public interface Joining {
   /**
    * Creates the procedure for a managed member that restarts with its data and has opened its
    * store. The transport is not running yet, so the caller must respond on the peer port. The
-   * procedure usually ends at once with {@link JoinStep.Admitted}, but may end with {@link
+   * procedure usually ends with {@link JoinStep.Admitted}, but may end with {@link
    * JoinStep.Outdated} or {@link JoinStep.Replaced}.
    */
   static Joining ofRestart(
@@ -72,8 +72,11 @@ public interface Joining {
       ManagedSettings settings,
       Identity identity,
       StartupLogState logState,
-      RandomGenerator random) {
-    return new RestartCheck(joinSettings, settings, identity, logState, random);
+      RandomGenerator random,
+      LongSupplier clockMillis,
+      BackupView backups) {
+    return new RestartCheck(
+        joinSettings, settings, identity, logState, random, clockMillis, backups);
   }
 
   /**

@@ -19,6 +19,8 @@ import io.balsa.engine.membership.probe.ProbeTracker;
 import io.balsa.engine.membership.recovery.BackupListing;
 import io.balsa.engine.membership.recovery.BackupView;
 import io.balsa.engine.membership.recovery.ClusterChoice;
+import io.balsa.engine.membership.recovery.DataCopies;
+import io.balsa.engine.membership.recovery.RecoveryAdvice;
 import io.balsa.engine.membership.recovery.RestoreChoice;
 import io.balsa.engine.membership.recovery.Survivors;
 import io.balsa.storage.Identity;
@@ -122,6 +124,7 @@ final class ManagedJoining implements Joining {
                 !(joinReason instanceof JoinReason.Empty))
             .with(false, kept.flatMap(Candidate::plan));
     this.rounds = new ProbeThrottle(id);
+    refer(List.of());
   }
 
   private long randomId() {
@@ -166,11 +169,14 @@ final class ManagedJoining implements Joining {
     clusterless.update(clusters.isEmpty(), nowNanos);
     leaderless.update(
         !clusters.isEmpty() && clusters.stream().noneMatch(each -> each.pulse().isLed()), nowNanos);
+    if (!leaderless.isTrue()) {
+      referrals.forget();
+    }
     if (clusters.isEmpty()) {
       return bootstrap(usable, discovered, nowNanos);
     }
     seen = Map.of();
-    return join(clusters, answers.values(), discovered);
+    return join(clusters, answers, discovered);
   }
 
   private JoinStep alone() {
@@ -250,7 +256,7 @@ final class ManagedJoining implements Joining {
    */
   private boolean isSponsor(PeerAnswer answer) {
     return answer instanceof ClusterDescription cluster
-        && cluster.clusterId() == referringCluster
+        && (cluster.clusterId() == referringCluster || descendsFrom(cluster, referringCluster))
         && cluster.pulse().isLed();
   }
 
@@ -260,6 +266,11 @@ final class ManagedJoining implements Joining {
   private void refer(List<ClusterDescription> clusters) {
     Optional<ClusterDescription> newest =
         Referrals.newest(clusters.stream().filter(this::mayJoin).toList());
+    if (newest.isEmpty() && joinReason instanceof JoinReason.Replaced replaced) {
+      referringCluster = replaced.successor();
+      referred = List.of(replaced.url());
+      return;
+    }
     List<String> sponsors =
         probes.urlsOf(
             clusters.stream().filter(each -> mayJoin(each) && each.pulse().isLed()).toList());
@@ -271,7 +282,7 @@ final class ManagedJoining implements Joining {
   }
 
   private JoinStep join(
-      List<ClusterDescription> all, Collection<PeerAnswer> answers, DiscoveryResult discovered) {
+      List<ClusterDescription> all, Map<String, PeerAnswer> answers, DiscoveryResult discovered) {
     List<ClusterDescription> clusters = all.stream().filter(this::mayJoin).toList();
     if (clusters.isEmpty()) {
       return describe(
@@ -311,14 +322,13 @@ final class ManagedJoining implements Joining {
     withLeader.forEach(
         cluster -> ids.put(cluster.clusterId(), Long.toHexString(cluster.shownId())));
     if (ids.size() != 1) {
-      return describe(
-          rounds.fullPauseMillis(seeds, PAUSE_MILLIS),
-          discovered,
+      String line =
           ids.isEmpty()
               ? explainMissingLeader(clusters, answers)
               : Text.format(
-                  "waiting, because the clusters %s both answer: choose one, stop all instances of the other, and keep their data directories; if you choose the older cluster, %s",
-                  String.join(" and ", ids.values()), ClusterChoice.TOKEN_STEPS));
+                  "waiting, because the clusters %s both answer: choose one, stop all writers, stop all instances of the other, and keep their data directories; if you choose the older cluster, %s",
+                  String.join(" and ", ids.values()), ClusterChoice.TOKEN_STEPS);
+      return describe(rounds.fullPauseMillis(seeds, PAUSE_MILLIS), discovered, line);
     }
     List<String> sponsors = probes.urlsOf(withLeader);
     chosen = Referrals.newest(withLeader).orElseThrow();
@@ -355,24 +365,31 @@ final class ManagedJoining implements Joining {
     return !cluster.linksFrom(settings.token(), ancestor).isEmpty();
   }
 
+  /** Explains the wait, and refers to the listed members whose logs the advice needs. */
   private String explainMissingLeader(
-      List<ClusterDescription> clusters, Collection<PeerAnswer> answers) {
+      List<ClusterDescription> clusters, Map<String, PeerAnswer> answers) {
     ClusterDescription first = clusters.get(0);
     if (clusters.stream().allMatch(cluster -> cluster.pulse().token().isEmpty())) {
       return Text.format("waiting for cluster %x: %s", first.shownId(), ChangePlanner.NOT_MANAGED);
     }
     String fact = Text.format("waiting for cluster %x to have a leader", first.shownId());
-    Optional<BackupListing> backupListing =
-        backups.backupListing(); // Start the listing now, so that it is ready when advice is due.
+    // This call starts the listing, so that it is ready when advice is due.
+    BackupListing listing = backups.backupListing().orElse(BackupListing.PENDING);
+    DataCopies copies =
+        DataCopies.of(settings.token(), first, referrals.remember(answers, seeds), seeds, listing);
+    if (leaderless.hasLasted(settings.steadyMillis())) {
+      referred =
+          Stream.concat(referred.stream(), referrals.due(copies.urlsBeyondSeeds()).stream())
+              .toList();
+    }
+    Survivors survivors = new Survivors(copies, probes.recoveryRequests(settings.recovery()));
     // Give advice only after the voter timeout, because restarting all instances takes less time.
-    return !leaderless.hasLasted(settings.voterTimeoutMillis())
+    return !leaderless.hasLasted(settings.voterTimeoutMillis()) || !copies.isComplete()
         ? fact
         : Text.format(
             "%s: %s%s",
             fact,
-            Survivors.among(first.clusterId(), clusters, answers)
-                .advice(
-                    settings.recovery().stream().toList(), backupListing, clockMillis.getAsLong()),
+            new RecoveryAdvice(survivors, clockMillis.getAsLong()).forLostQuorum(),
             settings.restores(clockMillis.getAsLong())
                 ? "; restore-from applies only when all instances are empty"
                 : "");
@@ -400,7 +417,7 @@ final class ManagedJoining implements Joining {
             List.copyOf(candidates.values()),
             trouble,
             anomalies,
-            backups.backupListing().orElse(BackupListing.NONE),
+            backups.backupListing().orElse(BackupListing.PENDING),
             clockMillis.getAsLong(),
             clusterless.hasLasted(OVERDUE_VOTER_TIMEOUTS * settings.voterTimeoutMillis()));
     Optional<String> obstacle = obstacles.find();

@@ -13,7 +13,9 @@ import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.membership.probe.PeerAnswer;
 import io.balsa.engine.membership.probe.PeerQuestion;
 import io.balsa.engine.membership.probe.ProbeTracker;
+import io.balsa.engine.membership.recovery.BackupListing;
 import io.balsa.engine.membership.recovery.BackupView;
+import io.balsa.engine.membership.recovery.DataCopies;
 import io.balsa.engine.membership.recovery.LostQuorum;
 import io.balsa.storage.Identity;
 import java.util.ArrayList;
@@ -60,6 +62,7 @@ public final class PeerProber implements Joining {
   private final Identity identity;
   private final PeerGate gate;
   private final Outbox out;
+  private final BackupView backups;
   private final ProbeTracker probes;
   private final Referrals referrals;
   private final AddressCheck addresses;
@@ -72,6 +75,9 @@ public final class PeerProber implements Joining {
   private boolean hasDescribed; // Whether the last round looked for members.
   private boolean wasLeaderless; // Whether this member had no leader when the last round began.
   private boolean hasProbedAll; // Whether all seeds were probed since the leader was lost.
+  private boolean hasBegun;
+  private boolean hasPaused; // Whether the last round was the pause after the start.
+  private List<String> listedUrls = List.of(); // Of the members that no seed leads to.
   private Map<Long, List<String>> reportedUrls = Map.of();
   private OptionalLong probedNanos = OptionalLong.empty();
   private final LostQuorum lost;
@@ -96,11 +102,12 @@ public final class PeerProber implements Joining {
     this.identity = identity;
     this.gate = gate;
     this.out = out;
+    this.backups = backups;
     this.probes = new ProbeTracker(joinSettings);
     this.referrals = new Referrals(joinSettings);
     this.addresses = new AddressCheck(joinSettings, identity.memberId());
     this.rounds = new ProbeThrottle(identity.memberId());
-    this.lost = new LostQuorum(settings, backups, clockMillis, out::toReplica);
+    this.lost = new LostQuorum(settings, clockMillis, out::toReplica);
   }
 
   @Override
@@ -112,9 +119,8 @@ public final class PeerProber implements Joining {
 
   @Override
   public JoinStep next(Map<String, PeerAnswer> answers, DiscoveryResult discovered, long nowNanos) {
-    // Only the seeds count as evidence of foreign clusters and of the survivors of a lost quorum.
-    // Any other address may now belong to an unrelated deployment, and is not probed in every
-    // round.
+    // Only the seeds count as evidence of foreign clusters, because any other address may now
+    // belong to an unrelated deployment.
     Map<String, PeerAnswer> ofSeeds = new LinkedHashMap<>(answers);
     ofSeeds.keySet().retainAll(seeds);
     if (!wasSample) {
@@ -136,9 +142,14 @@ public final class PeerProber implements Joining {
         ours.keySet().stream().filter(url -> ours.get(url).pulse().isLed()).toList();
     if (own.isLed() || !sponsors.isEmpty()) {
       lost.sawLeader();
-    } else if (!wasSample) {
+      referrals.forget();
+      listedUrls = List.of();
+    } else {
+      Map<String, PeerAnswer> known = referrals.remember(answers, seeds);
       Optional<JoinStep> step =
-          outline.flatMap(self -> lost.next(self, probes, answers.values(), discovered, nowNanos));
+          outline
+              .filter(any -> !wasSample)
+              .flatMap(self -> withoutLeader(self, known, discovered, nowNanos));
       if (step.isPresent()) {
         return step.get();
       }
@@ -151,6 +162,14 @@ public final class PeerProber implements Joining {
       knownAliases.addAll(addresses.aliases());
       warn(addresses.warning());
     }
+    if (!hasBegun && !own.isLed() && isVoter()) {
+      // A voter has probed its seeds just before its start, and usually finds its leader now.
+      hasBegun = true;
+      JoinStep pause = probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, List.of(), "");
+      hasPaused = true;
+      return pause;
+    }
+    hasBegun = true;
     boolean isSearching = wasLeaderless; // Most elections are over after one round.
     wasLeaderless = !own.isLed();
     if (!isSearching) {
@@ -186,6 +205,18 @@ public final class PeerProber implements Joining {
         "the cluster has forgotten this member, enrolling again");
   }
 
+  private Optional<JoinStep> withoutLeader(
+      ClusterDescription self,
+      Map<String, PeerAnswer> answers,
+      DiscoveryResult discovered,
+      long nowNanos) {
+    // This call starts the listing, so that it is ready when advice is due.
+    BackupListing listing = backups.backupListing().orElse(BackupListing.PENDING);
+    DataCopies copies = DataCopies.of(settings.token(), self, answers, seeds, listing);
+    listedUrls = copies.urlsBeyondSeeds();
+    return lost.next(self, copies, probes, discovered, nowNanos);
+  }
+
   /**
    * Plans a round that searches for a leader.
    *
@@ -199,12 +230,15 @@ public final class PeerProber implements Joining {
       hasProbedAll = true;
     }
     List<String> asked = isFull ? discoveredUrls : rounds.sample(discoveredUrls);
-    JoinStep step =
-        describe(
-            isFull ? PAUSE_MILLIS : rounds.samplePauseMillis(PAUSE_MILLIS),
-            asked,
-            referrer.map(cluster -> referrals.next(cluster, asked)).orElse(List.of()),
-            lost.line());
+    List<String> referred = new ArrayList<>();
+    referrer.ifPresent(cluster -> referred.addAll(referrals.next(cluster, asked)));
+    if (lost.isDeciding()) {
+      referred.addAll(listedUrls);
+    } else if (isFull && lost.isLost()) {
+      referred.addAll(referrals.due(listedUrls));
+    }
+    long pauseMillis = isFull ? PAUSE_MILLIS : rounds.samplePauseMillis(PAUSE_MILLIS);
+    JoinStep step = describe(hasPaused ? 0 : pauseMillis, asked, referred, lost.line());
     wasSample = !isFull;
     return step;
   }
@@ -234,12 +268,14 @@ public final class PeerProber implements Joining {
    * any successor cluster before it helps to elect a competing leader.
    */
   private boolean mustProbeAll() {
-    boolean isLearner =
-        gate.joinHandler()
-            .outline()
-            .filter(self -> self.learners().contains(identity.memberId()))
-            .isPresent();
-    return lost.isDeciding() || !(isLearner || gate.joinHandler().pulse().hadLeader());
+    return lost.isDeciding() || (isVoter() && !gate.joinHandler().pulse().hadLeader());
+  }
+
+  private boolean isVoter() {
+    return gate.joinHandler()
+        .outline()
+        .filter(self -> self.learners().contains(identity.memberId()))
+        .isEmpty();
   }
 
   /** The answers of this cluster's members, by URL. */
@@ -309,6 +345,7 @@ public final class PeerProber implements Joining {
   private JoinStep probe(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
     seeds = urls;
     hasDescribed = false;
+    hasPaused = false;
     wasSample = false;
     return probes
         .probe(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line)

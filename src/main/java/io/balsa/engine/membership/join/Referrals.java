@@ -3,11 +3,15 @@ package io.balsa.engine.membership.join;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.probe.JoinSettings;
+import io.balsa.engine.membership.probe.PeerAnswer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Chooses extra addresses to probe when searching for the leader. The search begins at the
@@ -16,12 +20,16 @@ import java.util.Optional;
  * <p>The extra addresses come from the newest known member list. Each round includes all voters,
  * since one of them leads. It also includes two learners in rotation, because a learner may know of
  * newer voters. So the number of probes does not grow with the number of instances.
+ *
+ * <p>After the loss of a majority, any listed member may have the newest data. So this class also
+ * remembers the latest response from each address, until a leader is found.
  */
 final class Referrals {
   private static final int LEARNERS_PER_ROUND = 2;
 
   private final List<String> ownUrls;
   private int nextLearner;
+  private final Map<String, PeerAnswer> remembered = new LinkedHashMap<>(); // The oldest first.
 
   Referrals(JoinSettings joinSettings) {
     this.ownUrls = joinSettings.peerUrls();
@@ -61,5 +69,31 @@ final class Referrals {
       urls.addAll(learners.get(Math.floorMod(nextLearner++, learners.size())));
     }
     return urls;
+  }
+
+  /** Remembers the responses that did not come from seeds. Returns all that are known now. */
+  Map<String, PeerAnswer> remember(Map<String, PeerAnswer> round, Collection<String> seeds) {
+    remembered.keySet().removeAll(round.keySet());
+    Map<String, PeerAnswer> known = new LinkedHashMap<>(remembered);
+    known.putAll(round);
+    remembered.putAll(round);
+    seeds.forEach(remembered::remove);
+    return known;
+  }
+
+  void forget() {
+    remembered.clear();
+  }
+
+  /**
+   * Returns the listed addresses that have never been probed, and the address with the oldest
+   * response. Forgets the responses from addresses that are no longer listed.
+   */
+  List<String> due(List<String> listedUrls) {
+    remembered.keySet().retainAll(listedUrls);
+    return Stream.concat(
+            listedUrls.stream().filter(url -> !remembered.containsKey(url)),
+            remembered.keySet().stream().limit(1))
+        .toList();
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.engine.membership.join;
 
 import io.balsa.data.Text;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.identity.StartupLogState;
@@ -12,36 +13,44 @@ import io.balsa.engine.membership.probe.JoinSettings;
 import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.membership.probe.PeerAnswer;
 import io.balsa.engine.membership.probe.ProbeTracker;
-import io.balsa.engine.membership.recovery.ClusterChoice;
+import io.balsa.engine.membership.recovery.BackupListing;
+import io.balsa.engine.membership.recovery.BackupView;
+import io.balsa.engine.membership.recovery.DataCopies;
 import io.balsa.engine.membership.recovery.SuccessorCluster;
+import io.balsa.engine.membership.recovery.SuccessorWait;
 import io.balsa.engine.membership.recovery.Survivors;
 import io.balsa.storage.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
  * Decides whether a member with {@code membership=managed} can safely restart from its existing
- * data. Most members start at once. In these cases, the member probes its peers first:
+ * data. A learner usually starts at once. In these cases, the member probes its peers first:
  *
  * <ul>
  *   <li>Its log is still empty, so it must fetch the member list.
  *   <li>It is the only voter. Its data directory might be an old copy or a clone. A sole voter
  *       commits alone, so no peer could stop it once it runs. It therefore looks for signs of a
  *       copy before it starts.
- *   <li>It has the setting {@code recover} or {@code restore-from}. With these settings, an
- *       operator replaces a failed cluster with a new one, built from a surviving member or from a
- *       backup. The member looks for that {@link SuccessorCluster}. Without this check, old voters
- *       that restart together could elect a competing leader.
+ *   <li>It is a voter, or has the setting {@code recover} or {@code restore-from}. An operator may
+ *       have replaced its cluster with a new one, so the member looks for that {@link
+ *       SuccessorCluster}. Without this check, old voters that restart together could elect a
+ *       competing leader. A voter without those settings does not wait for peers that are down.
  * </ul>
  *
- * <p>A {@code recover} setting needs more care if it was added or changed after the member last had
- * a leader. The operator has then asked for a new cluster, which may exist even if it does not
- * respond. So the member waits until it knows whether that cluster was created.
+ * <p>If one of the settings is new, the successor may exist even if it does not respond. {@link
+ * SuccessorWait} decides how long the member waits for it.
  */
 final class RestartCheck implements Joining {
+  // One round for the seeds, and one for the listed members if no seed has a leader.
+  private static final int FIRST_ROUNDS = 2;
+
+  private final JoinSettings joinSettings;
   private final ManagedSettings settings;
   private final Identity identity;
   private final StartupLogState logState;
@@ -53,23 +62,53 @@ final class RestartCheck implements Joining {
   // The conflict with a restored cluster. It remains while that cluster is unreachable.
   private String conflict;
   private boolean didDiscoveryWork; // Whether discovery worked when the round began.
+  private final ClusterDescription stored;
+  private final Optional<RecoveryRequest> request;
+  private final BackupView backups;
+  private final SuccessorWait successorWait;
+  private List<String> listedUrls = List.of(); // Of the members that no seed leads to.
+  private int rounds;
 
   RestartCheck(
       JoinSettings joinSettings,
       ManagedSettings settings,
       Identity identity,
       StartupLogState logState,
-      RandomGenerator random) {
+      RandomGenerator random,
+      LongSupplier clockMillis,
+      BackupView backups) {
+    this.joinSettings = joinSettings;
     this.settings = settings;
     this.identity = identity;
     this.logState = logState;
+    this.backups = backups;
     this.self = Candidate.of(joinSettings, settings, identity.memberId(), random.nextLong(), true);
     this.probes = new ProbeTracker(joinSettings);
     this.conflict = logState.conflict();
     this.formerUrls =
-        logState.listedUrls().stream()
+        logState.listedUrls(identity.memberId()).stream()
             .filter(url -> !joinSettings.peerUrls().contains(url))
             .toList();
+    this.request = settings.recovery().filter(it -> it.clusterId() == identity.clusterId());
+    this.stored =
+        new ClusterDescription(
+            identity.clusterId(),
+            identity.memberId(),
+            logState.members(),
+            Set.of(),
+            Set.of(),
+            Set.of(),
+            new PeerInput.Pulse(
+                settings.token(),
+                0,
+                false,
+                false,
+                logState.last(),
+                settings.recovery(),
+                Optional.of(logState.log()),
+                logState.service()));
+    this.successorWait =
+        new SuccessorWait(settings, stored, logState.serviceFailure(), clockMillis);
   }
 
   @Override
@@ -79,14 +118,19 @@ final class RestartCheck implements Joining {
         probes.answers(ClusterDescription.class).stream()
             .filter(cluster -> cluster.clusterId() == identity.clusterId())
             .toList();
-    Optional<RecoveryRequest> request =
-        settings.recovery().filter(it -> it.clusterId() == identity.clusterId());
     boolean isLed = ours.stream().anyMatch(cluster -> cluster.pulse().isLed());
-    Optional<SuccessorCluster> successorCluster = successorCluster(request);
+    if (isLed && isOrdinary()) {
+      return new JoinStep.Admitted(identity, Optional.empty());
+    }
+    boolean mayWait =
+        !isLed && successorWait.hasNewSetting() && logState.knowsMembers() && !settings.isAlone();
+    DataCopies copies = copies(answers, discovered, mayWait);
+    listedUrls = rounds == 0 || isLed ? List.of() : copies.urlsBeyondSeeds();
+    Optional<SuccessorCluster> successorCluster = successorCluster(copies);
     if (successorCluster.isPresent()) {
       SuccessorCluster.Verdict verdict = successorCluster.get().verdict();
       if (verdict == SuccessorCluster.Verdict.FOLLOW && !isLed) {
-        return new JoinStep.Replaced(successorCluster.get().cluster().clusterId());
+        return successorCluster.get().join();
       }
       if (!successorCluster.get().isRecovered()) {
         conflict = successorCluster.get().whyNotFollowed();
@@ -96,13 +140,13 @@ final class RestartCheck implements Joining {
       return probe(answers, discovered, "waiting for an operator: " + conflict)
           .withConflict(conflict);
     }
-    if (request.isPresent()
-        && successorCluster.isEmpty()
-        && !isLed
-        && mayBeReplaced(request.get(), ours)) {
-      return awaitRecovery(request.get(), answers, discovered);
+    if (mayWait && successorCluster.isEmpty()) {
+      Optional<SuccessorWait.Reason> reason =
+          successorWait.next(copies, probes.recoveryRequests(settings.recovery()), nowNanos);
+      if (reason.isPresent()) {
+        return awaitSuccessor(reason.get(), answers, discovered);
+      }
     }
-    boolean hasRequest = request.isPresent() || settings.restore().isPresent();
     if (!logState.knowsMembers()) {
       return ours.isEmpty()
           ? probe(
@@ -114,12 +158,21 @@ final class RestartCheck implements Joining {
                   isOverdue() ? "; if it is gone for good, " + Survivors.UNDO_JOIN_ADVICE : ""))
           : new JoinStep.Admitted(identity, Optional.of(ours.get(0)));
     }
-    if (settings.isAlone() || (!logState.isSoleVoter() && (!hasRequest || isLed))) {
+    if (settings.isAlone() || (!logState.isSoleVoter() && isLed)) {
       return new JoinStep.Admitted(identity, Optional.empty());
+    }
+    boolean isSearching = rounds < FIRST_ROUNDS && !copies.isComplete();
+    if (isOrdinary()) {
+      boolean isVoter =
+          stored.voters().contains(identity.memberId())
+              || stored.outgoing().contains(identity.memberId());
+      return isVoter && isSearching
+          ? probe(answers, discovered, "")
+          : new JoinStep.Admitted(identity, Optional.empty());
     }
     if (!logState.isSoleVoter()) {
       return admitUnlessInDoubt(
-          unanswered(discovered),
+          unanswered(discovered).or(() -> Optional.of("").filter(any -> isSearching)),
           answers,
           discovered,
           "waiting for an instance that may have taken over: ");
@@ -154,52 +207,55 @@ final class RestartCheck implements Joining {
         "the only voter waits for an instance that may have newer data: ");
   }
 
-  /**
-   * Returns whether another member may have carried out this recovery already. Its successor may be
-   * restarting, so silence proves nothing.
-   */
-  private boolean mayBeReplaced(RecoveryRequest request, List<ClusterDescription> ours) {
-    boolean isNew = logState.service().filter(service -> service.lacks(request)).isPresent();
-    // The operator may have corrected the value only on other instances.
-    boolean isSurvivor =
-        request.survivor() == identity.memberId()
-            || probes
-                .recoveryRequests()
-                .contains(
-                    new RecoveryRequest(
-                        identity.clusterId(), identity.memberId(), logState.last()));
-    return isNew
-        && !isSurvivor
-        && logState.knowsMembers()
-        && !settings.isAlone()
-        && ours.stream().noneMatch(member -> member.memberId() == request.survivor());
+  /** Returns whether nothing in the member's data or settings calls for more than a quick look. */
+  private boolean isOrdinary() {
+    return logState.knowsMembers()
+        && !logState.isSoleVoter()
+        && conflict.isEmpty()
+        && request.isEmpty()
+        && settings.restore().isEmpty();
   }
 
-  private JoinStep awaitRecovery(
-      RecoveryRequest request, Map<String, PeerAnswer> answers, DiscoveryResult discovered) {
-    String line =
-        Text.format(
-            "waiting for member %x, because the setting recover names it and it may have replaced this member's cluster; start that instance. Only if it is lost for good or has never recovered: to cancel the recovery, remove recover from all instances and restart them. If the recovered cluster has served, %s",
-            request.survivor(), ClusterChoice.TOKEN_STEPS);
-    return probe(answers, discovered, answers.isEmpty() && probes.elapsedNanos() == 0 ? "" : line)
+  private DataCopies copies(
+      Map<String, PeerAnswer> answers, DiscoveryResult discovered, boolean needsBackups) {
+    // The first round usually finds a leader, which makes a listing unnecessary.
+    Optional<BackupListing> listing =
+        needsBackups && rounds > 0 ? backups.backupListing() : Optional.empty();
+    return DataCopies.of(
+        settings.token(),
+        stored,
+        answers,
+        seeds(discovered),
+        listing.orElse(BackupListing.PENDING));
+  }
+
+  private List<String> seeds(DiscoveryResult discovered) {
+    return DiscoveredJoining.urlsOf(
+        isOrdinary() ? discovered.others(joinSettings) : discovered.peers());
+  }
+
+  /** Waits without starting Raft, and shows the log so that a recovery does not pass it over. */
+  private JoinStep awaitSuccessor(
+      SuccessorWait.Reason reason, Map<String, PeerAnswer> answers, DiscoveryResult discovered) {
+    // The first rounds give no advice, because they lack the listed members and the backups.
+    return probe(answers, discovered, rounds < FIRST_ROUNDS ? "" : reason.line())
         .withCandidate(
             self.withLog(
-                new Candidate.StoredLog(identity.clusterId(), logState.last(), logState.log())));
+                new Candidate.StoredLog(
+                    identity.clusterId(), logState.last(), logState.log(), reason.isLimited())));
   }
 
   /**
    * Finds a cluster that has replaced this member's cluster. A sole voter has lost no majority, so
    * it yields to a recovered cluster only on an operator's request.
    */
-  private Optional<SuccessorCluster> successorCluster(Optional<RecoveryRequest> request) {
+  private Optional<SuccessorCluster> successorCluster(DataCopies copies) {
     List<Long> members =
         Stream.concat(
                 Stream.of(identity.memberId()), request.stream().map(RecoveryRequest::survivor))
             .toList();
     return SuccessorCluster.find(
-            new SuccessorCluster.Predecessor(
-                settings, identity.clusterId(), members, logState.log(), logState.service()),
-            probes.answers(ClusterDescription.class))
+            new SuccessorCluster.Predecessor(settings, stored, members), copies)
         .filter(it -> !it.isRecovered() || !logState.isSoleVoter() || request.isPresent());
   }
 
@@ -233,9 +289,14 @@ final class RestartCheck implements Joining {
   private JoinStep.ProbeRound probe(
       Map<String, PeerAnswer> last, DiscoveryResult discovered, String line) {
     didDiscoveryWork = discovered.failure().isEmpty();
-    discoveredUrls = DiscoveredJoining.urlsOf(discovered.peers());
-    List<String> urls = Stream.concat(discoveredUrls.stream(), formerUrls.stream()).toList();
-    long pauseMillis = last.isEmpty() && !urls.isEmpty() ? 0 : ManagedJoining.PAUSE_MILLIS;
+    discoveredUrls = seeds(discovered);
+    rounds++;
+    List<String> urls =
+        Stream.of(discoveredUrls, isOrdinary() ? List.<String>of() : formerUrls, listedUrls)
+            .flatMap(List::stream)
+            .toList();
+    long pauseMillis =
+        last.keySet().containsAll(urls) || rounds > FIRST_ROUNDS ? ManagedJoining.PAUSE_MILLIS : 0;
     return probes
         .probe(pauseMillis, ProbeTracker.DESCRIBE, urls, JoinGrants.Callee.NOBODY, line)
         .withCandidate(self)

@@ -43,8 +43,8 @@ import java.util.Set;
  * @param node the machine that the instance runs on; empty if it is not configured, or if the
  *     sender runs release 0.5.0
  * @param log a summary of the instance's Raft log. A restarting instance may have to wait, without
- *     voting, until it learns whether a recovery has replaced its cluster. The summary is present
- *     only during that wait
+ *     voting, until it learns whether its cluster has been replaced. The summary is present only
+ *     during that wait
  */
 public record Candidate(
     BootstrapPlan.Founder self,
@@ -61,8 +61,13 @@ public record Candidate(
     Optional<StoredLog> log)
     implements PeerAnswer {
 
-  /** The log of a waiting member, which the survivors compare with their own logs. */
-  public record StoredLog(long clusterId, EntryId last, LogSummary summary) {}
+  /**
+   * The log of a waiting member, which the survivors compare with their own logs.
+   *
+   * @param isStarting whether the wait is limited, so that the member counts as a running voter;
+   *     false up to release 0.7.0
+   */
+  public record StoredLog(long clusterId, EntryId last, LogSummary summary, boolean isStarting) {}
 
   /** Describes an instance with these settings. */
   public static Candidate of(
@@ -197,7 +202,8 @@ public record Candidate(
                 .fixed64(stored.clusterId())
                 .fixed64(stored.last().term())
                 .fixed64(stored.last().index())
-                .bytes(stored.summary().encode()));
+                .bytes(stored.summary().encode())
+                .bool(stored.isStarting()));
     return writer.toBytes();
   }
 
@@ -234,7 +240,8 @@ public record Candidate(
             new StoredLog(
                 reader.fixed64(),
                 new EntryId(reader.fixed64(), reader.fixed64()),
-                LogSummary.decode(reader.bytes())))
+                LogSummary.decode(reader.bytes()),
+                reader.remaining() > 0 && reader.bool()))
         : candidate;
   }
 }

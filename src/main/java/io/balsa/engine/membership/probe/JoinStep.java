@@ -80,17 +80,27 @@ public sealed interface JoinStep {
   record Forgotten() implements JoinStep {}
 
   /**
-   * The member stops, and turns its data into a new cluster.
+   * The member stops, and turns its data or a newer backup into a new cluster.
    *
    * @param clusterVersion the new cluster's version, which all reachable instances support
+   * @param backup the path of the backup to continue from; empty to continue from the member's log
+   * @param members the IDs of the old cluster's members, which a backup does not record
    */
-  record Recover(RecoveryRequest request, int clusterVersion) implements JoinStep {}
+  record Recover(
+      RecoveryRequest request, int clusterVersion, Optional<String> backup, List<Long> members)
+      implements JoinStep {
+    public Recover {
+      members = List.copyOf(members);
+    }
+  }
 
   /**
    * The member's cluster was recovered or restored without it. The member stops, and joins the
    * successor cluster as a new member.
+   *
+   * @param url the address at which the successor has responded, which need not be a seed
    */
-  record Replaced(long successor) implements JoinStep {}
+  record Replaced(long successor, String url) implements JoinStep {}
 
   /**
    * The process bootstraps a cluster of one voter from the backup that it has offered.

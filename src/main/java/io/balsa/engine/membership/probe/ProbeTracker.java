@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 public final class ProbeTracker {
   public static final PeerQuestion DESCRIBE = new PeerQuestion.Describe();
   public static final long DISCOVERY_PAUSE_MILLIS = 500;
+  public static final long TIMEOUT_MILLIS_MAX = 12_000;
 
   // A member closes its port for a moment when it goes from starting to running.
   private static final int MISSES_MIN = 3;
   private static final long TIMEOUT_MILLIS_MIN = 3_000;
-  private static final long TIMEOUT_MILLIS_MAX = 12_000;
   private static final long DISCOVERY_NANOS_MAX = 120_000_000_000L;
 
   private record Misses(Cause cause, int inRow) {}
@@ -76,12 +76,13 @@ public final class ProbeTracker {
     return answers.values().stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  /** Returns the {@code recover} values that the instances have reported in the last round. */
-  public List<RecoveryRequest> recoveryRequests() {
-    return Stream.concat(
-            answers(ClusterDescription.class).stream().map(member -> member.pulse().order()),
-            answers(Candidate.class).stream().map(Candidate::recovery))
-        .flatMap(Optional::stream)
+  /** Returns this instance's {@code recover} value, and those reported in the last round. */
+  public List<RecoveryRequest> recoveryRequests(Optional<RecoveryRequest> own) {
+    return Stream.of(
+            own.stream(),
+            answers(ClusterDescription.class).stream().flatMap(it -> it.pulse().order().stream()),
+            answers(Candidate.class).stream().flatMap(it -> it.recovery().stream()))
+        .flatMap(requests -> requests)
         .toList();
   }
 
@@ -107,12 +108,6 @@ public final class ProbeTracker {
       }
     }
     return Optional.empty();
-  }
-
-  /** Whether a process had its port open in the last round, but gave no answer. */
-  public boolean mayHideData() {
-    return misses.values().stream()
-        .anyMatch(miss -> miss.cause() == Cause.SLOW || miss.cause() == Cause.UNTRUSTED);
   }
 
   /** Whether a peer with these URLs has said that it waits without data. */

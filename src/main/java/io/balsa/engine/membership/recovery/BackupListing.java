@@ -2,13 +2,14 @@ package io.balsa.engine.membership.recovery;
 
 import io.balsa.data.Text;
 import io.balsa.engine.BackupLabel;
-import io.balsa.engine.Lineage;
+import io.balsa.raft.message.EntryId;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lists the scheduled backups in a backup directory, and finds the newest among them. The backups
@@ -21,20 +22,26 @@ public record BackupListing(
   /** The listing of an instance that has no backup directory. */
   public static final BackupListing NONE = new BackupListing("", List.of(), "");
 
-  // Within one cluster the revision counts first, because clocks may be wrong.
-  private static final Comparator<ListedBackup> BY_REVISION =
-      Comparator.comparingLong(ListedBackup::revision).thenComparingLong(ListedBackup::takenMillis);
+  /** The listing of a backup directory whose first response is still awaited. */
+  public static final BackupListing PENDING = unreadable("", "backup-dir has not responded yet");
+
+  // Within one cluster the revision counts first, because it is known without reading the file.
+  // The time counts last, because clocks may be wrong.
+  private static final Comparator<ListedBackup> BY_STATE =
+      Comparator.comparingLong(ListedBackup::revision)
+          .thenComparing(ListedBackup::applied, DataPosition.BY_TERM_AND_INDEX)
+          .thenComparingLong(ListedBackup::takenMillis);
   private static final Comparator<ListedBackup> BY_TIME =
       Comparator.comparingLong(ListedBackup::takenMillis)
           .thenComparingLong(ListedBackup::revision)
           .thenComparing(ListedBackup::path);
 
   /**
-   * Describes one backup file.
+   * Describes one backup file. Only the files that may be a cluster's newest readable backup need
+   * to be opened. The others have {@link BackupLabel#NONE} and {@link EntryId#ZERO}.
    *
-   * @param label needed only for the newest backup of each cluster
-   * @param appliedIndex the log index of the saved state, or 0 if it is unknown; likewise needed
-   *     only for the newest backup
+   * @param applied the last log entry in the saved state
+   * @param failure why the file cannot be read, with its path; empty unless reading has failed
    */
   public record ListedBackup(
       String path,
@@ -43,7 +50,16 @@ public record BackupListing(
       long revision,
       boolean isPinned,
       BackupLabel label,
-      long appliedIndex) {
+      EntryId applied,
+      String failure) {
+    public boolean isReadable() {
+      return failure.isEmpty();
+    }
+
+    public DataPosition position() {
+      return new DataPosition(clusterId, label.lineage(), applied, applied.index(), revision, 0);
+    }
+
     /** Describes the backup's cluster and time, for messages. */
     public String origin() {
       return Text.format(
@@ -63,44 +79,24 @@ public record BackupListing(
     return new BackupListing(directory, List.of(), failure);
   }
 
-  /** Returns the newest backup of each cluster, most recent first. */
-  public List<ListedBackup> newestPerCluster() {
-    return byCluster().stream()
-        .map(own -> own.stream().max(BY_REVISION).orElseThrow())
-        .sorted(BY_TIME.reversed())
-        .toList();
-  }
-
-  private Collection<List<ListedBackup>> byCluster() {
-    return backups.stream().collect(Collectors.groupingBy(ListedBackup::clusterId)).values();
-  }
-
-  /** Returns the cluster's newest backup if it has log entries beyond this index. */
-  Optional<ListedBackup> newerThan(long clusterId, long index) {
-    return newestPerCluster().stream()
-        .filter(backup -> backup.clusterId() == clusterId && backup.appliedIndex() > index)
-        .findFirst();
-  }
-
+  /** Returns the most recent among the clusters' newest backups, whether it is readable or not. */
   public Optional<ListedBackup> newest() {
-    return newestPerCluster().stream().findFirst();
+    return byCluster(backups).map(own -> Collections.max(own, BY_STATE)).max(BY_TIME);
   }
 
-  /**
-   * Returns the final backup of each history, most recent first. A backup is final if no later
-   * cluster is recorded as continuing from it. A single result holds the latest state in the
-   * directory. With several results, an operator must choose.
-   *
-   * @param token the cluster token of the instance that would restore. Links to or from clusters
-   *     with another token are ignored
-   */
-  List<ListedBackup> historyEnds(String token) {
-    List<ListedBackup> last = newestPerCluster();
-    return byCluster().stream()
+  /** Returns the newest readable backup of each cluster, most recent first. */
+  List<ListedBackup> newestReadable() {
+    return byCluster(backups.stream().filter(ListedBackup::isReadable).toList())
         .flatMap(own -> historyEndsOfCluster(own).stream())
-        .filter(end -> last.stream().noneMatch(other -> continues(other, end, token)))
         .sorted(BY_TIME.reversed())
         .toList();
+  }
+
+  private static Stream<List<ListedBackup>> byCluster(List<ListedBackup> backups) {
+    return backups.stream()
+        .collect(Collectors.groupingBy(ListedBackup::clusterId))
+        .values()
+        .stream();
   }
 
   /**
@@ -108,25 +104,13 @@ public record BackupListing(
    * revision than later backups, because it then comes from an earlier cluster with the same ID.
    */
   private static List<ListedBackup> historyEndsOfCluster(List<ListedBackup> own) {
-    ListedBackup highest = own.stream().max(BY_REVISION).orElseThrow();
+    ListedBackup highest = own.stream().max(BY_STATE).orElseThrow();
     return own.stream()
         .filter(each -> highest.isPinned() && !each.isPinned())
         .filter(each -> each.takenMillis() > highest.takenMillis())
-        .max(BY_REVISION)
+        .max(BY_STATE)
         .map(later -> List.of(later, highest))
         .orElse(List.of(highest));
-  }
-
-  private static boolean continues(ListedBackup later, ListedBackup earlier, String token) {
-    List<Lineage.Link> path = later.label().lineage().since(earlier.clusterId());
-    return !path.isEmpty()
-        && path.get(0).revision() >= earlier.revision()
-        && hasToken(later, token)
-        && hasToken(earlier, token);
-  }
-
-  private static boolean hasToken(ListedBackup backup, String token) {
-    return backup.label().token().isEmpty() || backup.label().token().equals(token);
   }
 
   /** Returns the warning to log when an empty cluster is bootstrapped although backups exist. */

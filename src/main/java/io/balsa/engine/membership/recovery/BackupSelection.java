@@ -9,12 +9,14 @@ import io.balsa.engine.membership.recovery.BackupListing.ListedBackup;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Resolves one instance's {@code restore-from} setting to the backup file that it should restore.
  *
  * <p>If the setting names a directory, the result is the newest backup there. If that directory
- * holds backups of unrelated clusters, an operator must choose.
+ * holds backups of unrelated clusters, or an unreadable backup that may be the newest, an operator
+ * must decide.
  *
  * <p>If the setting names a file, the result is normally that file. But an operator may forget to
  * remove the setting after a restore. The next loss of all data would then bring back the old file,
@@ -60,8 +62,14 @@ public record BackupSelection(
   }
 
   private BackupOffer ofDirectory(BackupListing backupListing) {
-    List<ListedBackup> ends = backupListing.historyEnds(token);
-    if (ends.size() == 1) {
+    DataCopies copies = DataCopies.ofBackups(token, backupListing);
+    List<ListedBackup> ends = copies.historyEnds().stream().map(DataCopy.Backup::file).toList();
+    Optional<String> unknown =
+        copies.all(DataCopy.UnknownDirectory.class).stream()
+            .map(DataCopy.UnknownDirectory::failure)
+            .findFirst()
+            .or(() -> unreadable(copies).findFirst().map(BackupSelection::mayBeNewest));
+    if (ends.size() == 1 && unknown.isEmpty()) {
       ListedBackup end = ends.get(0);
       List<Long> ancestors =
           end.label().lineage().links().stream().map(Lineage.Link::predecessor).toList();
@@ -71,12 +79,22 @@ public record BackupSelection(
               new BackupOffer.RankingInfo(request, false, false, end.takenMillis(), ancestors, ""));
     }
     BackupOffer lacking =
-        !backupListing.failure().isEmpty()
-            ? BackupOffer.notReady(State.UNUSABLE, backupListing.failure())
+        unknown.isPresent()
+            ? BackupOffer.notReady(State.UNUSABLE, unknown.get())
             : ends.isEmpty()
                 ? BackupOffer.notReady(State.MISSING, request.path() + " has no scheduled backup")
                 : BackupOffer.notReady(State.UNUSABLE, choices(ends));
     return lacking.withRanking(BackupOffer.RankingInfo.of(request, false));
+  }
+
+  private static Stream<ListedBackup> unreadable(DataCopies copies) {
+    return copies.all(DataCopy.UnknownBackup.class).stream().map(DataCopy.UnknownBackup::file);
+  }
+
+  private static String mayBeNewest(ListedBackup unreadable) {
+    return unreadable.failure()
+        + "; it may be the newest backup, so make it readable, or move it out of the directory to"
+        + " give up its writes";
   }
 
   private String choices(List<ListedBackup> ends) {
@@ -99,8 +117,19 @@ public record BackupSelection(
       boolean isFile = found.state() != State.MISSING || request.path().endsWith(".db");
       return found.withRanking(BackupOffer.RankingInfo.of(request, isFile));
     }
-    Optional<ListedBackup> newer =
-        ownBackups.newestPerCluster().stream().filter(it -> stemsFrom(it, found)).findFirst();
+    DataCopies own = DataCopies.ofBackups(token, ownBackups);
+    List<ListedBackup> readable =
+        own.all(DataCopy.Backup.class).stream().map(DataCopy.Backup::file).toList();
+    // Only a lineage can show whether this request has created a later cluster.
+    Optional<ListedBackup> unchecked =
+        unreadable(own)
+            .filter(it -> it.clusterId() != found.clusterId() && it.revision() > found.revision())
+            .filter(it -> readable.stream().noneMatch(other -> other.clusterId() == it.clusterId()))
+            .findFirst();
+    if (unchecked.isPresent() && !request.isAlways()) {
+      return BackupOffer.withheld(request, true, mayBeNewest(unchecked.get()));
+    }
+    Optional<ListedBackup> newer = readable.stream().filter(it -> stemsFrom(it, found)).findFirst();
     if (newer.isPresent() && !request.isAlways()) {
       return BackupOffer.withheld(
           request,

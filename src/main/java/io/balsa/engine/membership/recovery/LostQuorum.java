@@ -1,16 +1,16 @@
 package io.balsa.engine.membership.recovery;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.probe.Candidate;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.probe.ConditionTimer;
 import io.balsa.engine.membership.probe.DiscoveryResult;
 import io.balsa.engine.membership.probe.JoinStep;
-import io.balsa.engine.membership.probe.PeerAnswer;
 import io.balsa.engine.membership.probe.ProbeTracker;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,7 +34,6 @@ import java.util.stream.Stream;
  */
 public final class LostQuorum {
   private final ManagedSettings settings;
-  private final BackupView backups;
   private final LongSupplier clockMillis;
   private final Consumer<ReplicaInput> replica;
   private final ConditionTimer leaderless = new ConditionTimer();
@@ -49,11 +48,7 @@ public final class LostQuorum {
    * @param replica receives the advice for the status
    */
   public LostQuorum(
-      ManagedSettings settings,
-      BackupView backups,
-      LongSupplier clockMillis,
-      Consumer<ReplicaInput> replica) {
-    this.backups = backups;
+      ManagedSettings settings, LongSupplier clockMillis, Consumer<ReplicaInput> replica) {
     this.clockMillis = clockMillis;
     this.settings = settings;
     this.replica = replica;
@@ -70,17 +65,17 @@ public final class LostQuorum {
    * Records a probe round in which no member had a leader. Returns a step if this member must stop.
    *
    * @param probes holds the responses of the seeds
-   * @param answers the responses from all probed addresses
    */
   public Optional<JoinStep> next(
       ClusterDescription self,
+      DataCopies copies,
       ProbeTracker probes,
-      Collection<PeerAnswer> answers,
       DiscoveryResult discovered,
       long nowNanos) {
     leaderless.update(true, nowNanos);
-    List<ClusterDescription> ofSeeds = probes.answers(ClusterDescription.class);
-    Optional<SuccessorCluster> successorCluster = successorCluster(self, ofSeeds);
+    List<Long> members = self.members().stream().map(MemberInfo::id).toList();
+    Optional<SuccessorCluster> successorCluster =
+        SuccessorCluster.find(new SuccessorCluster.Predecessor(settings, self, members), copies);
     hasSuccessor = successorCluster.isPresent();
     if (hasSuccessor) {
       requested.update(false, nowNanos);
@@ -91,40 +86,38 @@ public final class LostQuorum {
               it ->
                   it.verdict() == SuccessorCluster.Verdict.FOLLOW
                       && (isLost() || !self.pulse().hadLeader()))
-          .map(it -> new JoinStep.Replaced(it.cluster().clusterId()));
+          .map(SuccessorCluster::join);
     }
-    Survivors survivors =
-        Survivors.among(
-            self.clusterId(),
-            Stream.concat(Stream.of(self), ofSeeds.stream()).toList(),
-            Stream.concat(Stream.of(self), answers.stream()).toList());
-    List<RecoveryRequest> recoveryRequests = recoveryRequests(probes);
-    Optional<BackupListing> backupListing =
-        backups.backupListing(); // Start the listing now, so that it is ready when advice is due.
-    advise(
-        isLost() ? survivors.advice(recoveryRequests, backupListing, clockMillis.getAsLong()) : "");
-    Optional<RecoveryRequest> own =
-        survivors.choose(recoveryRequests).filter(Survivors.requestFor(self)::equals);
+    // A new instance may have a request that the survivors' settings lack.
+    Survivors survivors = new Survivors(copies, probes.recoveryRequests(settings.recovery()));
+    if (!isLost()) {
+      advise("");
+    } else if (copies.isComplete()) {
+      advise(new RecoveryAdvice(survivors, clockMillis.getAsLong()).forLostQuorum());
+    }
+    Optional<Survivors.Plan> own =
+        survivors.choose().filter(plan -> plan.survivor().id() == self.memberId());
     requested.update(own.isPresent(), nowNanos);
     doubted.update(
-        own.isPresent() && (probes.mayHideData() || !discovered.failure().isEmpty()), nowNanos);
+        own.isPresent() && (survivors.mayHideData() || !discovered.failure().isEmpty()), nowNanos);
     // An instance that hangs may have a longer log, but must not prevent the recovery for ever.
     boolean isInDoubt = doubted.isTrue() && !doubted.hasLasted(settings.voterTimeoutMillis());
-    return requested.hasLasted(settings.steadyMillis()) && !isInDoubt
-        ? own.map(request -> new JoinStep.Recover(request, survivors.commonVersion()))
-        : Optional.empty();
-  }
-
-  private Optional<SuccessorCluster> successorCluster(
-      ClusterDescription self, List<ClusterDescription> answers) {
-    List<Long> members = self.members().stream().map(MemberInfo::id).toList();
-    return self.pulse()
-        .log()
-        .map(
-            log ->
-                new SuccessorCluster.Predecessor(
-                    settings, self.clusterId(), members, log, self.pulse().service()))
-        .flatMap(own -> SuccessorCluster.find(own, answers));
+    if (!requested.hasLasted(settings.steadyMillis()) || isInDoubt) {
+      return Optional.empty();
+    }
+    int candidatesVersion =
+        probes.answers(Candidate.class).stream()
+            .mapToInt(Candidate::release)
+            .reduce(ClusterVersion.LATEST, Math::min);
+    return own.map(
+        plan ->
+            new JoinStep.Recover(
+                plan.request(),
+                survivors.commonVersion(candidatesVersion),
+                plan.source() instanceof DataCopy.Backup backup
+                    ? Optional.of(backup.name())
+                    : Optional.empty(),
+                members));
   }
 
   /** Returns whether the member may be about to recover its cluster, or to join a successor. */
@@ -144,16 +137,8 @@ public final class LostQuorum {
   }
 
   /** Returns whether the leader has been missing for longer than an election would explain. */
-  private boolean isLost() {
+  public boolean isLost() {
     return leaderless.hasLasted(settings.steadyMillis());
-  }
-
-  /**
-   * Collects the recovery requests of all reachable instances. A new instance may have a request
-   * that the survivors' settings lack.
-   */
-  private List<RecoveryRequest> recoveryRequests(ProbeTracker probes) {
-    return Stream.concat(settings.recovery().stream(), probes.recoveryRequests().stream()).toList();
   }
 
   private void advise(String now) {

@@ -2,9 +2,7 @@ package io.balsa.engine.membership.recovery;
 
 import io.balsa.data.Text;
 import io.balsa.engine.Lineage;
-import io.balsa.engine.LogSummary;
 import io.balsa.engine.RestoreRequest;
-import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.probe.JoinStep;
@@ -22,12 +20,12 @@ import java.util.Optional;
  * <p>A member that joins stops using its own data, which may hold writes that the successor lacks.
  * So it joins only if it has no such writes, or if an operator has already agreed to lose them.
  *
- * @param isRecovered true if the successor was built from a surviving member, false if from a
- *     backup
+ * @param member a member of the successor that has responded
+ * @param isRecovered true if the successor was built by a recovery, false if by a restore
  * @param advice instructions for the operator; empty if the member joins
  */
 public record SuccessorCluster(
-    ClusterDescription cluster, boolean isRecovered, Verdict verdict, String advice) {
+    DataCopy.Member member, boolean isRecovered, Verdict verdict, String advice) {
   /** The possible decisions, the most cautious first. */
   public enum Verdict {
     /** The member does not serve until an operator has chosen a cluster. */
@@ -43,70 +41,69 @@ public record SuccessorCluster(
   /**
    * Describes the member that is looking for a successor cluster.
    *
-   * @param clusterId the cluster ID that the members use among themselves
    * @param members IDs from the member's cluster. A cluster without a recorded lineage counts as a
    *     successor if it lists one of them as removed
-   * @param service the record from when the member last had a leader; empty if it is not known
    */
   public record Predecessor(
-      ManagedSettings settings,
-      long clusterId,
-      Collection<Long> members,
-      LogSummary log,
-      Optional<ServiceRecord> service) {}
+      ManagedSettings settings, ClusterDescription self, Collection<Long> members) {}
+
+  /** Returns the step with which the member joins the successor. */
+  public JoinStep.Replaced join() {
+    return new JoinStep.Replaced(member.description().clusterId(), member.url());
+  }
 
   /**
    * Explains why the member does not join, which may be because its own cluster still has a leader.
    */
   public String whyNotFollowed() {
     return advice.isEmpty()
-        ? choice(cluster, "which still has a leader", isRecovered, Optional.empty())
+        ? choice(member.description(), "which still has a leader", isRecovered, Optional.empty())
         : advice;
   }
 
-  public static Optional<SuccessorCluster> find(Predecessor own, List<ClusterDescription> answers) {
-    long wroteMillis =
-        answers.stream()
-            .filter(each -> each.clusterId() == own.clusterId())
-            .flatMap(each -> each.pulse().log().stream())
-            .map(LogSummary::wroteMillis)
-            .reduce(own.log().wroteMillis(), Math::max);
-    return answers.stream()
-        .flatMap(cluster -> evaluate(own, wroteMillis, cluster).stream())
+  /** Looks for a running member of a successor, and returns the most cautious decision. */
+  public static Optional<SuccessorCluster> find(Predecessor own, DataCopies copies) {
+    return copies.all(DataCopy.Member.class).stream()
+        .filter(member -> member.stage() == DataCopy.Stage.RUNNING)
+        .flatMap(member -> evaluate(own, copies, member).stream())
         .min(Comparator.comparing(SuccessorCluster::verdict));
   }
 
   private static Optional<SuccessorCluster> evaluate(
-      Predecessor own, long wroteMillis, ClusterDescription cluster) {
-    String token = own.settings().token();
-    List<Lineage.Link> path = cluster.linksFrom(token, own.log().clusterId());
+      Predecessor own, DataCopies copies, DataCopy.Member member) {
+    ClusterDescription cluster = member.description();
+    List<Lineage.Link> path = copies.linksTo(member);
     if (path.isEmpty()) {
       // A member of the successor that has no state yet does not know the lineage, but its leader
       // does.
-      return cluster.wasRecoveredFrom(token, own.clusterId(), own.members()) && cluster.hasState()
-          ? Optional.of(new SuccessorCluster(cluster, true, Verdict.FOLLOW, ""))
+      return cluster.wasRecoveredFrom(own.settings().token(), own.self().clusterId(), own.members())
+              && cluster.hasState()
+          ? Optional.of(new SuccessorCluster(member, true, Verdict.FOLLOW, ""))
           : Optional.empty();
     }
     Lineage.Link link = path.get(0);
     boolean isRecovered = link.recovery().isPresent();
-    boolean hasNewerWrites = own.log().mayHaveWritesAfter(link);
-    if (link.beganMillis() != 0 && wroteMillis > link.beganMillis()) {
+    if (copies.hasWritesSince(link)) {
       return Optional.of(
           new SuccessorCluster(
-              cluster,
+              member,
               isRecovered,
               isRecovered ? Verdict.STAY : Verdict.WAIT,
               choice(
                   cluster, "which has acknowledged writes since", isRecovered, Optional.empty())));
     }
+    boolean hasNewerWrites =
+        copies.members().stream()
+            .filter(each -> each.id() == own.self().memberId())
+            .anyMatch(each -> !member.position().includes(each.position()));
     if (isRecovered || !hasNewerWrites || hasGainedRequest(own, path)) {
-      return Optional.of(new SuccessorCluster(cluster, isRecovered, Verdict.FOLLOW, ""));
+      return Optional.of(new SuccessorCluster(member, isRecovered, Verdict.FOLLOW, ""));
     }
     Optional<RestoreRequest> request =
         link.restore().filter(it -> it.untilMillis() != RestoreRequest.UNDATED && isNew(own, it));
     return Optional.of(
         new SuccessorCluster(
-            cluster,
+            member,
             false,
             Verdict.WAIT,
             choice(cluster, "and this member has newer writes than that backup", false, request)));
@@ -125,9 +122,7 @@ public record SuccessorCluster(
   }
 
   private static boolean isNew(Predecessor own, RestoreRequest request) {
-    return own.service()
-        .filter(last -> last.restore().filter(request::isSame).isEmpty())
-        .isPresent();
+    return own.self().pulse().service().filter(last -> last.lacks(request)).isPresent();
   }
 
   private static String choice(
@@ -136,7 +131,7 @@ public record SuccessorCluster(
       boolean isRecovered,
       Optional<RestoreRequest> request) {
     return Text.format(
-        "cluster %x was %s from this member's cluster, %s; to continue with this member's data, stop all instances of cluster %1$x, keep their data directories, %srestart this instance, and %s; to continue with that cluster, %s",
+        "cluster %x was %s from this member's cluster, %s; to continue with this member's data, stop all writers, stop all instances of cluster %1$x, keep their data directories, %srestart this instance, and %s; to continue with that cluster, %s",
         cluster.shownId(),
         isRecovered ? "recovered" : "restored",
         conflict,

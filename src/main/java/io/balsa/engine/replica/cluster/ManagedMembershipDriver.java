@@ -111,7 +111,11 @@ public final class ManagedMembershipDriver {
     long last = state.view().last().index();
     return state
         .machine()
-        .summary(state.options().clusterId, last > state.applied().index() ? last : 0, service);
+        .summary(
+            state.options().clusterId,
+            state.membership().confState(),
+            last > state.applied().index() ? last : 0,
+            service);
   }
 
   /**

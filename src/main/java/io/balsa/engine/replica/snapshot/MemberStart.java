@@ -2,9 +2,9 @@ package io.balsa.engine.replica.snapshot;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
-import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ServiceRecord;
 import io.balsa.engine.disk.MembershipFiles;
 import io.balsa.engine.disk.ValueOptions;
@@ -22,6 +22,7 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
+import io.balsa.storage.ScratchFile;
 import io.balsa.storage.file.StorageException;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.random.RandomGenerator;
  * @param service the stored facts by which the member decides whether to join a cluster that has
  *     replaced its own, such as the time of its last write. Empty if no earlier run stored these
  *     facts
+ * @param serviceFailure why those facts cannot be read; empty if they were read or do not exist
  * @param conflict a message that asks the operator to choose between this member's cluster and one
  *     restored from its backup. It is stored so that the member keeps waiting after a restart.
  *     Empty if there is no such conflict
@@ -48,6 +50,7 @@ public record MemberStart(
     StartupIdentity startupIdentity,
     KnownDirectories knownDirectories,
     Optional<ServiceRecord> service,
+    String serviceFailure,
     String conflict) {
   private static final long GENESIS_INDEX = 1;
 
@@ -124,6 +127,14 @@ public record MemberStart(
                 || recovery.state().membership().members().size() == 1,
             recovery.state().cluster().isRestored(),
             discoveredFounders);
+    Optional<ServiceRecord> service = Optional.empty();
+    String serviceFailure = "";
+    try {
+      service = serviceOf(store);
+    } catch (StorageException | MalformedException e) {
+      serviceFailure =
+          Text.format("the file member/%s is unreadable: %s", ServiceRecord.FILE, e.getMessage());
+    }
     // A member without a peer URL has no peers.
     return new MemberStart(
         recovery,
@@ -131,17 +142,19 @@ public record MemberStart(
         settings.peerUrls().isEmpty()
             ? new KnownDirectories()
             : notes.start(startupIdentity, random),
-        serviceOf(store),
+        service,
+        serviceFailure,
         notes.conflict());
   }
 
-  private static Optional<ServiceRecord> serviceOf(MemberStore store) {
-    try {
-      Optional<Bytes> kept = store.scratch(ServiceRecord.FILE).read();
-      return kept.isEmpty() ? Optional.empty() : Optional.of(ServiceRecord.decode(kept.get()));
-    } catch (StorageException | MalformedException e) {
-      return Optional.empty();
+  private static Optional<ServiceRecord> serviceOf(MemberStore store)
+      throws StorageException, MalformedException {
+    ScratchFile file = store.scratch(ServiceRecord.FILE);
+    Optional<Bytes> kept = file.read();
+    if (file.isCorrupt()) {
+      throw new MalformedException("its checksum is wrong");
     }
+    return kept.isEmpty() ? Optional.empty() : Optional.of(ServiceRecord.decode(kept.get()));
   }
 
   private static EntryId lastEntry(Recovery recovery) {
@@ -153,17 +166,17 @@ public record MemberStart(
   public StartupLogState logState() {
     long self = startupIdentity.memberId();
     Membership last = recovery.state().membershipAfter(recovery.recovered().entries());
-    MemberInfo listed = last.members().get(self);
     return new StartupLogState(
         recovery.knowsMembers(),
         // Until a joint change is committed, the former voters can go on without this member.
         last.confState().voters().equals(List.of(self)) && !last.confState().isJoint(),
         lastEntry(recovery),
-        listed == null ? List.of() : listed.peerUrls(),
+        List.copyOf(last.members().values()),
         recovery
             .state()
             .summary(
                 startupIdentity.clusterId(),
+                last.confState(),
                 recovery.recovered().entries().stream()
                     .filter(MemberStart::mayWrite)
                     .mapToLong(Entry::index)
@@ -171,6 +184,7 @@ public record MemberStart(
                     .orElse(0),
                 service),
         service,
+        serviceFailure,
         conflict);
   }
 
@@ -197,6 +211,7 @@ public record MemberStart(
         startupIdentity,
         knownDirectories,
         service,
+        serviceFailure,
         conflict);
   }
 

@@ -35,6 +35,7 @@ import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
@@ -254,15 +255,17 @@ public final class StateMachine {
    *
    * @param pendingIndex as in {@link LogSummary}
    */
-  public LogSummary summary(long foundingId, long pendingIndex, Optional<ServiceRecord> service) {
+  public LogSummary summary(
+      long foundingId, ConfState voters, long pendingIndex, Optional<ServiceRecord> service) {
     return new LogSummary(
         cluster.clusterId(foundingId),
         cluster.lineage(),
-        membership.confState().voters(),
-        membership.confState().votersOutgoing(),
+        voters.voters(),
+        voters.votersOutgoing(),
         store.revision(),
         pendingIndex,
-        service.map(ServiceRecord::wroteMillis).orElse(0L));
+        service.map(ServiceRecord::wroteMillis).orElse(0L),
+        /* recoversFromBackups= */ true);
   }
 
   public EntryId applied() {

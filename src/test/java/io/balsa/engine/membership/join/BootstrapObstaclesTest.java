@@ -162,7 +162,8 @@ class BootstrapObstaclesTest implements BackupView {
         new DiscoveryResult(
             List.of(new DiscoveryResult.Peer("", List.of(url(1), url(2)))), "", false);
     instances.get(0).next(Map.of(), seeds, 0);
-    LogSummary upgraded = new LogSummary(8, Lineage.NONE, List.of(1L, 2L), List.of(), 1, 0, 0);
+    LogSummary upgraded =
+        new LogSummary(8, Lineage.NONE, List.of(1L, 2L), List.of(), 1, 0, 0, true);
 
     JoinStep step =
         instances
@@ -189,7 +190,8 @@ class BootstrapObstaclesTest implements BackupView {
         new BackupListing(
             "/b",
             List.of(
-                new BackupListing.ListedBackup("/b/1.db", 0xc, 0, 5, false, BackupLabel.NONE, 0)),
+                new BackupListing.ListedBackup(
+                    "/b/1.db", 0xc, 0, 5, false, BackupLabel.NONE, EntryId.ZERO, "")),
             "");
     start(3, ManagedSettings.BOOTSTRAP_NEVER);
 

@@ -15,11 +15,15 @@ import io.balsa.engine.membership.probe.BootstrapPlan;
 import io.balsa.engine.membership.probe.Candidate;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.probe.PeerAnswer;
+import io.balsa.engine.membership.recovery.BackupListing.ListedBackup;
 import io.balsa.raft.message.EntryId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SurvivorsTest {
@@ -27,9 +31,13 @@ class SurvivorsTest {
 
   private final List<ClusterDescription> members = new ArrayList<>();
   private final List<PeerAnswer> others = new ArrayList<>();
+  private BackupListing backups = BackupListing.NONE;
 
   private void member(long id, long lastIndex, List<Long> voters, List<Long> outgoing) {
-    member(id, lastIndex, Optional.of(new LogSummary(7, Lineage.NONE, voters, outgoing, 1, 0, 0)));
+    member(
+        id,
+        lastIndex,
+        Optional.of(new LogSummary(7, Lineage.NONE, voters, outgoing, 1, 0, 0, true)));
   }
 
   private void member(long id, long lastIndex, Optional<LogSummary> log) {
@@ -58,18 +66,31 @@ class SurvivorsTest {
     others.add(new PeerAnswer.None(cause, "peer " + others.size()));
   }
 
-  private Survivors survivors() {
-    List<PeerAnswer> all = new ArrayList<>(members);
-    all.addAll(others);
-    return Survivors.among(7, members, all);
+  private Survivors survivors(String... requests) {
+    Map<String, PeerAnswer> answers = new LinkedHashMap<>();
+    Stream.concat(members.stream(), others.stream())
+        .forEach(answer -> answers.put("seed" + answers.size(), answer));
+    return new Survivors(
+        DataCopies.of("t", members.get(0), answers, answers.keySet(), backups),
+        Stream.of(requests).map(text -> RecoveryRequest.parse(text).orElseThrow()).toList());
+  }
+
+  private String advice(String... requests) {
+    return new RecoveryAdvice(survivors(requests), 0).forLostQuorum();
+  }
+
+  /** Returns the name of the copy from which the requests let a survivor continue. */
+  private Optional<String> choice(String... requests) {
+    return survivors(requests).choose().map(plan -> plan.source().name());
   }
 
   private void assertRecovers(boolean expected) {
-    List<RecoveryRequest> orders = members.stream().map(Survivors::requestFor).toList();
-    assertThat(survivors().choose(orders).isPresent()).isEqualTo(expected);
-    assertThat(
-            survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0).contains("recover="))
-        .isEqualTo(expected);
+    String[] requests =
+        members.stream()
+            .map(member -> "7-%d-1-%d".formatted(member.memberId(), member.pulse().last().index()))
+            .toArray(String[]::new);
+    assertThat(choice(requests).isPresent()).isEqualTo(expected);
+    assertThat(advice().contains("recover=")).isEqualTo(expected);
   }
 
   @Test
@@ -81,8 +102,7 @@ class SurvivorsTest {
     member(2, 5, THREE, List.of());
 
     assertRecovers(false);
-    assertThat(survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0))
-        .contains("an election is under way");
+    assertThat(advice()).contains("an election is under way");
   }
 
   @Test
@@ -96,8 +116,7 @@ class SurvivorsTest {
     silent(PeerAnswer.Cause.NOT_A_PEER);
 
     assertRecovers(false);
-    assertThat(survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0))
-        .contains("cluster secret", "peer 2", "peer 3");
+    assertThat(advice()).contains("cluster secret", "peer 2", "peer 3");
   }
 
   @Test
@@ -121,53 +140,187 @@ class SurvivorsTest {
   void aMemberWithoutDataIsToldHowToKeepTheLastCopy() {
     member(2, 0, List.of(), List.of());
 
-    assertThat(survivors().advice(List.of(), Optional.of(BackupListing.NONE), 0))
-        .contains("member.replaced")
-        .doesNotContain("empty");
+    assertThat(advice()).contains("member.replaced").doesNotContain("empty");
   }
 
   @Test
   void besideTheLastReleaseARecoveredClusterKeepsItsVersion() {
     member(4, 9, THREE, List.of());
-    assertThat(survivors().commonVersion()).isEqualTo(ClusterVersion.LATEST);
+    assertThat(survivors().commonVersion(ClusterVersion.LATEST)).isEqualTo(ClusterVersion.LATEST);
 
     member(1, 5, Optional.empty());
 
-    assertThat(survivors().commonVersion()).isEqualTo(ClusterVersion.MANAGED);
+    assertThat(survivors().commonVersion(ClusterVersion.LATEST)).isEqualTo(ClusterVersion.MANAGED);
     assertRecovers(true);
   }
 
-  private String adviceBeside(long clusterId, long backupIndex) {
-    BackupListing.ListedBackup backup =
-        new BackupListing.ListedBackup(
-            "/b/1.db", clusterId, 0, 500, false, BackupLabel.NONE, backupIndex);
-    return survivors()
-        .advice(List.of(), Optional.of(new BackupListing("/b", List.of(backup), "")), 0);
+  private static ListedBackup backup(long clusterId, long term, long index, Lineage.Link... links) {
+    return new ListedBackup(
+        "/b/%d-%d.db".formatted(clusterId, index),
+        clusterId,
+        index,
+        index,
+        false,
+        new BackupLabel("t", new Lineage(List.of(links))),
+        new EntryId(term, index),
+        "");
+  }
+
+  private static ListedBackup unreadable(long clusterId, long revision) {
+    return new ListedBackup(
+        "/b/x.db",
+        clusterId,
+        0,
+        revision,
+        false,
+        BackupLabel.NONE,
+        EntryId.ZERO,
+        "this user may not read /b/x.db");
+  }
+
+  private static Lineage.Link recoveredBy(String request) {
+    return new Lineage.Link(7, 1, 9, 1_000, Optional.empty(), RecoveryRequest.parse(request));
+  }
+
+  private String adviceBeside(ListedBackup... files) {
+    backups = new BackupListing("/b", List.of(files), "");
+    return advice();
   }
 
   @Test
-  void aBackupOfTheClusterIsAdvisedOnlyIfItsIndexIsBeyondTheLog() {
+  void aBackupOfTheClusterIsAdvisedOnlyIfItIsBeyondTheLog() {
     member(1, 9, THREE, List.of());
 
-    assertThat(adviceBeside(7, 10))
-        .contains("lists n1, n2, n3", "safe place", "restore-from=/b/1.db@1970-01-02")
+    assertThat(adviceBeside(backup(7, 1, 9))).contains("recover=7-1-1-9").doesNotContain("backup");
+    assertThat(adviceBeside(backup(8, 1, 10))).contains("recover=7-1-1-9").doesNotContain("backup");
+    assertThat(adviceBeside(backup(7, 1, 10)))
+        .contains(
+            "lists n1, n2, n3", "recover=7-1-1-10, which continues with the backup /b/7-10.db")
+        .containsOnlyOnce("recover=")
+        .endsWith("set recover to 7-1-1-9")
+        .doesNotContain("restore-from");
+    assertThat(choice("7-1-1-10")).contains("/b/7-10.db");
+    assertThat(choice("7-1-1-9")).contains("n1");
+  }
+
+  @Test
+  void uncommittedEntriesDoNotHideABackupOfALaterTerm() {
+    member(1, 160, THREE, List.of());
+    members.set(0, withApplied(members.get(0), 10));
+
+    assertThat(adviceBeside(backup(7, 2, 60))).contains("recover=7-1-2-60", "an older term");
+  }
+
+  private static ClusterDescription withApplied(ClusterDescription member, long appliedIndex) {
+    PeerInput.Pulse pulse = member.pulse();
+    return new ClusterDescription(
+        7,
+        member.memberId(),
+        member.members(),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        new PeerInput.Pulse(
+            "t",
+            appliedIndex,
+            false,
+            false,
+            pulse.last(),
+            pulse.order(),
+            pulse.log(),
+            pulse.service()));
+  }
+
+  @Test
+  void aSurvivorThatCannotRecoverFromBackupsIsAdvisedToRestore() {
+    member(1, 9, Optional.of(new LogSummary(7, Lineage.NONE, THREE, List.of(), 1, 0, 0, false)));
+
+    assertThat(adviceBeside(backup(7, 1, 10)))
+        .contains("restore a backup, because it is newer", "restore-from=/b/7-10.db@1970-01-02")
+        .contains("safe place", "out of the seeds", "min-instances")
         .doesNotContain("recover=");
-    assertThat(adviceBeside(7, 9)).contains("recover=7-1-1-9").doesNotContain("backup");
-    assertThat(adviceBeside(8, 10)).contains("recover=7-1-1-9").doesNotContain("backup");
+    assertThat(choice("7-1-1-10")).isEmpty();
+  }
+
+  @Test
+  void aRequestForABackupIsVoidOnceTheLogHasCaughtUpOrANewerBackupExists() {
+    member(1, 9, THREE, List.of());
+    adviceBeside(backup(7, 1, 10), backup(7, 1, 12));
+    assertThat(choice("7-1-1-10")).isEmpty();
+    assertThat(advice("7-1-1-10")).contains("recover=7-1-1-12", "does not match");
+
+    member(4, 13, THREE, List.of());
+    assertThat(choice("7-1-1-12", "7-4-1-12")).isEmpty();
+  }
+
+  @Test
+  void aRequestForABackupThatThisInstanceLacksIsACaveat() {
+    member(1, 9, THREE, List.of());
+
+    assertThat(advice("7-1-1-10")).contains("recover=7-1-1-9", "there may be a newer backup");
+  }
+
+  @Test
+  void twoMembersThatSeeDifferentBackupsChooseTheSameSurvivor() {
+    member(1, 9, THREE, List.of());
+    member(4, 9, THREE, List.of());
+    assertThat(choice("7-1-1-9", "7-4-1-10")).isEmpty();
+
+    adviceBeside(backup(7, 1, 10));
+    assertThat(survivors("7-1-1-9", "7-4-1-10").choose().orElseThrow().survivor().id())
+        .isEqualTo(4);
+  }
+
+  @Test
+  void anUnreadableBackupIsNamedAndBlocksNoRecovery() {
+    member(1, 9, THREE, List.of());
+
+    assertThat(adviceBeside(backup(7, 1, 10), unreadable(7, 11)))
+        .contains(
+            "recover=7-1-1-10", "there may be a newer backup, but this user may not read /b/x.db");
+    assertThat(choice("7-1-1-10")).contains("/b/7-10.db");
+    assertThat(adviceBeside(backup(7, 1, 10), unreadable(7, 9))).doesNotContain("x.db");
   }
 
   @Test
   void aSilentBackupDirectoryIsMentionedBesideTheAdvice() {
     member(1, 9, THREE, List.of());
 
-    assertThat(survivors().advice(List.of(), Optional.empty(), 0))
-        .contains("recover=", "has not responded");
-    assertThat(
-            survivors().advice(List.of(), Optional.of(BackupListing.unreadable("", "it hangs")), 0))
-        .contains("recover=", "it hangs");
+    backups = BackupListing.PENDING;
+    assertThat(advice()).contains("recover=", "has not responded");
+    backups = BackupListing.unreadable("", "it hangs");
+    assertThat(advice()).contains("recover=", "there may be a newer backup, but it hangs");
   }
 
-  private void waiting(long id, long lastIndex) throws MalformedException {
+  @Test
+  void aSuccessorsBackupComesBeforeAnotherRecovery() {
+    member(1, 9, THREE, List.of());
+
+    assertThat(adviceBeside(backup(8, 1, 20, recoveredBy("7-4-1-9"))))
+        .containsSubsequence("cluster 8 has replaced", "restore-from=/b/8-20.db@", "discard")
+        .endsWith("revision is at least 20: set recover to 7-1-1-9")
+        .doesNotContain("recover=");
+    assertThat(choice("7-1-1-9")).contains("n1");
+  }
+
+  @Test
+  void aRequestDoesNotActAgainOnAnOldCopyOfTheSurvivor() {
+    member(1, 9, THREE, List.of());
+
+    assertThat(adviceBeside(backup(8, 1, 20, recoveredBy("7-1-1-9"))))
+        .contains("move its backups out of backup-dir, and set recover to 7-1-1-9");
+    assertThat(choice("7-1-1-9")).isEmpty();
+  }
+
+  @Test
+  void aClusterThatWentOnBesideItsSuccessorIsRecoveredWithACaveat() {
+    member(1, 9, Optional.of(new LogSummary(7, Lineage.NONE, THREE, List.of(), 2, 0, 1_001, true)));
+
+    assertThat(adviceBeside(backup(8, 1, 20, recoveredBy("7-4-1-9"))))
+        .contains("recover=7-1-1-9", "this gives up the writes that only /b/8-20.db has");
+  }
+
+  private void waiting(long id, long lastIndex, boolean isStarting) throws MalformedException {
     BootstrapPlan.Founder self =
         new BootstrapPlan.Founder(
             new MemberInfo(id, "n" + id, List.of(), List.of()),
@@ -176,7 +329,8 @@ class SurvivorsTest {
         new Candidate.StoredLog(
             7,
             new EntryId(1, lastIndex),
-            new LogSummary(7, Lineage.NONE, THREE, List.of(), 1, 0, 0));
+            new LogSummary(7, Lineage.NONE, THREE, List.of(), 1, 0, 0, true),
+            isStarting);
     others.add(
         Candidate.decode(
             new Candidate(
@@ -198,12 +352,22 @@ class SurvivorsTest {
   @Test
   void waitingMembersNeitherBlockARecoveryNorHideALongerLog() throws MalformedException {
     member(1, 9, THREE, List.of());
-    waiting(2, 8);
+    waiting(2, 8, false);
     assertRecovers(true);
 
-    waiting(3, 10);
+    waiting(3, 10, false);
 
-    assertThat(survivors().choose(List.of(Survivors.requestFor(members.get(0))))).isEmpty();
-    assertThat(adviceBeside(7, 10)).contains("recover=7-3-1-10");
+    assertThat(choice("7-1-1-9")).isEmpty();
+    assertThat(adviceBeside(backup(7, 1, 10))).contains("recover=7-3-1-10");
+  }
+
+  @Test
+  void votersThatAreAboutToStartBlockTheRecoveryOfALearner() throws MalformedException {
+    member(4, 9, THREE, List.of());
+    waiting(2, 9, true);
+    assertRecovers(true);
+
+    waiting(3, 9, true);
+    assertRecovers(false);
   }
 }

@@ -1,0 +1,103 @@
+package io.balsa.restore;
+
+import io.balsa.backupstore.BackupStore;
+import io.balsa.backupstore.StoredFile;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
+import io.balsa.engine.BackupLabel;
+import io.balsa.engine.backup.EtcdBackupCheck.Header;
+import io.balsa.engine.membership.recovery.BackupListing.ListedBackup;
+import io.balsa.raft.message.EntryId;
+import io.balsa.storage.file.StorageException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Describes backup files by their names and headers. It opens only the files that may be a
+ * cluster's newest readable backup, because each header costs several requests in a bucket. A
+ * header that has been read is cached, and a failure is reported in the file's description.
+ *
+ * <p>Methods block on I/O, and this class is not thread-safe.
+ */
+public final class BackupHeaders {
+  private static final Header UNREAD = new Header(BackupLabel.NONE, EntryId.ZERO);
+
+  private final Map<String, Header> headers = new HashMap<>();
+
+  /**
+   * Describes some of a store's backups.
+   *
+   * @param fileNames all files in the store, including the markers beside the backups
+   */
+  public List<ListedBackup> describe(
+      BackupStore store, Collection<BackupName> backups, Set<String> fileNames) {
+    Map<Long, Long> highestReadable = new HashMap<>(); // The revision, by cluster ID.
+    Set<Long> withScheduled = new HashSet<>(); // The clusters with a readable scheduled backup.
+    List<ListedBackup> described = new ArrayList<>();
+    for (BackupName name : backups.stream().sorted(BackupName.OLDEST_FIRST.reversed()).toList()) {
+      // Within a revision, scheduled backups are taken in order. Shutdown backups are not, because
+      // a voter that lags may stop last.
+      boolean isScheduled = !fileNames.contains(name.fileName() + BackupName.SHUTDOWN_MARK);
+      boolean mayBeNewest =
+          name.revision() >= highestReadable.getOrDefault(name.clusterId(), 0L)
+              && !(isScheduled && withScheduled.contains(name.clusterId()));
+      ListedBackup backup =
+          describe(
+              new StoredFile(store, name.fileName()),
+              name,
+              fileNames.contains(name.fileName() + BackupName.PIN),
+              mayBeNewest);
+      if (backup.isReadable()) {
+        highestReadable.putIfAbsent(name.clusterId(), name.revision());
+        if (isScheduled) {
+          withScheduled.add(name.clusterId());
+        }
+      }
+      described.add(backup);
+    }
+    return described;
+  }
+
+  private ListedBackup describe(StoredFile file, BackupName name, boolean isPinned, boolean opens) {
+    Header header = UNREAD;
+    String failure = "";
+    try {
+      header = opens ? headerOf(file) : UNREAD;
+    } catch (IOException e) {
+      failure = why(file.toString(), e);
+    } catch (MalformedException | StorageException e) {
+      failure = Text.format("%s cannot be read: %s", file, e.getMessage());
+    }
+    return new ListedBackup(
+        file.toString(),
+        name.clusterId(),
+        name.taken().toEpochMilli(),
+        name.revision(),
+        isPinned,
+        header.label(),
+        header.applied(),
+        failure);
+  }
+
+  private Header headerOf(StoredFile file)
+      throws IOException, MalformedException, StorageException {
+    if (!headers.containsKey(file.toString())) {
+      headers.put(file.toString(), BackupFile.headerOf(file));
+    }
+    return headers.get(file.toString());
+  }
+
+  /** Explains why a file or directory cannot be read. */
+  static String why(String path, IOException failure) {
+    return failure instanceof AccessDeniedException denied
+        ? "this user may not read " + denied.getFile()
+        : Text.format("%s cannot be read: %s", path, failure);
+  }
+}
