@@ -132,7 +132,7 @@ public final class Restoration {
     Path directory = config.dataDir().toAbsolutePath().normalize();
     refuseUsed(directory);
     Contents contents;
-    boolean isNew = !Files.exists(directory);
+    boolean isNew = Files.notExists(directory);
     boolean isDone = false;
     LocalFileSystem files = new LocalFileSystem();
     DataDir taken = DataDir.open(files, directory);

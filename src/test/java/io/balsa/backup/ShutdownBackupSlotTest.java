@@ -3,9 +3,11 @@ package io.balsa.backup;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.backupstore.BackupStores;
 import io.balsa.backupstore.StoredFile;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.membership.recovery.BackupListing;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.StoredBackups;
@@ -13,6 +15,7 @@ import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.restore.BackupFile;
 import io.balsa.restore.BackupName;
+import io.balsa.restore.BackupSource;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.vertx.core.Context;
@@ -25,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,6 +167,33 @@ class ShutdownBackupSlotTest {
     assertThat(directory.strayMarks(clusterId)).containsExactly(marked);
 
     assertOnly(fill(withLease, 5 * 3_600));
+  }
+
+  @Test
+  void anUnreadableBackupStaysBesideTheNewBackupAndIsRestoredOnceItCanBeRead() throws Exception {
+    BackupName newest = fill(withLease, 10);
+    Path file = backups.resolve(newest.fileName());
+    byte[] sound = Files.readAllBytes(file);
+    Files.write(file, new byte[1]);
+    slot = new ShutdownBackupSlot(directory, clusterId); // Another member stops.
+
+    assertThat(slot.covering(newest.revision() - 1, 0)).isEmpty();
+    BackupName older = fill(withKey, 20);
+    assertThat(StoredBackups.list(backups)).containsExactly(newest, older);
+
+    Files.write(file, sound);
+    BackupListing listing =
+        new BackupSource(new BackupStores(Optional.empty()), Progress.NONE)
+            .backupListing(backups.toString());
+    assertThat(listing.newest().orElseThrow().path()).isEqualTo(file.toString());
+  }
+
+  @Test
+  void anUnreadableBackupOfALowerRevisionIsDeleted() throws Exception {
+    Files.write(backups.resolve(fill(oldest, 10).fileName()), new byte[1]);
+    slot = new ShutdownBackupSlot(directory, clusterId);
+
+    assertOnly(fill(withKey, 20));
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -123,8 +124,61 @@ class ManagedUpgradeTest {
     assertAgreesWithoutAlarms();
   }
 
+  /** Release 0.7.0 cannot recover from a backup, but relays such a value and joins the result. */
+  @Test
+  void aMixedClusterRecoversFromANewerBackupAndIsRolledBack() throws IOException {
+    Path released = Release.V0_7_0.jar();
+    found(Release.V0_7_0, "--voter-timeout=6s");
+    ServerProcess survivor = cluster.members().get(0);
+    ServerProcess emptied = cluster.members().get(1);
+    ServerProcess returning = cluster.members().get(2);
+    survivor.kill();
+    long revision = put("late");
+    awaitBackupOf(revision);
+    emptied.kill();
+    returning.kill();
+    Servers.deleteAll(emptied.dataDirectory());
+
+    survivor.start(released);
+    emptied.start();
+    Await.until(
+        "the advice suits the survivor's release",
+        LIMIT,
+        () -> emptied.logText().contains("restore a backup, because it is newer"));
+    assertThat(emptied.logText()).doesNotContain("which continues with the backup");
+
+    survivor.terminate();
+    survivor.start();
+    Pattern advice = Pattern.compile("(recover=[0-9a-f-]+), which continues with the backup");
+    String setting =
+        Await.value(
+                "the upgraded survivor advises its backup",
+                LIMIT,
+                () -> advice.matcher(survivor.logText()).results().findFirst())
+            .group(1);
+    cluster.members().forEach(member -> member.addOption("--" + setting));
+    emptied.terminate();
+    emptied.start(released);
+    survivor.awaitReady(LIMIT);
+    returning.start(released);
+    cluster.members().forEach(member -> member.awaitReady(LIMIT));
+    List<String> ids = ids();
+
+    assertThat(survivor.terminate()).as(survivor.logTail()).isZero();
+    survivor.start(released);
+    survivor.awaitReady(LIMIT);
+
+    assertThat(ids()).as("the value has acted once").isEqualTo(ids);
+    for (ClientPort member : cluster.endpoints()) {
+      assertThat(member.get("/v1/kv/key").text()).isEqualTo("late");
+    }
+    assertThat(put("rolled back")).as("fencing tokens go on rising").isGreaterThan(revision);
+    assertThat(survivor.dataDirectory().resolve("member.replaced/identity")).exists();
+    cluster.awaitAgreement();
+  }
+
   /** Starts three members of the release. */
-  private void found(Release release) throws IOException {
+  private void found(Release release, String... options) throws IOException {
     Path jar = release.jar();
     backups = Files.createDirectories(servers.directory().resolve("backups"));
     byte[] secret = new byte[32];
@@ -141,6 +195,7 @@ class ManagedUpgradeTest {
     cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), settings));
     for (ServerProcess member : cluster.members()) {
       member.setDiscovery(seeds());
+      Stream.of(options).forEach(member::addOption);
       member.start(jar);
     }
     cluster.members().forEach(member -> member.awaitReady(LIMIT));

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -179,30 +180,71 @@ class DisasterRecoveryTest {
   }
 
   @Test
-  void aStaleSurvivorAdvisesTheNewerBackup() {
-    UnaryOperator<MemberSettings> backups =
-        settings -> settings.set("backup-dir", directory.resolve("backups"));
+  void aStaleSurvivorRecoversFromTheNewerBackupOnceItIsSound() throws IOException {
+    Path backups = directory.resolve("backups");
+    UnaryOperator<MemberSettings> backingUp = settings -> settings.set("backup-dir", backups);
     List<BalsaMember> old =
-        startThree("a", settings -> backups.apply(settings).set("found", tomorrow));
+        startThree("a", settings -> backingUp.apply(settings).set("found", tomorrow));
     awaitReady(old);
     old.get(0).close();
-    old.get(1).put("late", "v");
+    long revision = old.get(1).put("late", "v".repeat(100_000));
     close(old);
 
-    BalsaMember stale = start(backups.apply(settings("a0", 0)));
-    Pattern restore = Pattern.compile("restore-from=([^;]+);");
-    String advised =
+    BalsaMember stale = start(backingUp.apply(settings("a0", 0)));
+    Pattern advice = Pattern.compile("recover=([^,]+), which continues with the backup ([^,]+),");
+    MatchResult advised =
         Await.value(
-                "the diagnosis names the backup",
-                LIMIT,
-                () -> restore.matcher(stale.diagnose().toString()).results().findFirst())
-            .group(1);
-
-    assertThat(warnings(stale)).contains(advised).doesNotContain("recover=");
+            "the diagnosis names the backup",
+            LIMIT,
+            () -> advice.matcher(stale.diagnose().toString()).results().findFirst());
     stale.close();
-    BalsaMember restored = start(alone("b").set("restore-from", advised));
-    awaitReady(List.of(restored));
-    assertThat(restored.get("late")).isPresent();
+    Path file = Path.of(advised.group(2));
+    byte[] sound = Files.readAllBytes(file);
+    byte[] corrupt = sound.clone();
+    corrupt[corrupt.length - 1] ^= 1;
+    Files.write(file, corrupt);
+
+    BalsaMember survivor;
+    try (LogLines log = LogLines.of(DisasterRecovery.class.getPackage())) {
+      survivor = start(backingUp.apply(settings("a0", 0)).set("recover", advised.group(1)));
+      until("it fails", LIMIT, () -> log.count("ERROR", "cannot recover", "checksum mismatch") > 0);
+    }
+    assertThat(directory.resolve("a0/member.replaced")).doesNotExist();
+
+    Files.write(file, sound);
+    awaitReady(List.of(survivor));
+    assertThat(survivor.get("late")).isPresent();
+    assertThat(survivor.put("next", "v")).isGreaterThan(revision);
+    assertThat(directory.resolve("a0/member.replaced/identity")).exists();
+
+    // The lineage records a recovery, so an old voter joins without consent to lose its writes.
+    BalsaMember returned = start(backingUp.apply(settings("a1", 1)));
+    awaitReady(List.of(returned));
+    assertThat(returned.get("next")).isPresent();
+  }
+
+  @Test
+  void votersWithACorruptServiceRecordWaitForTheRecoveredMember() throws IOException {
+    List<BalsaMember> old = startThree("a", settings -> settings.set("found", tomorrow));
+    awaitReady(old);
+    close(old.subList(1, 3));
+    String order =
+        Await.value(
+                "the warning has the value",
+                LIMIT,
+                () -> ORDER.matcher(warnings(old.get(0))).results().findFirst())
+            .group(1);
+    old.get(0).close();
+    Files.writeString(directory.resolve("a1/member/service"), "not a record");
+
+    try (LogLines log = LogLines.of(DisasterRecovery.class.getPackage())) {
+      start(settings("a1", 1).set("recover", order));
+      until(
+          "it says why it waits",
+          LIMIT,
+          () ->
+              log.count("WARN", "waiting for a0", "member/service is unreadable", "to cancel") > 0);
+    }
   }
 
   @Test

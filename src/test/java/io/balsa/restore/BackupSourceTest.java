@@ -11,7 +11,10 @@ import io.balsa.engine.membership.probe.BackupOffer;
 import io.balsa.engine.membership.probe.BackupOffer.State;
 import io.balsa.engine.membership.recovery.BackupListing;
 import io.balsa.engine.membership.recovery.BackupSelection;
+import io.balsa.engine.membership.recovery.DataCopies;
+import io.balsa.engine.membership.recovery.DataCopy;
 import io.balsa.engine.replica.SampleBackup;
+import io.balsa.raft.message.EntryId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,6 +217,49 @@ class BackupSourceTest {
 
     assertThat(offer.state()).isEqualTo(State.READY);
     assertThat(offer.ranking().orElseThrow().caution()).contains("cannot be read");
+  }
+
+  private static Path unreadable(Path file) throws IOException {
+    return Files.write(file, new byte[1]);
+  }
+
+  @Test
+  void anUnreadableBackupBlocksUnlessItIsKnownToBeOlder() throws IOException {
+    unreadable(backUp(1, 1_000, 5));
+    unreadable(backUp(2, 2_000, 7, from(1, 5)));
+    assertOffers(backUp(2, 3_000, 8, from(1, 5)));
+
+    Path sameRevision = unreadable(backUp(2, 4_000, 8, from(1, 5)));
+    assertThat(offer().state()).isEqualTo(State.UNUSABLE);
+    assertThat(offer().detail()).contains(sameRevision + " cannot be read", "make it readable");
+  }
+
+  @Test
+  void theListingHasTheFailureAndTheNewestBackupThatCanBeRead() throws IOException {
+    backUp(1, 1_000, 3);
+    Path readable = backUp(1, 2_000, 4);
+    Path newest = unreadable(backUp(1, 3_000, 5));
+
+    DataCopies copies = DataCopies.ofBackups(TOKEN, source.backupListing(directory.toString()));
+
+    assertThat(copies.all(DataCopy.class))
+        .extracting(DataCopy::name)
+        .containsExactly(readable.toString(), newest.toString());
+    assertThat(copies.all(DataCopy.Backup.class).get(0).position().last())
+        .isEqualTo(new EntryId(3, 400));
+  }
+
+  @Test
+  void anUnreadableBackupOfALaterClusterDoesNotLetARequestActTwice() throws IOException {
+    Path file = backUp(1, 1_000, 5);
+    RestoreRequest order = order(file, TODAY);
+    unreadable(backUp(1, 1_500, 6));
+    assertThat(offer(order).state()).as("a named file overrides").isEqualTo(State.READY);
+
+    Path later = unreadable(backUp(2, 2_000, 9, from(1, 5, order)));
+
+    assertThat(offer(order).state()).isEqualTo(State.UNUSABLE);
+    assertThat(offer(order).detail()).contains(later + " cannot be read");
   }
 
   @Test

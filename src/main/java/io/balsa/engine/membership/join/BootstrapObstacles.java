@@ -44,14 +44,7 @@ record BootstrapObstacles(
   Optional<String> find() {
     if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
       return because(
-          "an instance has data of a cluster, but no member of it answers",
-          Text.format(
-              "start its voters, and follow the log of %s; if all are lost, move the contents of every data directory to a safe place, which gives up the writes that only they have, and set restore-from",
-              Stream.concat(Stream.of(self), candidates.stream())
-                  .filter(Candidate::hasData)
-                  .map(Candidate::name)
-                  .distinct()
-                  .collect(Collectors.joining(", "))));
+          "an instance has data of a cluster, but no member of it answers", adviceBesideData());
     }
     if (!discoveryTrouble.isEmpty()) {
       return Optional.of(discoveryTrouble);
@@ -76,6 +69,19 @@ record BootstrapObstacles(
     }
     List<String> reasons = settingsObstacles();
     return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; and ", reasons));
+  }
+
+  private String adviceBesideData() {
+    List<String> others =
+        candidates.stream()
+            .filter(each -> each.hasData() && each.run() != self.run())
+            .map(Candidate::name)
+            .toList();
+    return Text.format(
+        "if a cluster runs at other addresses, add them to the seeds; otherwise start its voters%s; if all are lost, move the contents of every data directory to a safe place, and set restore-from; this gives up the writes that only %s has",
+        others.isEmpty() ? "" : ", and follow the log of " + String.join(", ", others),
+        Stream.concat(Stream.of(self.name()).filter(any -> self.hasData()), others.stream())
+            .collect(Collectors.joining(", ")));
   }
 
   /** Explains why instances that could bootstrap a cluster do not agree on a plan. */

@@ -11,7 +11,6 @@ import io.balsa.engine.membership.recovery.DataCopy.Member;
 import io.balsa.engine.membership.recovery.DataCopy.Present;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ public final class DataCopies {
           .thenComparingLong(Member::id);
 
   private final String token;
-  private final long peerClusterId; // The ID that members use among themselves; 0 for none.
+  private final List<Member> members; // Sorted by log, with the most up-to-date log last.
   private final List<DataCopy> copies;
   private final List<String> urlsBeyondSeeds;
 
@@ -45,7 +44,11 @@ public final class DataCopies {
       List<String> urlsBeyondSeeds,
       BackupListing listing) {
     this.token = token;
-    this.peerClusterId = peerClusterId;
+    this.members =
+        ofType(instances, Member.class).stream()
+            .filter(member -> member.description().clusterId() == peerClusterId)
+            .sorted(BY_LOG)
+            .toList();
     this.urlsBeyondSeeds = List.copyOf(urlsBeyondSeeds);
     List<DataCopy> all = new ArrayList<>(instances);
     listing.newestReadable().stream().map(Backup::new).forEach(all::add);
@@ -123,14 +126,12 @@ public final class DataCopies {
 
   /** Returns the cluster's members that have responded. The list is never empty. */
   List<Member> members() {
-    return all(Member.class).stream()
-        .filter(member -> member.description().clusterId() == peerClusterId)
-        .toList();
+    return members;
   }
 
   /** Returns the member with the most up-to-date log. The higher ID wins a tie. */
   Member bestLog() {
-    return Collections.max(members(), BY_LOG);
+    return members.get(members.size() - 1);
   }
 
   /** Returns whether a member has applied a client's write after the successor began. */
@@ -178,6 +179,13 @@ public final class DataCopies {
     return all(Present.class).stream()
         .filter(copy -> copy.position().clusterId() == clusterId || !linksTo(copy).isEmpty())
         .filter(copy -> !source.position().includes(copy.position()))
+        .toList();
+  }
+
+  /** Returns the members that have a leader in another cluster of this deployment. */
+  List<Member> servingElsewhere() {
+    return all(Member.class).stream()
+        .filter(member -> member.description().pulse().isLed() && !members.contains(member))
         .toList();
   }
 

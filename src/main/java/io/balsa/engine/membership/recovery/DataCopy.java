@@ -42,8 +42,12 @@ public sealed interface DataCopy {
     }
   }
 
-  /** An instance that has responded, and has no data of this deployment. */
-  record Absent(String name) implements DataCopy {}
+  /**
+   * An instance that has responded, and has no data of this deployment.
+   *
+   * @param mayRestore whether it has {@code restore-from}, and so may be about to begin a successor
+   */
+  record Absent(String name, boolean mayRestore) implements DataCopy {}
 
   /**
    * An instance that has not described its data.

@@ -12,10 +12,12 @@ import io.balsa.engine.membership.recovery.DataCopy.Stage;
 import io.balsa.engine.membership.recovery.DataCopy.UnknownInstance;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,8 @@ final class InstanceCopies {
   private final Map<String, PeerAnswer> answers;
   private final Collection<String> seeds;
   private final List<ClusterDescription> ours;
+  private final boolean isReferenceLocal; // Whether the reference is the probing instance itself.
+  private final Set<Long> responded;
   private final Map<String, MemberInfo> listedAt = new LinkedHashMap<>();
 
   InstanceCopies(
@@ -44,6 +48,8 @@ final class InstanceCopies {
                 Stream.of(reference), answers.values().stream().flatMap(it -> logOf(it).stream()))
             .filter(member -> member.clusterId() == reference.clusterId())
             .toList();
+    this.isReferenceLocal = !answers.containsValue(reference);
+    this.responded = respondedAt(answers.keySet());
     for (ClusterDescription responding : ours) {
       for (MemberInfo member : responding.members()) {
         member.peerUrls().forEach(url -> listedAt.putIfAbsent(url, member));
@@ -60,7 +66,7 @@ final class InstanceCopies {
 
   List<DataCopy> list() {
     List<DataCopy> copies = new ArrayList<>();
-    if (!answers.containsValue(reference)) {
+    if (isReferenceLocal) {
       copies.add(member("", reference, Stage.RUNNING));
     }
     Stream.of(seeds, listedAt.keySet(), answers.keySet())
@@ -71,21 +77,27 @@ final class InstanceCopies {
   }
 
   List<String> urlsBeyondSeeds() {
+    Set<Long> atSeeds = respondedAt(seeds);
     return listedAt.keySet().stream()
-        .filter(url -> !seeds.contains(url) && !hasResponded(listedAt.get(url).id(), seeds))
+        .filter(url -> !seeds.contains(url) && !atSeeds.contains(listedAt.get(url).id()))
         .toList();
   }
 
-  private boolean hasResponded(long id, Collection<String> urls) {
-    return (id == reference.memberId() && !answers.containsValue(reference))
-        || urls.stream()
-            .map(answers::get)
-            .anyMatch(
-                answer ->
-                    (answer instanceof Candidate candidate && candidate.id() == id)
-                        || (answer instanceof ClusterDescription running
-                            && running.clusterId() == reference.clusterId()
-                            && running.memberId() == id));
+  /** Returns the IDs of the members at these addresses, and of the probing instance. */
+  private Set<Long> respondedAt(Collection<String> urls) {
+    Set<Long> ids = new HashSet<>();
+    if (isReferenceLocal) {
+      ids.add(reference.memberId());
+    }
+    for (String url : urls) {
+      if (answers.get(url) instanceof Candidate candidate) {
+        ids.add(candidate.id());
+      } else if (answers.get(url) instanceof ClusterDescription running
+          && running.clusterId() == reference.clusterId()) {
+        ids.add(running.memberId());
+      }
+    }
+    return ids;
   }
 
   private Optional<DataCopy> copyAt(String url) {
@@ -94,21 +106,26 @@ final class InstanceCopies {
       return Optional.of(
           running.clusterId() == reference.clusterId() || running.pulse().token().equals(token)
               ? member(url, running, Stage.RUNNING)
-              : new DataCopy.Absent(url));
+              : new DataCopy.Absent(url, false));
     }
     if (answer instanceof Candidate candidate) {
       return ofCandidate(url, candidate);
     }
     // A member may have moved, and an address that nobody lists may belong to another deployment.
-    MemberInfo listed = listedAt.get(url);
-    boolean isExpected =
-        seeds.contains(url) || (listed != null && !hasResponded(listed.id(), answers.keySet()));
-    return isExpected ? Optional.of(withoutResponse(url, listed, answer)) : Optional.empty();
+    Optional<Long> missing =
+        Optional.ofNullable(listedAt.get(url))
+            .map(MemberInfo::id)
+            .filter(id -> !responded.contains(id));
+    return seeds.contains(url) || missing.isPresent()
+        ? Optional.of(withoutResponse(url, missing.orElse(0L), answer))
+        : Optional.empty();
   }
 
   private Optional<DataCopy> ofCandidate(String url, Candidate candidate) {
-    if (!candidate.hasData() || !candidate.token().equals(token)) {
-      return Optional.of(new DataCopy.Absent(candidate.name()));
+    boolean hasToken = candidate.token().equals(token);
+    if (!candidate.hasData() || !hasToken) {
+      return Optional.of(
+          new DataCopy.Absent(candidate.name(), hasToken && candidate.backup().isPresent()));
     }
     if (candidate.log().isPresent()) {
       Stage stage = candidate.log().get().isStarting() ? Stage.STARTING : Stage.WAITING;
@@ -122,18 +139,16 @@ final class InstanceCopies {
   /**
    * Describes an address that gave no description.
    *
-   * @param listed the member that is listed at the address, or null
+   * @param id the member that is expected at the address; 0 for none
    */
-  private DataCopy withoutResponse(String url, MemberInfo listed, PeerAnswer answer) {
-    boolean isMember = listed != null && !hasResponded(listed.id(), answers.keySet());
-    long id = isMember ? listed.id() : 0;
-    String name = isMember ? nameOf(id, ours) : url;
+  private DataCopy withoutResponse(String url, long id, PeerAnswer answer) {
+    String name = id == 0 ? url : nameOf(id, ours);
     if (!(answer instanceof PeerAnswer.None none)) {
       return new UnknownInstance(name, id, Cause.NOT_PROBED, "");
     }
     boolean mayBeVoter = seeds.contains(url) || ours.stream().anyMatch(it -> isVoter(it, id));
     return switch (none.cause()) {
-      case EMPTY -> new DataCopy.Absent(name);
+      case EMPTY -> new DataCopy.Absent(name, false);
       case ABSENT -> new UnknownInstance(name, id, Cause.DOWN, none.detail());
       case SLOW -> new UnknownInstance(name, id, Cause.UNRESPONSIVE, none.detail());
       // To an instance that lacks the secret, a member that requires it looks like another program.

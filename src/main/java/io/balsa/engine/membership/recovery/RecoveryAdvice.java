@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <p>The runbook's commands search the log for {@code recover=VALUE}. So only the advised value is
  * spelt that way, and an alternative reads "set recover to VALUE". The commands also stop at the
- * phrases "there may be a newer backup" and "this gives up the writes".
+ * phrases "there may be a newer backup" and "gives up the writes".
  */
 public final class RecoveryAdvice {
   private static final int NAMES_MAX = 8;
@@ -74,8 +74,7 @@ public final class RecoveryAdvice {
         .map(successor -> replacedBy(successor, cancellation))
         .orElseGet(
             () ->
-                "start the instances of the new cluster; only if they are lost for good or that"
-                    + " cluster was never created: "
+                "start that instance; only if it is lost for good or has never recovered: "
                     + cancellation
                     + caveats(copies.bestLog()));
   }
@@ -188,6 +187,7 @@ public final class RecoveryAdvice {
   private String caveats(Present source) {
     List<String> failures = copies.backupFailures();
     List<Present> branched = copies.notIncludedIn(source);
+    List<Member> rivals = copies.servingElsewhere();
     List<DataCopy.UnknownInstance> silent = copies.all(DataCopy.UnknownInstance.class);
     return (failures.isEmpty()
             ? ""
@@ -195,6 +195,11 @@ public final class RecoveryAdvice {
         + (branched.isEmpty()
             ? ""
             : "; this gives up the writes that only " + names(branched) + " has")
+        + (rivals.isEmpty()
+            ? ""
+            : "; another cluster already serves on "
+                + names(rivals)
+                + ", so you must then choose one, which gives up the writes of the other")
         + (silent.isEmpty()
             ? ""
             : "; no response from " + names(silent) + ", which may have newer data");

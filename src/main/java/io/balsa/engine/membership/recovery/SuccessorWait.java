@@ -142,14 +142,16 @@ public final class SuccessorWait {
         : Optional.of(withoutLimit(survivors, fact, cancel));
   }
 
-  /** Waits without limit for a known successor, and for a limited time while a copy is unknown. */
+  /** Waits without limit for a known successor, and for a limited time for a possible one. */
   private Optional<Reason> awaitEvidence(Survivors survivors, String fact, String cancel) {
     DataCopies copies = survivors.copies();
     if (!copies.successors().isEmpty()) {
       return Optional.of(withoutLimit(survivors, fact, cancel));
     }
     boolean isInDoubt =
-        !copies.all(DataCopy.UnknownInstance.class).isEmpty() || !copies.backupFailures().isEmpty();
+        !copies.all(DataCopy.UnknownInstance.class).isEmpty()
+            || copies.all(DataCopy.Absent.class).stream().anyMatch(DataCopy.Absent::mayRestore)
+            || !copies.backupFailures().isEmpty();
     return isInDoubt && !waiting.hasLasted(settings.voterTimeoutMillis())
         ? Optional.of(new Reason(fact + "; the wait ends after voter-timeout", true))
         : Optional.empty();

@@ -313,6 +313,30 @@ class SurvivorsTest {
   }
 
   @Test
+  void anUnrelatedClusterThatServesAtTheSeedsIsACaveat() {
+    member(1, 9, THREE, List.of());
+    others.add(
+        new ClusterDescription(
+            8,
+            5,
+            List.of(new MemberInfo(5, "n5", List.of(), List.of())),
+            Set.of(),
+            Set.of(),
+            Set.of(),
+            new PeerInput.Pulse(
+                "t",
+                3,
+                true,
+                true,
+                new EntryId(1, 3),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())));
+
+    assertThat(advice()).contains("recover=7-1-1-9", "another cluster already serves on n5");
+  }
+
+  @Test
   void aClusterThatWentOnBesideItsSuccessorIsRecoveredWithACaveat() {
     member(1, 9, Optional.of(new LogSummary(7, Lineage.NONE, THREE, List.of(), 2, 0, 1_001, true)));
 
