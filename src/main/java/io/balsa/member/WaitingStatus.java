@@ -6,6 +6,7 @@ import io.balsa.engine.request.Reply;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -51,7 +52,8 @@ final class WaitingStatus {
             false,
             List.of(),
             List.of(),
-            Map.of()),
+            Map.of(),
+            OptionalInt.empty()),
         Reply.Wal.NONE,
         new Reply.StoreSize(0, 0, 0, 0, 0, config.limits().quotaBytes(), 0),
         new Reply.Disk(0, 0, 0, false),

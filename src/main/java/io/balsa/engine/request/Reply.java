@@ -353,28 +353,6 @@ public sealed interface Reply {
       List<Step> steps,
       Map<String, Long> stepCounts,
       OptionalInt instancesMin) {
-    /** Creates the status of a process that does not report {@code min-instances}. */
-    public Management(
-        boolean isManagedMember,
-        boolean foundsAlways,
-        boolean isManaged,
-        boolean owesLastBackup,
-        boolean awaitsHistory,
-        List<Member> roster,
-        List<Step> steps,
-        Map<String, Long> stepCounts) {
-      this(
-          isManagedMember,
-          foundsAlways,
-          isManaged,
-          owesLastBackup,
-          awaitsHistory,
-          roster,
-          steps,
-          stepCounts,
-          OptionalInt.empty());
-    }
-
     public Management {
       roster = List.copyOf(roster);
       steps = List.copyOf(steps);

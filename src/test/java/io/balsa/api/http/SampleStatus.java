@@ -4,6 +4,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -58,7 +59,8 @@ public final class SampleStatus {
                         Reply.MemberState.ABSENT,
                         "east")),
                 List.of(new Reply.Step(1_760_000_000_000L, "swap", "n1 took the vote of n3")),
-                Map.of("swap", 4L, "forget", 0L)),
+                Map.of("swap", 4L, "forget", 0L),
+                OptionalInt.empty()),
             new Reply.Wal(7, 40, 9_000, 120, 950, 4_000, 5_000, List.of(5L, 6L, 7L)),
             new Reply.StoreSize(1, 2, 700, 600, 3, quotaBytes, 0),
             new Reply.Disk(3_000, 200, 90_000, false),

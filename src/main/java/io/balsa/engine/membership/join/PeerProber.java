@@ -162,14 +162,14 @@ public final class PeerProber implements Joining {
       knownAliases.addAll(addresses.aliases());
       warn(addresses.warning());
     }
-    if (!hasBegun && !own.isLed() && isVoter()) {
+    boolean isFirstRound = !hasBegun;
+    hasBegun = true;
+    if (isFirstRound && !own.isLed() && isVoter()) {
       // A voter has probed its seeds just before its start, and usually finds its leader now.
-      hasBegun = true;
       JoinStep pause = probe(PAUSE_MILLIS, ProbeTracker.DESCRIBE, List.of(), "");
       hasPaused = true;
       return pause;
     }
-    hasBegun = true;
     boolean isSearching = wasLeaderless; // Most elections are over after one round.
     wasLeaderless = !own.isLed();
     if (!isSearching) {

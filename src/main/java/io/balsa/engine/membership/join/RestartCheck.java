@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 final class RestartCheck implements Joining {
   // One round for the seeds, and one for the listed members if no seed has a leader.
   private static final int FIRST_ROUNDS = 2;
+  private static final int LISTED_PER_PAUSE = 4;
 
   private final JoinSettings joinSettings;
   private final ManagedSettings settings;
@@ -124,7 +125,7 @@ final class RestartCheck implements Joining {
     }
     boolean mayWait =
         !isLed && successorWait.hasNewSetting() && logState.knowsMembers() && !settings.isAlone();
-    DataCopies copies = copies(answers, discovered, mayWait);
+    DataCopies copies = copies(answers, discovered, mayWait || !conflict.isEmpty());
     listedUrls = rounds == 0 || isLed ? List.of() : copies.urlsBeyondSeeds();
     Optional<SuccessorCluster> successorCluster = successorCluster(copies);
     if (successorCluster.isPresent()) {
@@ -137,7 +138,11 @@ final class RestartCheck implements Joining {
       }
     }
     if (!conflict.isEmpty()) {
-      return probe(answers, discovered, "waiting for an operator: " + conflict)
+      String silence =
+          successorCluster.isEmpty() && rounds >= FIRST_ROUNDS
+              ? successorWait.explainSilentSuccessor(copies) + "; "
+              : "";
+      return probe(answers, discovered, "waiting for an operator: " + silence + conflict)
           .withConflict(conflict);
     }
     if (mayWait && successorCluster.isEmpty()) {
@@ -295,8 +300,11 @@ final class RestartCheck implements Joining {
         Stream.of(discoveredUrls, isOrdinary() ? List.<String>of() : formerUrls, listedUrls)
             .flatMap(List::stream)
             .toList();
+    // In a large fleet, every instance may be waiting and probing all the others.
     long pauseMillis =
-        last.keySet().containsAll(urls) || rounds > FIRST_ROUNDS ? ManagedJoining.PAUSE_MILLIS : 0;
+        last.keySet().containsAll(urls) || rounds > FIRST_ROUNDS
+            ? ManagedJoining.PAUSE_MILLIS * (1 + listedUrls.size() / LISTED_PER_PAUSE)
+            : 0;
     return probes
         .probe(pauseMillis, ProbeTracker.DESCRIBE, urls, JoinGrants.Callee.NOBODY, line)
         .withCandidate(self)

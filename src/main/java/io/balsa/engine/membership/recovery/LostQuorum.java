@@ -102,7 +102,7 @@ public final class LostQuorum {
         own.isPresent() && (survivors.mayHideData() || !discovered.failure().isEmpty()), nowNanos);
     // An instance that hangs may have a longer log, but must not prevent the recovery for ever.
     boolean isInDoubt = doubted.isTrue() && !doubted.hasLasted(settings.voterTimeoutMillis());
-    if (!requested.hasLasted(settings.steadyMillis()) || isInDoubt) {
+    if (!requested.hasLasted(settings.steadyMillis()) || isInDoubt || !copies.isComplete()) {
       return Optional.empty();
     }
     int candidatesVersion =

@@ -67,16 +67,14 @@ public final class RecoveryAdvice {
    * Returns the advice for a restarting member that waits, because its cluster may have been
    * replaced.
    *
+   * @param start the advice to start the successor, if no copy of its data is known. It ends with
+   *     the condition for the cancellation
    * @param cancellation the steps that end the wait, and continue with the old cluster
    */
-  String forWaitingMember(String cancellation) {
+  String forWaitingMember(String start, String cancellation) {
     return successor()
         .map(successor -> replacedBy(successor, cancellation))
-        .orElseGet(
-            () ->
-                "start that instance; only if it is lost for good or has never recovered: "
-                    + cancellation
-                    + caveats(copies.bestLog()));
+        .orElseGet(() -> start + cancellation + caveats(copies.bestLog()));
   }
 
   private static String aboutToRecover(Survivors.Plan plan) {

@@ -131,7 +131,11 @@ public final class SuccessorWait {
     if (survivor.isPresent()) {
       return survivor
           .filter(it -> Survivors.mayApply(request, it) && !survivorRuns.hasLasted(NOTICE_MILLIS))
-          .map(it -> new Reason("waiting to see whether " + it.name() + " goes ahead", true));
+          .map(
+              it ->
+                  Text.format(
+                      "waiting briefly, because %s may be about to recover the cluster", it.name()))
+          .map(line -> new Reason(line, true));
     }
     // Release 0.6.0 did not record the value, and a power cut can lose a new record.
     boolean isUnrecorded =
@@ -157,6 +161,15 @@ public final class SuccessorWait {
         : Optional.empty();
   }
 
+  /** Returns the advice for a member whose conflict is with a cluster that no longer responds. */
+  public String explainSilentSuccessor(DataCopies copies) {
+    return "the restored cluster does not respond; "
+        + new RecoveryAdvice(new Survivors(copies, List.of()), clockMillis.getAsLong())
+            .forWaitingMember(
+                "start its instances; if they are lost for good, ",
+                "continue with this member's data");
+  }
+
   private Reason withoutLimit(Survivors survivors, String fact, String cancel) {
     String cancellation =
         Text.format(
@@ -169,7 +182,10 @@ public final class SuccessorWait {
             serviceFailure.isEmpty()
                 ? ""
                 : " (the setting counts as new, because " + serviceFailure + ")",
-            new RecoveryAdvice(survivors, clockMillis.getAsLong()).forWaitingMember(cancellation)),
+            new RecoveryAdvice(survivors, clockMillis.getAsLong())
+                .forWaitingMember(
+                    "start that instance; only if it is lost for good or has never recovered: ",
+                    cancellation)),
         false);
   }
 }
