@@ -109,6 +109,29 @@ enum CombinedDisasterScenario implements ManagedScenario {
     }
   },
 
+  /** The old members have stored their conflict with the restored cluster before it is lost. */
+  WAITING_MEMBERS_NAME_THE_BACKUP_OF_A_LOST_SUCCESSOR {
+    @Override
+    public void play(ManagedWorld world) {
+      List<SimHost> old = world.deploy(3);
+      world.volume.shared.add(world.volume.take(world.leader()).orElseThrow());
+      world.run(5);
+      old.forEach(world::destroy);
+      world.restore = ObedientOperator.orderFor(world, SimBackups.DIRECTORY, 1);
+      List<SimHost> restored = world.deploy(3);
+      old.forEach(host -> world.bringBack(host, 0, false));
+      world.run(10);
+      SimBackups.Taken newest = world.volume.take(world.leader()).orElseThrow();
+      world.volume.shared.add(newest);
+
+      restored.forEach(world::destroy);
+      world.run(15);
+
+      assertThat(ObedientOperator.says(old.get(0)))
+          .contains("start them with restore-from=" + newest.facts().path());
+    }
+  },
+
   OPERATOR_CHOOSES_THE_OLDER_CLUSTER {
     @Override
     public void play(ManagedWorld world) {

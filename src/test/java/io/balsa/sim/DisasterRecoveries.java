@@ -45,6 +45,15 @@ final class DisasterRecoveries {
   /** Whether a recovery fails, as for lack of disk space. */
   boolean failsToRecover;
 
+  /** How long a recovery takes, during which the survivor does not respond. */
+  long recoveryNanos;
+
+  /** Runs when an instance has decided to recover or to restore. */
+  Runnable onDecision = () -> {};
+
+  /** How long an instance still responds as before, after that decision. */
+  long decisionNanos;
+
   private final ManagedWorld world;
   private final List<Begun> begun = new ArrayList<>();
   // The restore request in the settings when each member last knew a leader.

@@ -81,13 +81,7 @@ enum ManagedFlaw {
       MistakeScenario.SECRET_IS_REPLACED_IN_ONE_STEP, "recovers beside a majority") {
     @Override
     Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
-      Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
-      taken.replaceAll(
-          (url, its) ->
-              its instanceof PeerAnswer.None
-                  ? new PeerAnswer.None(PeerAnswer.Cause.ABSENT, url)
-                  : its);
-      return taken;
+      return withCause(given, PeerAnswer.Cause.ABSENT);
     }
   },
 
@@ -130,6 +124,39 @@ enum ManagedFlaw {
    */
   ADVISES_WITHOUT_THE_BACKUPS(
       CombinedDisasterScenario.SURVIVOR_IS_OLDER_THAN_THE_BACKUP, "silent on the newer backup"),
+
+  /** A listing leaves out the backups that cannot be read. {@link SimBackups} plants it. */
+  UNREADABLE_BACKUP_COUNTS_AS_ABSENT(
+      PinnedDisaster.ADVICE_NAMES_AN_UNREADABLE_BACKUP, "unannounced loss"),
+
+  /** A member that cannot read its service record acts as if it had none. */
+  UNREADABLE_SERVICE_COUNTS_AS_MISSING(
+      PinnedDisaster.UNREADABLE_SERVICE_RECORD_REVIVES_NOTHING, "second cluster") {
+    @Override
+    StartupLogState logState(StartupLogState real) {
+      return withRecords(real, "", real.conflict());
+    }
+  },
+
+  /** An address that does not respond counts as a voter that refuses the secret. */
+  SILENCE_COUNTS_AS_REFUSAL(
+      PinnedDisaster.NEWER_BACKUP_TAKES_ONE_PASTED_VALUE, "the advice does not end the outage") {
+    @Override
+    Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
+      return withCause(given, PeerAnswer.Cause.UNTRUSTED);
+    }
+  },
+
+  /** A member without a service record waits for an operator, although nothing has replaced it. */
+  MISSING_SERVICE_COUNTS_AS_A_CONFLICT(
+      DisasterCase.parse(
+          "missing-service.missing-service.gone.none.none-down.absent.n1.never.with-setting.up.static.restart-all"),
+      "new outage") {
+    @Override
+    StartupLogState logState(StartupLogState real) {
+      return real.service().isEmpty() ? withRecords(real, "", "the record is missing") : real;
+    }
+  },
 
   /** A new cluster does not look at the backups of earlier ones. */
   BEGINS_BY_THE_CLOCK_ALONE(
@@ -202,7 +229,7 @@ enum ManagedFlaw {
     }
   };
 
-  @SuppressWarnings("ImmutableEnumChecker") // All scenarios are enum constants.
+  @SuppressWarnings("ImmutableEnumChecker") // All scenarios are enum constants or records.
   final ManagedScenario scenario;
 
   /** A part of the message of the failure. */
@@ -234,6 +261,27 @@ enum ManagedFlaw {
   /** Lets the bug alter an input before a process's Raft loop receives it. */
   RaftInput toRaft(SimProcess process, RaftInput input) {
     return input;
+  }
+
+  private static Map<String, PeerAnswer> withCause(
+      Map<String, PeerAnswer> given, PeerAnswer.Cause cause) {
+    Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
+    taken.replaceAll(
+        (url, its) -> its instanceof PeerAnswer.None ? new PeerAnswer.None(cause, url) : its);
+    return taken;
+  }
+
+  private static StartupLogState withRecords(
+      StartupLogState real, String serviceFailure, String conflict) {
+    return new StartupLogState(
+        real.knowsMembers(),
+        real.isSoleVoter(),
+        real.last(),
+        real.members(),
+        real.log(),
+        real.service(),
+        serviceFailure,
+        conflict);
   }
 
   private static boolean isVoter(SimProcess process) {

@@ -75,6 +75,15 @@ final class ManagedProcess extends SimProcess implements Run {
         });
   }
 
+  /** Like {@link #step}, but does the work at once if there is no delay. */
+  private void after(long nanos, Action work) throws StorageException {
+    if (nanos == 0) {
+      work.run();
+    } else {
+      step(nanos, work);
+    }
+  }
+
   private void fail(Failure.Kind kind, Throwable cause) {
     instance.cycle.failed(this, new Failure(kind, cause));
   }
@@ -106,7 +115,7 @@ final class ManagedProcess extends SimProcess implements Run {
           } else {
             useDisk(platform.rescues.recover(former, recover));
           }
-          then.run();
+          after(platform.rescues.recoveryNanos, then::run);
         });
   }
 
@@ -340,6 +349,15 @@ final class ManagedProcess extends SimProcess implements Run {
 
   @Override
   void follow(JoinStep last, Ending ending) throws StorageException {
+    if (last instanceof JoinStep.Recover || last instanceof JoinStep.Restore) {
+      platform.rescues.onDecision.run();
+      after(platform.rescues.decisionNanos, () -> end(last, ending));
+    } else {
+      end(last, ending);
+    }
+  }
+
+  private void end(JoinStep last, Ending ending) throws StorageException {
     candidate = Optional.empty();
     if (last instanceof JoinStep.Forgotten) {
       world.count("forgotten");

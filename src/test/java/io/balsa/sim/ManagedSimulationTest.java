@@ -107,6 +107,19 @@ class ManagedSimulationTest {
     assertThat(first.counts).containsKeys("written", "lock granted", "job done", "watch event");
   }
 
+  @Test
+  void aVoterThatRestartsInAHealthyClusterProbesEachPeerOnce() {
+    ManagedWorld world = new ManagedWorld(seed(), ManagedFlaw.NONE);
+    world.deploy(3);
+    world.run(4);
+    long before = world.questions;
+
+    world.follower().restart(0, 0);
+    world.run(12);
+
+    assertThat(world.questions - before).isEqualTo(2);
+  }
+
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   @Tag("slow")

@@ -59,6 +59,7 @@ final class ManagedWorld extends HostWorld {
   int instancesMin = 3;
   int voters = 3;
   List<String> mistakes = List.of();
+  List<String> staticSeeds = List.of(); // Empty if DNS lists the seeds.
   boolean lacksSeeds;
   boolean hasZones;
   boolean hasNodes;
@@ -124,6 +125,7 @@ final class ManagedWorld extends HostWorld {
     for (SimHost host : changed) {
       ManagedSettings old = host.managed.orElseThrow();
       host.managed = Optional.of(managedSettings(old.zone(), old.node()));
+      host.staticSeeds = staticSeeds;
     }
   }
 
@@ -139,6 +141,7 @@ final class ManagedWorld extends HostWorld {
   SimHost add(String zone, String node) {
     SimHost host = new SimHost(this, "n" + ++names, newUrl(), release);
     host.managed = Optional.of(managedSettings(zone, node));
+    host.staticSeeds = staticSeeds;
     hosts.add(host);
     note("adds %s %s %s".formatted(host.name, zone, node).strip());
     host.restart(millis(500), millis(300));
@@ -232,21 +235,23 @@ final class ManagedWorld extends HostWorld {
   private void publish() {
     hosts.removeIf(host -> host.process == null && retired.remove(host));
     DiscoveryResult now =
-        new DiscoveryResult(
-            hosts.stream()
-                .filter(host -> host.isSeed)
-                .map(host -> new DiscoveryResult.Peer("", List.of(host.url)))
-                .toList(),
-            "",
-            false);
+        resultOf(hosts.stream().filter(host -> host.isSeed).map(host -> host.url));
     if (!now.equals(dns.lastEntry().getValue())) {
       dns.put(timeline.now(), now);
     }
     timeline.after(POLL_NANOS, this::publish);
   }
 
+  private static DiscoveryResult resultOf(Stream<String> urls) {
+    return new DiscoveryResult(
+        urls.map(url -> new DiscoveryResult.Peer("", List.of(url))).toList(), "", false);
+  }
+
   @Override
   DiscoveryResult discovered(SimHost host) {
+    if (!host.staticSeeds.isEmpty()) {
+      return resultOf(host.staticSeeds.stream());
+    }
     // Each host has a cache of its own.
     long lagNanos = dnsLagNanos * (1 + Math.floorMod(host.name.hashCode(), 3)) / 3;
     return dns.floorEntry(timeline.now() - lagNanos).getValue();

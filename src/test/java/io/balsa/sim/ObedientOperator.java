@@ -63,13 +63,13 @@ final class ObedientOperator {
     return Optional.of(new RestoreRequest(path, endOf(date), true));
   }
 
-  private static long endOf(String date) {
+  static long endOf(String date) {
     return date.equals("always")
         ? RestoreRequest.ALWAYS
         : (LocalDate.parse(date).toEpochDay() + 1) * ManagedWorld.DAY_MILLIS;
   }
 
-  private static RestoreRequest parse(Matcher found) {
+  static RestoreRequest parse(Matcher found) {
     return new RestoreRequest(found.group(1), endOf(found.group(2)), true);
   }
 

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.membership.ManagedSettings;
@@ -43,6 +44,12 @@ final class SimBackups {
 
   /** The hosts that cannot read any backup. */
   final Set<SimHost> unreadable = new HashSet<>();
+
+  /** The paths of the backups that no host can read. */
+  final Set<String> unreadableFiles = new HashSet<>();
+
+  /** Whether the shared directory hangs, so that no listing of it ever ends. */
+  boolean isSilent;
 
   private final ManagedWorld world;
   private final Map<String, Taken> all = new HashMap<>();
@@ -114,11 +121,38 @@ final class SimBackups {
 
   /** Lists the shared directory. */
   BackupListing backupListing() {
-    return archiveOf(shared);
+    return isSilent ? BackupListing.PENDING : archiveOf(shared);
   }
 
-  private static BackupListing archiveOf(List<Taken> files) {
-    return new BackupListing(DIRECTORY, files.stream().map(Taken::facts).toList(), "");
+  /** Returns the backups in the shared directory that the hosts can read now. */
+  List<Taken> readable() {
+    return shared.stream()
+        .filter(taken -> !isSilent && !unreadableFiles.contains(taken.facts().path()))
+        .toList();
+  }
+
+  private BackupListing archiveOf(List<Taken> files) {
+    boolean hidesFailures = world.planted == ManagedFlaw.UNREADABLE_BACKUP_COUNTS_AS_ABSENT;
+    return new BackupListing(
+        DIRECTORY,
+        files.stream().map(this::listed).filter(it -> it.isReadable() || !hidesFailures).toList(),
+        "");
+  }
+
+  /** Returns what a listing shows of a backup. Of an unreadable file, it knows only the name. */
+  private BackupListing.ListedBackup listed(Taken taken) {
+    BackupListing.ListedBackup facts = taken.facts();
+    return unreadableFiles.contains(facts.path())
+        ? new BackupListing.ListedBackup(
+            facts.path(),
+            facts.clusterId(),
+            facts.takenMillis(),
+            facts.revision(),
+            false,
+            BackupLabel.NONE,
+            EntryId.ZERO,
+            facts.path() + " cannot be read")
+        : facts;
   }
 
   /** Returns the backups that are visible to a host. */
@@ -132,6 +166,7 @@ final class SimBackups {
       public Optional<BackupOffer> offer() {
         return settings
             .restore()
+            .filter(any -> !isSilent)
             .map(
                 order ->
                     new BackupSelection(
@@ -145,7 +180,7 @@ final class SimBackups {
 
       @Override
       public Optional<BackupListing> backupListing() {
-        return Optional.of(SimBackups.this.backupListing());
+        return isSilent ? Optional.empty() : Optional.of(SimBackups.this.backupListing());
       }
     };
   }
@@ -164,7 +199,7 @@ final class SimBackups {
 
     @Override
     public BackupOffer verify(String file) {
-      if (unreadable.contains(host)) {
+      if (unreadable.contains(host) || unreadableFiles.contains(file)) {
         return BackupOffer.notReady(BackupOffer.State.UNUSABLE, "it is unreadable");
       }
       return on(host).contains(at(file))

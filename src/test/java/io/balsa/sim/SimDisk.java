@@ -6,6 +6,8 @@ import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.wal.WalOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,12 @@ final class SimDisk {
   /** Whether a fault has changed its files. */
   boolean isCorrupt;
 
+  /** Whether a fault has deleted the member's service record. */
+  boolean hasLostServiceRecord;
+
+  /** Whether a fault has left an unreadable conflict record, and no operator has deleted it. */
+  boolean hasUnreadableConflict;
+
   /** The process that still ran on the original when it was copied; else null. */
   SimProcess copiedUnder;
 
@@ -75,6 +83,22 @@ final class SimDisk {
     copy.healedMillis = healedMillis;
     copy.copiedUnder = running;
     return copy;
+  }
+
+  /** Returns the path of one of the member's small files, such as {@code service}. */
+  static Path recordPath(String name) {
+    return DIRECTORY.resolve("member").resolve(name);
+  }
+
+  /** Deletes one of the member's small files, if it exists. */
+  void deleteRecord(String name) {
+    try {
+      if (files.exists(recordPath(name))) {
+        files.delete(recordPath(name));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   MemberStore open(DataDir directory, Identity identity, Random salts) throws StorageException {

@@ -148,6 +148,11 @@ final class SimEngine implements Outbox {
     return raft != null && process.isAlive();
   }
 
+  /** Returns whether the engine has a state, which stays readable after its process has ended. */
+  boolean hasBegun() {
+    return replica != null;
+  }
+
   boolean isOnlyVoter() {
     return raft().isLeader()
         && !raft().status().configuration().isJoint()

@@ -19,6 +19,9 @@ final class SimHost {
   /** Whether DNS lists this host; only in managed mode. */
   boolean isSeed = true;
 
+  /** The addresses in its {@code seeds}, or empty if it uses DNS; only in managed mode. */
+  List<String> staticSeeds = List.of();
+
   /** Its {@code initial-advertise-peer-urls}, if that is not its address; only in managed mode. */
   Optional<String> advertised = Optional.empty();
 

@@ -1,0 +1,71 @@
+package io.balsa.sim;
+
+import java.util.List;
+
+/** The generated disasters that are kept as regression tests, named after the right behaviour. */
+enum PinnedDisaster implements ManagedScenario {
+  OLD_VOTERS_WAIT_FOR_A_CLUSTER_THAT_CONTINUES_A_BACKUP(
+      "stale.current.current.none.two-down.newer.n1.after.with-setting.down.dns.restart-all"),
+  OLD_VOTERS_WAIT_FOR_A_RESTORED_CLUSTER(
+      "empty.current.current.none.two-down.newer.n1.after.with-setting.down.static.restart-all"),
+  BACKUP_OF_A_LOST_SUCCESSOR_COMES_BEFORE_CANCELLING(
+      "current.current.current.none.two-down.older.n2.after.with-setting.lost.static.restart-all"),
+  NEWER_BACKUP_TAKES_ONE_PASTED_VALUE(
+      "stale.gone.gone.none.two-down.newer.n1.never.with-setting.up.static.restart-all") {
+    @Override
+    public void play(ManagedWorld world) {
+      super.play(world);
+      int steps = world.counts.get("advice followed");
+      Violation.unless(steps == 1, "the operator needs %d steps instead of one", steps);
+      Violation.unless(world.counts.containsKey("recovered from a backup"), "no backup was used");
+    }
+  },
+  UNCOMMITTED_ENTRIES_HIDE_NO_BACKUP(
+      "tail.gone.gone.none.two-down.newer.n1.never.with-setting.up.static.restart-all"),
+  SURVIVOR_OUTSIDE_THE_SEEDS_COUNTS(
+      "stale.gone.gone.current.two-down.absent.n1.never.with-setting.up.static.restart-all"),
+  MEMBER_JOINS_A_SUCCESSOR_OUTSIDE_THE_SEEDS(
+      "stale.gone.gone.current.two-down.absent.n4.never.with-setting.up.static.restart-adviser"),
+  ADVICE_NAMES_AN_UNREADABLE_BACKUP(
+      "stale.gone.gone.none.two-down.unreadable.n1.never.with-setting.up.static.restart-all"),
+  UNREADABLE_SERVICE_RECORD_REVIVES_NOTHING(
+      "current.unreadable-service.unreadable-service.none.two-down.absent.n1.after.with-setting.down.static.restart-all"),
+  VOTERS_THAT_RETURN_AS_THE_RECOVERY_BEGINS_WAIT(
+      "current.current.current.none.two-down.absent.n1.last-moment.with-setting.up.static.restart-all"),
+  VOTERS_THAT_RETURN_AS_THE_RESTORE_BEGINS_WAIT(
+      "empty.current.current.none.two-down.older.n1.last-moment.with-setting.up.static.restart-all"),
+  VOTERS_WITHOUT_THE_SETTING_JOIN_A_RECOVERED_CLUSTER(
+      "current.current.current.none.two-down.absent.n1.after.without-setting.up.static.restart-all"),
+  VOTERS_WITHOUT_THE_SETTING_WAIT_BESIDE_A_RESTORED_CLUSTER(
+      "empty.current.current.none.two-down.older.n1.after.without-setting.up.static.restart-all"),
+  DAMAGED_MEMBER_FINDS_A_SUCCESSOR_OUTSIDE_THE_SEEDS(
+      "snapshot.gone.gone.current.two-down.absent.n4.never.with-setting.up.dns.restart-all"),
+  ADVICE_NAMES_AN_UNRELATED_CLUSTER_THAT_SERVES(
+      "gone.empty.current.none.two-down.absent.n2.after.with-setting.up.dns.restart-adviser") {
+    @Override
+    List<String> expectedEvents() {
+      return List.of("founded", "recovered", "announced loss");
+    }
+  };
+
+  final String caseName;
+
+  PinnedDisaster(String caseName) {
+    this.caseName = caseName;
+  }
+
+  /** Returns the events that show that the case has reached its situation, and has ended well. */
+  List<String> expectedEvents() {
+    return List.of("successor served", "all serve");
+  }
+
+  @Override
+  public void play(ManagedWorld world) {
+    DisasterCase.parse(caseName).play(world);
+    Violation.unless(
+        world.counts.keySet().containsAll(expectedEvents()),
+        "expected the events %s, but found %s",
+        expectedEvents(),
+        world.counts);
+  }
+}
