@@ -119,7 +119,8 @@
  * linearizability, watches, locks and jobs. Their faults include full, hung and slow disks, pauses,
  * shared nodes, partial seeds and wrong addresses; a run fails if the cluster had time to protect
  * its majority and did not. Other runs have one disaster after another, a person who makes
- * mistakes, and one who follows each line of advice to the letter.
+ * mistakes, and one who follows each line of advice to the letter. {@code GeneratedDisastersTest}
+ * combines the states of disks and backups, and judges the advice by their true contents.
  *
  * <p>The jobs of {@code client-simulation} have fixed periods or calendars, with and without
  * limits, on instances whose clocks are up to 59 s apart. The instances crash in mid-run, pause and
