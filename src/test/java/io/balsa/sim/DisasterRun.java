@@ -232,6 +232,7 @@ final class DisasterRun {
     boolean hasSetting = disaster.setting() == Setting.WITH_SETTING;
     for (SimHost host : down) {
       world.count("voter returned");
+      losses.votersReturn();
       if (hasSetting) {
         operator.addSeed(host);
       }

@@ -3,14 +3,16 @@ package io.balsa.sim;
 import io.balsa.data.Bytes;
 import io.balsa.sim.WriteLedger.Copy;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * Checks that following the advice loses no write without a warning. Suppose that the advising
  * instance could reach a member or backup with an acknowledged write, and that the resulting
  * cluster lacks the write. The advice must then have warned of a copy that has the write, or of the
- * backup directory that did not respond.
+ * backup directory that did not respond. A later disaster need not warn of the same write again.
  */
 final class LossJudge {
   /**
@@ -31,6 +33,8 @@ final class LossJudge {
   private final ManagedWorld world;
   private final WriteLedger ledger;
   private final List<Followed> pending = new ArrayList<>(); // No cluster has resulted yet.
+  private final Set<Bytes> givenUp = new HashSet<>();
+  private boolean haveVotersReturned; // Since the operator last followed advice.
 
   LossJudge(ManagedWorld world, WriteLedger ledger) {
     this.world = world;
@@ -39,6 +43,7 @@ final class LossJudge {
 
   /** Records advice that chooses the cluster's data. Call this before the operator acts. */
   void followed(SimHost adviser, String text, long servingCluster) {
+    haveVotersReturned = false;
     pending.add(
         new Followed(
             adviser.name,
@@ -48,17 +53,26 @@ final class LossJudge {
             servingCluster));
   }
 
+  void votersReturn() {
+    haveVotersReturned = true;
+  }
+
   /** Checks a member that has just acknowledged a write, and so has applied all earlier writes. */
   void served(SimProcess member) {
     long cluster = member.engine.identity.clusterId();
     if (pending.stream().allMatch(advice -> advice.servingCluster() == cluster)) {
       return;
     }
+    // A replaced cluster that its voters have revived is no result of the advice. The
+    // SecondClusterJudge checks that case.
+    if (haveVotersReturned && cluster != world.clusterId()) {
+      return;
+    }
     boolean hasLost = false;
     for (Followed advice : pending) {
       for (Copy copy : advice.reachable()) {
         for (Bytes key : copy.writes()) {
-          boolean isLost = !member.engine.state().store().contains(key);
+          boolean isLost = !member.engine.state().store().contains(key) && givenUp.add(key);
           hasLost |= isLost;
           Violation.unless(
               !isLost || pending.stream().anyMatch(any -> warnsOf(any, key)),

@@ -73,6 +73,15 @@ public record DataPosition(
     return successor.since(clusterId).stream()
         .findFirst()
         .filter(link -> revision <= link.revision() && pendingIndex <= link.index())
+        .filter(link -> !isFromLaterTermThan(link))
         .isPresent();
+  }
+
+  /**
+   * A recovery applies the survivor's uncommitted entries too. Those raise its revision, but are
+   * not the writes that a later leader committed.
+   */
+  private boolean isFromLaterTermThan(Lineage.Link link) {
+    return link.recovery().filter(request -> last.term() > request.last().term()).isPresent();
   }
 }

@@ -471,6 +471,7 @@ class DataCopiesTest {
     assertUnordered(successor, tail);
     assertUnordered(successor, sibling);
     assertUnordered(rolledBack, middle);
+    assertUnordered(successor, rolledBack); // The survivor's entries are from an earlier term.
   }
 
   private static void assertNewer(DataPosition newer, DataPosition older) {
