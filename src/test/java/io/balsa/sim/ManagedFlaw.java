@@ -65,13 +65,13 @@ enum ManagedFlaw {
     @Override
     Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
       Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
-      taken
-          .values()
-          .removeIf(
-              its ->
-                  its instanceof ClusterDescription cluster
+      taken.replaceAll(
+          (url, its) ->
+              its instanceof ClusterDescription cluster
                       && !cluster.pulse().isLed()
-                      && cluster.pulse().appliedIndex() > 1);
+                      && cluster.pulse().appliedIndex() > 1
+                  ? new PeerAnswer.None(PeerAnswer.Cause.ABSENT, url)
+                  : its);
       return taken;
     }
   },
