@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -279,10 +278,13 @@ class DataCopiesTest {
   }
 
   private static List<List<File>> subsetsOfFiles() {
-    return IntStream.range(0, 1 << File.values().length)
-        .mapToObj(bits -> Stream.of(File.values()).filter(it -> (bits >> it.ordinal() & 1) == 1))
-        .map(Stream::toList)
-        .toList();
+    List<List<File>> subsets = new ArrayList<>(List.of(List.of()));
+    for (File file : File.values()) {
+      for (List<File> smaller : List.copyOf(subsets)) {
+        subsets.add(Stream.concat(smaller.stream(), Stream.of(file)).toList());
+      }
+    }
+    return subsets;
   }
 
   /** Checks every combination of peers, own log and backups, and returns the number of inputs. */
