@@ -172,6 +172,7 @@ final class StartedMember implements Balsa {
 
   @Override
   public Future<Void> announceStop() {
+    client.calls().shutdown().begin();
     return member.announceStop();
   }
 

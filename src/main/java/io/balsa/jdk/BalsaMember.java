@@ -2,7 +2,6 @@ package io.balsa.jdk;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.client.spi.InternalClient;
 import io.balsa.config.TemporaryStore;
 import io.vertx.core.Future;
 import java.util.List;
@@ -33,11 +32,7 @@ public class BalsaMember extends BalsaStore {
     super(loop, balsa.client(), () -> loop.closeAfterWork(balsa::stop));
     this.loop = loop;
     this.clientPorts = List.copyOf(balsa.clientPorts());
-    this.announcement =
-        () -> {
-          InternalClient.of(balsa.client()).calls().shutdown().begin(this);
-          return balsa.announceStop();
-        };
+    this.announcement = balsa::announceStop;
   }
 
   /**
@@ -176,11 +171,12 @@ public class BalsaMember extends BalsaStore {
    * Tells a managed cluster that this member will stop soon, so that it hands over leadership and
    * its vote. Call it when the application begins to shut down. It does not block, and the member
    * serves calls until {@link #close}. An announcement cannot be withdrawn, and repeating it has no
-   * effect.
+   * effect. It also begins the shutdown, as {@link BalsaStore#announceStop} describes.
    *
    * @return completes when the other members no longer need this one, or after 10 s; at once
    *     without {@code membership=managed}, or if the member is closed
    */
+  @Override
   public CompletionStage<Void> announceStop() {
     return loop.threads().stage(loop.release(loop.read(announcement).waiting(HANDOVER_NANOS_MAX)));
   }

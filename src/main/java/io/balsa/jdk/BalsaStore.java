@@ -649,10 +649,27 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
+   * Announces that the application is shutting down, and will close this store. From now on, all
+   * waits for cancelled work share 30 s, such as those in {@link Routine#close} and {@link
+   * RoutineGroup#suspend}. The announcement cancels nothing, and cannot be withdrawn. It has no
+   * effect on a session or a closed store. This method does not block.
+   */
+  public CompletionStage<Void> announceStop() {
+    return loop.threads()
+        .stage(
+            loop.release(
+                () -> {
+                  client.calls().announceClose();
+                  return Future.succeededFuture();
+                }));
+  }
+
+  /**
    * Cancels routines and scoped calls, and waits up to 30 s for their work, which can still use the
    * store. Then it ends subscriptions, releases locks, leaderships and leases, and stops the
    * threads. Later calls are refused as {@code client-closed}. Idempotent. The 30 s include the
-   * time that the same shutdown has already waited for a {@link RoutineGroup} or a {@link Routine}.
+   * time that has been spent waiting for work since {@link #announceStop}. Work that was cancelled
+   * earlier is awaited only until 30 s after that cancellation.
    *
    * <p>Work that has not ended by then is logged, and nothing is released: all leases expire after
    * their TTLs. Called on the thread of such work, this method does not wait; the store closes when

@@ -193,15 +193,6 @@ final class Loop {
     return routines;
   }
 
-  /**
-   * Runs an action on the client's shutdown, in order with the calls, unless this loop is closed.
-   */
-  void withShutdown(Consumer<Shutdown> action) {
-    if (!isClosed()) {
-      run(() -> action.accept(client.calls().shutdown()));
-    }
-  }
-
   CallbackThreads threads() {
     return threads;
   }
@@ -256,7 +247,24 @@ final class Loop {
 
   /** The same for a call that first waits for cancelled work. */
   CompletableFuture<Void> releaseAfterWork(Supplier<Future<Void>> work) {
-    return release(read(work).waiting(TimeUnit.MILLISECONDS.toNanos(Shutdown.WORK_MILLIS)));
+    Supplier<Future<Void>> steps =
+        () -> {
+          if (isJvmExiting()) {
+            client.calls().shutdown().begin();
+          }
+          return work.get();
+        };
+    return release(read(steps).waiting(TimeUnit.MILLISECONDS.toNanos(Shutdown.WORK_MILLIS)));
+  }
+
+  /** The JVM reveals that it runs its shutdown hooks only by refusing to change them. */
+  private static boolean isJvmExiting() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException e) {
+      return true;
+    }
   }
 
   CompletableFuture<Void> release(Call<Void> call) {

@@ -122,9 +122,9 @@ public class Routine implements AutoCloseable {
    * leadership is released. If the work itself calls this method, it does not wait. This method is
    * idempotent.
    *
-   * @throws io.balsa.client.BalsaException of the kind {@code timeout} if the run has not ended
-   *     after 30 s. All closes during one shutdown share those 30 s. The run keeps its lock or
-   *     leadership until it ends
+   * @throws io.balsa.client.BalsaException of the kind {@code timeout} if the run has not ended 30
+   *     s after it was first cancelled, or if a {@linkplain BalsaStore#announceStop shutdown} has
+   *     used up its time. The run keeps its lock or leadership until it ends
    */
   @Override
   public void close() {
@@ -142,9 +142,6 @@ public class Routine implements AutoCloseable {
 
   private CompletableFuture<Void> stop() {
     markClosed();
-    if (isJvmExiting()) {
-      loop.withShutdown(shutdown -> shutdown.begin(Runtime.getRuntime()));
-    }
     return loop.releaseAfterWork(
         () -> routineLoop == null ? Future.succeededFuture() : routineLoop.close());
   }
@@ -153,15 +150,5 @@ public class Routine implements AutoCloseable {
     isClosed = true;
     loop.routines().remove(this);
     groups.forEach(group -> group.remove(this));
-  }
-
-  /** The JVM reveals that it runs its shutdown hooks only by refusing to change them. */
-  private static boolean isJvmExiting() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-      return false;
-    } catch (IllegalStateException e) {
-      return true;
-    }
   }
 }

@@ -1,6 +1,5 @@
 package io.balsa.jdk;
 
-import io.balsa.client.scope.Shutdown;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Suspends and resumes {@linkplain Routine routines} (scheduled jobs and leader tasks) together, so
@@ -31,7 +29,6 @@ import java.util.function.Consumer;
 @SuppressWarnings("FutureReturnValueIgnored") // A routine logs work that does not stop.
 public final class RoutineGroup {
   private final Set<Routine> routines = new LinkedHashSet<>();
-  private final Set<Loop> shuttingDown = new LinkedHashSet<>();
   private final List<Runnable> clearActions = new ArrayList<>();
   private volatile boolean isSuspended;
 
@@ -68,11 +65,11 @@ public final class RoutineGroup {
 
   /**
    * Cancels the work of all routines, and waits until it has ended. No run begins until {@link
-   * #resume}. The cancellation counts as a shutdown, so it uses none of a job's attempts.
+   * #resume}. The cancellation uses none of a job's attempts.
    *
-   * <p>Until the group is resumed, this method, {@link Routine#close} and {@link BalsaStore#close}
-   * wait 30 s in total. Work that takes longer is logged, and keeps its lock. If a routine's own
-   * work calls this method, that run is neither cancelled nor awaited.
+   * <p>This method waits up to 30 s. A later {@link Routine#close} or {@link BalsaStore#close} does
+   * not wait for the same work again. Work that takes longer is logged, and keeps its lock. If a
+   * routine's own work calls this method, that run is neither cancelled nor awaited.
    */
   public void suspend() {
     EventLoops.refuseToBlock();
@@ -82,11 +79,6 @@ public final class RoutineGroup {
   /** Asynchronous variant of {@link #suspend}. */
   public synchronized CompletionStage<Void> suspendAsync() {
     isSuspended = true;
-    for (Routine routine : routines) {
-      if (shuttingDown.add(routine.loop())) {
-        routine.loop().withShutdown(shutdown -> shutdown.begin(this));
-      }
-    }
     CompletableFuture<Void> ended =
         CompletableFuture.allOf(
             routines.stream().map(Routine::suspend).toArray(CompletableFuture<?>[]::new));
@@ -96,7 +88,6 @@ public final class RoutineGroup {
   /** Lets the routines run again, each as soon as its cancelled work has ended. Does not block. */
   public synchronized void resume() {
     isSuspended = false;
-    leaveShutdowns(shutdown -> shutdown.withdraw(this));
     routines.forEach(Routine::requestStart);
   }
 
@@ -107,14 +98,8 @@ public final class RoutineGroup {
   public synchronized void clear() {
     clearActions.forEach(Runnable::run);
     clearActions.clear();
-    leaveShutdowns(shutdown -> shutdown.finish(this));
     routines.forEach(routine -> routine.leave(this));
     routines.clear();
-  }
-
-  private void leaveShutdowns(Consumer<Shutdown> leave) {
-    shuttingDown.forEach(loop -> loop.withShutdown(leave));
-    shuttingDown.clear();
   }
 
   boolean isSuspended() {

@@ -198,8 +198,7 @@ public final class RoutineLoop implements Routine {
     if (call == null) {
       return Future.succeededFuture(true);
     }
-    boolean isJustCancelled = call.cancellation() == null;
-    return shutdown.awaitWork(call.cancel(ClientErrors.routineClosed()), isJustCancelled);
+    return shutdown.cancelAndAwaitWork(call, ClientErrors.routineClosed());
   }
 
   @Override
@@ -217,19 +216,21 @@ public final class RoutineLoop implements Routine {
   }
 
   private Future<Void> stopAndAwaitRelease() {
+    ScopedCall running = call;
     Future<Boolean> workEnded = stopAndAwaitWork();
     Future<Boolean> released = shutdown.completesWithin(Shutdown.WORK_MILLIS, ended());
     return workEnded
         .compose(hasEnded -> hasEnded ? released : workEnded)
         .compose(
-            isInTime -> isInTime ? Future.succeededFuture() : Future.failedFuture(stillRunning()));
+            isInTime ->
+                isInTime ? Future.succeededFuture() : Future.failedFuture(stillRunning(running)));
   }
 
-  private Throwable stillRunning() {
+  private Throwable stillRunning(ScopedCall running) {
     return ClientErrors.unanswered(
         name
             + ": the work has not stopped within "
-            + Shutdown.WORK_MILLIS
+            + Math.min(Shutdown.WORK_MILLIS, running.millisSinceCancellation())
             + " ms, and keeps its lock");
   }
 }

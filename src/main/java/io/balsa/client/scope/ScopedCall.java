@@ -5,7 +5,9 @@ import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks one call that runs application work under a lock, such as {@code withLock} or one run of a
@@ -16,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class ScopedCall {
   private final String name;
+  private final LongSupplier nanos;
   private final Promise<RefusedException> cancelled = Promise.promise();
   private final Promise<Void> idle = Promise.promise();
   private final Promise<Void> abandoned = Promise.promise();
@@ -23,12 +26,14 @@ public final class ScopedCall {
   // The thread that is executing the work, or null.
   private final AtomicReference<Thread> worker = new AtomicReference<>();
   private volatile Runnable wake = () -> {}; // Ends the latest pause() or await().
-  private boolean hasBegun; // This field and the next two are guarded by "this".
+  private boolean hasBegun; // This field and the next three are guarded by "this".
   private RefusedException cancellation;
+  private long cancelledNanos;
   private boolean isOverdue;
 
-  ScopedCall(String name) {
+  ScopedCall(String name, LongSupplier nanos) {
     this.name = name;
+    this.nanos = nanos;
   }
 
   /** Returns the name for log messages, such as {@code job=billing}. */
@@ -101,19 +106,31 @@ public final class ScopedCall {
     return Thread.currentThread().equals(worker.get());
   }
 
-  /** Cancels the call, and returns a future that completes when there is no work to wait for. */
-  Future<Void> cancel(RefusedException why) {
-    boolean isAwaited;
+  /** Cancels the call. Only the first cancellation counts, and starts the work's time to stop. */
+  void cancel(RefusedException why) {
+    boolean mayWork;
     synchronized (this) {
-      cancellation = cancellation == null ? why : cancellation;
-      isAwaited = hasBegun && !isOverdue;
+      if (cancellation == null) {
+        cancellation = why;
+        cancelledNanos = nanos.getAsLong();
+      }
+      mayWork = hasBegun;
     }
     cancelled.tryComplete(why);
     wake.run();
-    if (isExiting()) {
+    if (!mayWork || isExiting()) {
       endWork();
     }
-    return isAwaited ? idle.future() : Future.succeededFuture();
+  }
+
+  /** Completes when there is no work to wait for, because it has ended or will never begin. */
+  Future<Void> workEnded() {
+    return idle.future();
+  }
+
+  /** Returns the time since the first cancellation. The call must have been cancelled. */
+  synchronized long millisSinceCancellation() {
+    return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - cancelledNanos);
   }
 
   /**
@@ -135,8 +152,8 @@ public final class ScopedCall {
   }
 
   /**
-   * Marks the work as overdue, so that later cancellations do not wait for it. Returns true only
-   * the first time, and only if the work is still running.
+   * Marks the work as overdue, so that it is reported once. Returns true only the first time, and
+   * only if the work is still running.
    */
   synchronized boolean becomeOverdue() {
     boolean isNewlyOverdue = isAtWork() && !isOverdue;

@@ -73,7 +73,7 @@ public final class ScopedCalls {
    * @param name identifies the call in log messages
    */
   public ScopedCall begin(String name) {
-    ScopedCall call = new ScopedCall(name);
+    ScopedCall call = new ScopedCall(name, scheduler::nanos);
     add(call);
     return call;
   }
@@ -125,6 +125,13 @@ public final class ScopedCalls {
 
   // ---- Closing
 
+  /** Begins the shutdown, unless these calls belong to a session, which its client outlives. */
+  public void announceClose() {
+    if (parent == null) {
+      shutdown.begin();
+    }
+  }
+
   /**
    * Cancels all calls, and succeeds when their work has ended or is overdue. Must be called on the
    * client's scheduler.
@@ -132,49 +139,44 @@ public final class ScopedCalls {
   public Future<Void> drain() {
     if (state == State.OPEN) {
       state = State.CLOSING;
-      if (parent == null) {
-        shutdown.begin(this);
-      }
-      boolean isJustCancelled = all().stream().anyMatch(call -> call.cancellation() == null);
+      announceClose();
       // The second pass cancels the calls that began during the first. It also refuses new calls,
       // so a steady load cannot prolong the drain.
-      cancelAll().compose(none -> refuseAndCancel()).onComplete(none -> drained.tryComplete());
+      Future<?> passes =
+          cancelAndAwaitAll()
+              .compose(
+                  none -> {
+                    state = State.CLOSED;
+                    return cancelAndAwaitAll();
+                  });
       shutdown
-          .awaitWork(drained.future(), isJustCancelled)
-          .onSuccess(
-              hasEnded -> {
-                if (!hasEnded) {
-                  giveUp();
-                }
-              });
+          .completesWithin(Shutdown.WORK_MILLIS, Future.any(passes, drained.future()))
+          .onComplete(none -> endDrain());
     }
     return drained.future();
   }
 
-  private Future<Void> refuseAndCancel() {
-    state = State.CLOSED;
-    return cancelAll();
-  }
-
-  private Future<Void> cancelAll() {
+  private Future<?> cancelAndAwaitAll() {
     RefusedException why = clientContext.closedError();
-    List<Future<Void>> working = all().stream().map(call -> call.cancel(why)).toList();
-    return working.isEmpty() ? Future.succeededFuture() : onScheduler(Future.join(working));
+    return Future.join(all().stream().map(call -> shutdown.cancelAndAwaitWork(call, why)).toList());
   }
 
-  private Future<Void> onScheduler(Future<?> future) {
-    Promise<Void> promise = Promise.promise();
-    future.onComplete(none -> scheduler.run(promise::complete));
-    return promise.future();
+  private void refuseAndCancel() {
+    state = State.CLOSED;
+    RefusedException why = clientContext.closedError();
+    all().forEach(call -> call.cancel(why));
   }
 
-  private void giveUp() {
+  private void endDrain() {
+    if (drained.future().isComplete()) {
+      return; // It was aborted.
+    }
     refuseAndCancel();
     for (ScopedCall call : all()) {
       if (call.becomeOverdue()) {
         LOG.warn(
-            "work has not stopped within {} ms of the close; its lock expires after its TTL {}",
-            Shutdown.WORK_MILLIS,
+            "work has not stopped within {} ms of its cancellation; its lock expires after its TTL {}",
+            call.millisSinceCancellation(),
             call.name());
       }
     }
@@ -200,7 +202,7 @@ public final class ScopedCalls {
   ScopedCall begin(String name, Scheduler caller, long ttlSeconds) {
     ScopedCall call = begin(name);
     if (caller.hasEnded()) { // Cancelled work may need another lock to clean up.
-      scheduler.run(() -> awaitEnd(call, ttlSeconds));
+      scheduler.run(() -> releaseIfStuck(call, ttlSeconds));
     } else {
       Scheduler.Pending hook = caller.onEnd(() -> undeploy(call, ttlSeconds));
       call.ended().onComplete(none -> hook.cancel());
@@ -212,26 +214,27 @@ public final class ScopedCalls {
     Promise<Void> over = Promise.promise();
     scheduler.run(
         () -> {
-          call.cancel(ClientErrors.undeployed());
-          awaitEnd(call, ttlSeconds).onComplete(over);
+          releaseIfStuck(call, ttlSeconds);
+          shutdown
+              .cancelAndAwait(call, ClientErrors.undeployed(), call.ended())
+              .onComplete(none -> over.complete());
         });
     return over.future();
   }
 
   /**
-   * Waits a limited time for the call to end. Vert.x drops an undeployed verticle's timers and
-   * sockets, so its work may never end.
+   * Gives up on the call if it has not ended after 30 s, however long anybody waits for it. Vert.x
+   * drops an undeployed verticle's timers and sockets, so its work may never end.
    */
-  private Future<Void> awaitEnd(ScopedCall call, long ttlSeconds) {
-    return shutdown
-        .awaitWork(call.ended(), /* isJustCancelled= */ true)
-        .andThen(
+  private void releaseIfStuck(ScopedCall call, long ttlSeconds) {
+    shutdown
+        .completesWithin(Shutdown.WORK_MILLIS, call.ended())
+        .onSuccess(
             hasEnded -> {
-              if (!hasEnded.result()) {
+              if (!hasEnded) {
                 releaseLater(call, ttlSeconds);
               }
-            })
-        .mapEmpty();
+            });
   }
 
   /**

@@ -92,9 +92,6 @@ public final class Scopes {
       String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<T>> steps) {
     return clientContext.call(
         () -> {
-          if (!caller.hasEnded()) { // Otherwise, cancelled work is cleaning up.
-            calls.shutdown().applicationStartsWork();
-          }
           ScopedCall call = calls.begin(name, caller, ttlSeconds);
           Promise<T> outcome = Promise.promise();
           (call.cancellation() != null
@@ -151,7 +148,6 @@ public final class Scopes {
       throw clientContext.closedError();
     }
     Scheduler scheduler = clientContext.scheduler();
-    calls.shutdown().applicationStartsWork();
     RoutineLoop routineLoop =
         new RoutineLoop(
             clientContext,

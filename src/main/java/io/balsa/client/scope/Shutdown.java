@@ -1,10 +1,9 @@
 package io.balsa.client.scope;
 
+import io.balsa.client.RefusedException;
 import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -19,14 +18,14 @@ import java.util.function.Supplier;
  *   <li>The member finishes its requests, takes a backup if one is due, and closes its files.
  * </ol>
  *
- * <p>One shutdown may wait for work several times, for example when an application closes its jobs
- * one by one. All these waits share one budget of 30 s, which runs down only while a caller is
- * waiting.
+ * <p>Cancelled work has its own deadline, 30 s after its first cancellation. During a shutdown, all
+ * waits also share one budget of 30 s, which runs down only while a caller is waiting. A waiter
+ * stops at the deadline or at the end of the budget, whichever is earlier. Neither releases a lock.
  *
  * <p>A client and its sessions share one instance, whose state is confined to their scheduler.
  */
 public final class Shutdown {
-  /** How long a shutdown waits for cancelled work in total. */
+  /** How long cancelled work is awaited, and how long a shutdown waits for all work in total. */
   public static final long WORK_MILLIS = 30_000;
 
   /** How long a member waits for its own client to close. Without a quorum, closing can stall. */
@@ -35,12 +34,12 @@ public final class Shutdown {
   // Extra time shared by all work that is cancelled only after the budget is used up, because such
   // work may well stop at once.
   private static final long RESERVE_MILLIS = 1_000;
-  // A close that follows another this soon is taken to be part of the same shutdown.
-  private static final long LINGER_MILLIS = 5_000;
 
   private final Scheduler scheduler;
-  private final Set<Object> initiators = new HashSet<>(); // Empty outside a shutdown.
-  private Budget budget = new Budget();
+  private boolean hasBegun;
+  private int waiters;
+  private long usedNanos; // How long at least one caller has waited since the shutdown began.
+  private long updatedNanos;
 
   Shutdown(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -74,70 +73,57 @@ public final class Shutdown {
   // ---- The deadline
 
   /**
-   * Begins a shutdown, or joins the shutdown in progress. A shutdown lasts until all initiators
-   * have left. May be called from any thread.
+   * Begins the shutdown. Call this only for an event that cannot be undone, because the budget is
+   * never renewed. May be called from any thread, and more than once.
    *
    * <p>An application may begin before it closes the store. For example, Spring announces the stop
    * and cancels the routines (scheduled jobs and leader tasks) before its web server drains. It
    * later closes each routine and the store.
    */
-  public void begin(Object initiator) {
-    scheduler.run(() -> initiators.add(initiator));
-  }
-
-  /**
-   * Leaves the shutdown, because the initiator continues to run after all. May be called from any
-   * thread.
-   */
-  public void withdraw(Object initiator) {
+  public void begin() {
     scheduler.run(
         () -> {
-          if (initiators.remove(initiator) && initiators.isEmpty()) {
-            budget = new Budget();
-          }
+          updateBudget();
+          hasBegun = true;
         });
   }
 
-  /**
-   * Leaves the shutdown after a short delay, during which the next part of the application may join
-   * it. May be called from any thread.
-   */
-  public void finish(Object initiator) {
-    scheduler.run(() -> scheduler.after(LINGER_MILLIS, () -> withdraw(initiator)));
+  /** Cancels the call, and waits for its work. Returns whether the work has ended in time. */
+  Future<Boolean> cancelAndAwaitWork(ScopedCall call, RefusedException why) {
+    return cancelAndAwait(call, why, call.workEnded());
   }
 
-  /**
-   * Ends a shutdown that was only inferred from a close that timed out. An application that starts
-   * new work, for example by redeploying a verticle, is not shutting down. May be called from any
-   * thread.
-   */
-  void applicationStartsWork() {
-    scheduler.run(() -> withdraw(budget));
-  }
-
-  /**
-   * Waits for cancelled work, and returns whether the work has ended in time.
-   *
-   * <p>A running application may close any number of routines, sessions or verticles. Outside a
-   * shutdown, each such close therefore has 30 s of its own.
-   *
-   * @param isJustCancelled whether the work has had no time to stop yet
-   */
-  Future<Boolean> awaitWork(Future<?> work, boolean isJustCancelled) {
-    if (work.isComplete()) {
+  /** Cancels the call, and returns whether the event has happened within the call's time. */
+  Future<Boolean> cancelAndAwait(ScopedCall call, RefusedException why, Future<?> event) {
+    boolean isJustCancelled = call.cancellation() == null;
+    call.cancel(why);
+    if (event.isComplete()) {
       return Future.succeededFuture(true);
     }
-    Budget used = initiators.isEmpty() ? new Budget() : budget;
-    return used.await(work, isJustCancelled)
+    updateBudget();
+    long budgetMillis = WORK_MILLIS - TimeUnit.NANOSECONDS.toMillis(usedNanos);
+    if (isJustCancelled && budgetMillis < RESERVE_MILLIS) {
+      budgetMillis += RESERVE_MILLIS;
+    }
+    long millis = Math.min(budgetMillis, WORK_MILLIS - call.millisSinceCancellation());
+    if (millis <= 0) {
+      return Future.succeededFuture(false);
+    }
+    waiters++;
+    return completesWithin(millis, event)
         .andThen(
-            hasEnded -> {
-              if (!hasEnded.result() && initiators.isEmpty()) {
-                // The application may be closing its routines one by one, and then its client.
-                budget = used;
-                begin(used);
-                finish(used);
-              }
+            none -> {
+              updateBudget();
+              waiters--;
             });
+  }
+
+  private void updateBudget() {
+    long now = scheduler.nanos();
+    if (hasBegun && waiters > 0) {
+      usedNanos += now - updatedNanos;
+    }
+    updatedNanos = now;
   }
 
   /** Returns on the scheduler whether the future has completed within the given time. */
@@ -151,38 +137,5 @@ public final class Shutdown {
           }
         });
     return isInTime.future().andThen(none -> limit.cancel());
-  }
-
-  /** Counts the time during which at least one caller waits. */
-  private final class Budget {
-    private int waiters;
-    private long usedNanos;
-    private long updatedNanos;
-
-    Future<Boolean> await(Future<?> work, boolean isJustCancelled) {
-      update();
-      long millis = WORK_MILLIS - TimeUnit.NANOSECONDS.toMillis(usedNanos);
-      if (isJustCancelled && millis < RESERVE_MILLIS) {
-        millis += RESERVE_MILLIS;
-      }
-      if (millis <= 0) {
-        return Future.succeededFuture(false);
-      }
-      waiters++;
-      return completesWithin(millis, work)
-          .andThen(
-              none -> {
-                update();
-                waiters--;
-              });
-    }
-
-    private void update() {
-      long now = scheduler.nanos();
-      if (waiters > 0) {
-        usedNanos += now - updatedNanos;
-      }
-      updatedNanos = now;
-    }
   }
 }

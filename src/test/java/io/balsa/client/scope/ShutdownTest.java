@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
+import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
@@ -327,7 +328,8 @@ class ShutdownTest {
   }
 
   @Test
-  void stuckRoutinesThatAreClosedOneByOneShareOneLimit() {
+  void stuckRoutinesThatAreClosedOneByOneInAShutdownShareOneLimit() {
+    announceStop();
     Routine first = leaderThatStopsAfter("a", YEAR);
     Routine prompt = leaderThatStopsAfter("b", 100);
     List<Routine> others =
@@ -351,7 +353,7 @@ class ShutdownTest {
     Routine slow = leaderThatStopsAfter("a", 20_000);
     Routine stuck = leaderThatStopsAfter("n", YEAR);
     Future<Void> successor = successor(Kind.LEADER);
-    InternalClient.of(client).calls().shutdown().begin(this);
+    announceStop();
 
     cluster.await(slow.close());
     cluster.advance(40_000);
@@ -365,21 +367,82 @@ class ShutdownTest {
   @Test
   void aRunningApplicationGivesEachCloseTheFullTime() {
     assertThat(kindOf(leaderThatStopsAfter("a", YEAR).close())).isEqualTo("timeout");
-    cluster.advance(6_000);
-
     cluster.await(leaderThatStopsAfter("b", 25_000).close());
     cluster.await(leaderThatStopsAfter("c", 25_000).close());
   }
 
+  private void announceStop() {
+    InternalClient.of(client).calls().announceClose();
+  }
+
+  private static Future<Void> suspend(Routine routine) {
+    return ((RoutineLoop) routine).stopWork();
+  }
+
   @Test
-  void aWithdrawnShutdownLeavesTheNextShutdownItsFullTime() {
-    Shutdown shutdown = InternalClient.of(client).calls().shutdown();
-    shutdown.begin(this);
-    cluster.await(leaderThatStopsAfter("a", 25_000).close());
-    shutdown.withdraw(this);
+  void stuckRoutinesThatAreClosedOneByOneOutsideAShutdownEachGetTheirTime() {
+    List<Routine> stuck = List.of(leaderThatStopsAfter("a", YEAR), leaderThatStopsAfter("b", YEAR));
+
+    for (Routine routine : stuck) {
+      assertThat(cluster.millisUntil(routine.close().otherwiseEmpty())).isBetween(29_999L, 30_100L);
+    }
+  }
+
+  @Test
+  void nothingWaitsTwiceForTheSameWork() {
+    Routine stuck = leaderThatStopsAfter("n", YEAR);
+    Future<Void> successor = successor(Kind.LEADER);
+    suspend(stuck);
+    cluster.advance(20_000);
+
+    assertThat(cluster.millisUntil(stuck.close().otherwiseEmpty())).isBetween(9_900L, 10_100L);
+    assertThat(cluster.millisUntil(stuck.close().otherwiseEmpty())).isLessThan(100);
+    cluster.advance(60_000);
+    assertThat(successor.isComplete()).as("overdue work keeps its lock").isFalse();
+    assertThat(cluster.millisUntil(client.close())).isLessThan(100);
+  }
+
+  @Test
+  void aSuspensionLeavesTheShutdownItsFullTime() {
+    cluster.await(suspend(leaderThatStopsAfter("a", 25_000)));
     leaderThatStopsAfter("b", 25_000);
 
     assertThat(cluster.millisUntil(client.close())).isBetween(25_000L, 26_000L);
+  }
+
+  @Test
+  void theTimeoutOfAJobDoesNotStartItsDeadline() {
+    Routine job =
+        client
+            .job("n", new JobOptions().setPeriodMillis(YEAR).setTimeoutMillis(1_000))
+            .schedule(run -> work.future());
+    cluster.advance(20_000);
+
+    assertThat(cluster.millisUntil(job.close().otherwiseEmpty())).isBetween(29_999L, 30_100L);
+  }
+
+  @Test
+  void anOverdueCloseDoesNotShortenTheTimeOfAnUnrelatedVerticle() {
+    begin(Kind.LOCK, client);
+    Future<Void> successor = successor(Kind.LOCK);
+    assertThat(kindOf(leaderThatStopsAfter("a", YEAR).close())).isEqualTo("timeout");
+
+    Future<Void> undeployed = verticle.undeploy();
+    cluster.advance(25_000);
+
+    assertThat(undeployed.isComplete()).isFalse();
+    assertThat(successor.isComplete()).isFalse();
+  }
+
+  @Test
+  void aSpentBudgetEndsTheWaitOfAnUndeploymentButNotItsLock() {
+    begin(Kind.LOCK, client);
+    Future<Void> successor = successor(Kind.LOCK);
+    announceStop();
+    assertThat(kindOf(leaderThatStopsAfter("a", YEAR).close())).isEqualTo("timeout");
+
+    assertThat(cluster.millisUntil(verticle.undeploy())).isBetween(900L, 1_100L);
+    assertThat(cluster.millisUntil(successor)).isBetween(38_900L, 39_500L);
   }
 
   private String kindOf(Future<?> call) {
