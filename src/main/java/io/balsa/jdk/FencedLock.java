@@ -43,6 +43,7 @@ import java.util.function.Function;
  */
 public class FencedLock implements Lock {
   private final ScopedCalls calls;
+  private final CallbackThreads threads;
   private final ThreadHolds holds;
   private final ThreadHolds.Name name;
   private final Contender<Hold> contender;
@@ -59,6 +60,7 @@ public class FencedLock implements Lock {
             name.isRead()
                 ? client.readLock(text, options, giveUp)
                 : client.lock(text, options, giveUp);
+    this.threads = loop.threads();
     this.contender =
         new Contender<>(
             loop, text, giveUp -> request.apply(giveUp).map(lock -> Hold.of(loop, lock)));
@@ -172,7 +174,7 @@ public class FencedLock implements Lock {
     Objects.requireNonNull(work, "work");
     ScopedCall call = beginCall();
     CompletionStage<Hold> acquired = contender.acquire().until(call.cancelled()).stage();
-    return HeldWork.runAsync(name(), call, acquired.toCompletableFuture(), work);
+    return HeldWork.runAsync(name(), call, acquired.toCompletableFuture(), threads::complete, work);
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -50,16 +51,20 @@ final class HeldWork {
    * Runs asynchronous work, releases the lock, and ends the call. The intermediate stages are
    * hidden from the application. If it set a timeout on such a stage, the JDK could skip the
    * stage's function, and the lock would never be released.
+   *
+   * @param callbacks runs the work, which must not run on the caller's thread even if the lock has
+   *     been acquired already
    */
   static <T> CompletionStage<T> runAsync(
       String name,
       ScopedCall call,
       CompletableFuture<Hold> acquired,
+      Executor callbacks,
       Function<Hold, ? extends CompletionStage<T>> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     result.whenComplete((value, failure) -> acquired.cancel(false));
     acquired
-        .thenCompose(hold -> runAndRelease(name, call, hold, work))
+        .thenComposeAsync(hold -> runAndRelease(name, call, hold, work), callbacks)
         .whenComplete(
             (value, failure) -> {
               // End the call first, because a callback of the result may close the store.

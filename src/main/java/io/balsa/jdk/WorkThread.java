@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.watchdog.InterruptibleTask;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
@@ -9,9 +10,7 @@ import io.vertx.core.Promise;
  */
 final class WorkThread {
   private final Loop loop;
-  private Thread thread; // Guarded by this. Null between runs.
-  private Scope running; // Guarded by this. Null between runs.
-  private boolean isInterrupted; // Guarded by this.
+  private volatile InterruptibleTask running; // Null between runs.
 
   WorkThread(Loop loop) {
     this.loop = loop;
@@ -31,40 +30,29 @@ final class WorkThread {
 
   /** Runs the work, and returns its exception, or null if it returned normally. */
   private <S extends Scope> Throwable execute(S scope, Work<S, ?> work) {
-    enter(Thread.currentThread(), scope);
-    scope.onCancellation(() -> interrupt(scope));
+    InterruptibleTask task = InterruptibleTask.begin();
+    running = task;
+    scope.onCancellation(
+        () -> {
+          if (task.equals(running)) { // A scope is also cancelled when its work has ended.
+            task.interrupt(loop.threads()::deliver);
+          }
+        });
     try {
       Scope.run(scope, work);
       return null;
     } catch (Throwable e) {
       return e;
     } finally {
-      leave();
+      running = null;
+      if (task.end()) {
+        scope.noteInterrupt();
+      }
     }
   }
 
-  private synchronized void leave() {
-    boolean isPending = Thread.interrupted();
-    if (isInterrupted && !isPending) {
-      running.noteInterrupt();
-    }
-    enter(null, null);
-  }
-
-  private synchronized void enter(Thread current, Scope scope) {
-    thread = current;
-    running = scope;
-    isInterrupted = false;
-  }
-
-  private synchronized void interrupt(Scope cancelled) {
-    if (cancelled.equals(running)) {
-      thread.interrupt();
-      isInterrupted = true;
-    }
-  }
-
-  synchronized boolean isCurrent() {
-    return Thread.currentThread().equals(thread);
+  boolean isCurrent() {
+    InterruptibleTask task = running;
+    return task != null && task.isOnCurrentThread();
   }
 }

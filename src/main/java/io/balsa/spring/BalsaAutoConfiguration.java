@@ -174,8 +174,14 @@ public final class BalsaAutoConfiguration {
     return LazyInitializationExcludeFilter.forBeanTypes(Routine.class);
   }
 
-  @Bean(ContextShutdown.BEAN)
-  ContextShutdown balsaContextShutdown(
+  @Bean(RoutineLifecycle.BEAN)
+  RoutineLifecycle balsaContextShutdown(
+      ConfigurableListableBeanFactory beans, ContextRoutines routines) {
+    return new RoutineLifecycle(beans, routines);
+  }
+
+  @Bean
+  ContextShutdown balsaContextShutdownListener(
       ConfigurableApplicationContext context, ContextRoutines routines) {
     return new ContextShutdown(context, routines);
   }

@@ -4,8 +4,11 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.FencedLock;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.util.CheckedCallable;
+import org.springframework.integration.util.CheckedRunnable;
 
 /**
  * A {@code LockRegistry} of Balsa's locks, for Spring Integration 6.5 and 7. It is auto-configured
@@ -67,5 +70,58 @@ public final class BalsaLockRegistry implements LockRegistry {
   @Override
   public FencedLock obtain(Object lockKey) {
     return locks.apply(LockNames.of(lockKey));
+  }
+
+  /**
+   * Runs the work under the key's lock, as {@link FencedLock#run} does. Closing the store waits for
+   * the work, and so does not release the lock under it.
+   */
+  @Override
+  public void executeLocked(Object lockKey, CheckedRunnable work) throws Throwable {
+    executeLocked(lockKey, withoutResult(work));
+  }
+
+  /** Works like {@link #executeLocked(Object, CheckedRunnable)}, and returns the work's result. */
+  @Override
+  public Object executeLocked(Object lockKey, CheckedCallable work) throws Throwable {
+    FencedLock lock = obtain(lockKey);
+    LockedWork locked = new LockedWork(work);
+    locked.execute(
+        () -> {
+          lock.run(locked);
+          return true;
+        });
+    return locked.result();
+  }
+
+  /**
+   * Works like {@link #executeLocked(Object, CheckedRunnable)}, but throws {@link TimeoutException}
+   * if the lock is not acquired in time.
+   */
+  @Override
+  public void executeLocked(Object lockKey, Duration wait, CheckedRunnable work) throws Throwable {
+    executeLocked(lockKey, wait, withoutResult(work));
+  }
+
+  /**
+   * Works like {@link #executeLocked(Object, Duration, CheckedRunnable)}, and returns the work's
+   * result.
+   */
+  @Override
+  public Object executeLocked(Object lockKey, Duration wait, CheckedCallable work)
+      throws Throwable {
+    FencedLock lock = obtain(lockKey);
+    LockedWork locked = new LockedWork(work);
+    if (!locked.execute(() -> lock.tryRun(wait, locked))) {
+      throw new TimeoutException("The lock [" + lockKey + "] was not acquired in time: " + wait);
+    }
+    return locked.result();
+  }
+
+  private static CheckedCallable<Void, Throwable> withoutResult(CheckedRunnable<?> work) {
+    return () -> {
+      work.run();
+      return null;
+    };
   }
 }

@@ -31,6 +31,11 @@ record BeanCreation(ConfigurableListableBeanFactory beans, String name, BeanCrea
         .map(BeanCreation::name);
   }
 
+  /** Returns the factory of the bean that this thread is creating, if any. */
+  static Optional<ConfigurableListableBeanFactory> currentFactory() {
+    return Optional.ofNullable(innermost()).map(BeanCreation::beans);
+  }
+
   /** Forgets the creations that have failed on this thread, which Spring does not report. */
   static void forgetFailed() {
     BeanCreation creation = INNERMOST.get();

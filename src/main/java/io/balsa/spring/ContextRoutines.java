@@ -3,16 +3,21 @@ package io.balsa.spring;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ScheduledExecutorService;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.HierarchicalBeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
@@ -22,8 +27,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
  * Ties routines (background jobs and leader tasks) to the life cycle of a Spring application
- * context. It tracks which routines belong to the context, so that {@link ContextShutdown} can stop
- * them. It also starts the {@link Routine} beans once the context has started.
+ * context. It tracks which routines belong to the context, so that {@link RoutineLifecycle} can
+ * stop them. It also starts the {@link Routine} beans once the context has started.
  *
  * <p>Every routine is created through a {@link BalsaStore}, which is a member or a client. If a
  * context defines a store bean, all routines of that store belong to the context.
@@ -31,6 +36,11 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * <p>A child context may use its parent's store, and must not stop the parent's routines. A routine
  * of that store therefore belongs to the child in only two cases: the routine is a bean of the
  * child, or a bean of the child created it while initializing.
+ *
+ * <p>Unrelated contexts may define the same store, and must not stop each other's routines. A new
+ * routine then belongs to the context whose bean creates it. If no bean does, it belongs to a
+ * context only if all the others are stopped. A context that will close the store stops all of the
+ * store's routines when it closes.
  */
 final class ContextRoutines
     implements InstantiationAwareBeanPostProcessor,
@@ -41,10 +51,13 @@ final class ContextRoutines
   private final ConfigurableListableBeanFactory beans;
   private final Optional<Integer> concurrentRuns;
   private final Set<BalsaStore> stores = new CopyOnWriteArraySet<>();
+  private final Set<BalsaStore> ownedStores = new CopyOnWriteArraySet<>();
   private final RoutineGroup all = new RoutineGroup();
   private final RoutineGroup createdByBeans = new RoutineGroup();
   private final Map<String, DelayedStart> delayed = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService delayTimer = DelayedStart.newTimer();
   private volatile boolean hasStarted;
+  private volatile boolean isStopped;
   private CompletionStage<Void> suspended; // Guarded by this. Null while the routines may run.
 
   ContextRoutines(ConfigurableApplicationContext context) {
@@ -70,7 +83,8 @@ final class ContextRoutines
     BeanCreation.begin(beans, name);
     if (!hasStarted && Routine.class.isAssignableFrom(type)) {
       DelayedStart start =
-          new DelayedStart(name, () -> BeanCreation.current(beans).equals(Optional.of(name)));
+          new DelayedStart(
+              name, delayTimer, () -> BeanCreation.current(beans).equals(Optional.of(name)));
       delayed.put(name, start);
       stores.forEach(start::observe);
     }
@@ -79,14 +93,14 @@ final class ContextRoutines
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    collect(bean); // Before a proxy hides the bean.
+    collect(bean, name); // Before a proxy hides the bean.
     Optional.ofNullable(name).map(delayed::get).ifPresent(start -> start.methodReturned(bean));
     return bean;
   }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    collect(bean); // This is the only callback for the product of a FactoryBean.
+    collect(bean, name); // This is the only callback for the product of a FactoryBean.
     if (name != null) {
       BeanCreation.end(beans, name);
     }
@@ -97,18 +111,57 @@ final class ContextRoutines
   private void collectSingletons() {
     for (String name : beans.getSingletonNames()) {
       if (!beans.isCurrentlyInCreation(name)) {
-        collect(beans.getSingleton(name));
+        collect(beans.getSingleton(name), name);
       }
     }
   }
 
-  private void collect(Object bean) {
+  private void collect(Object bean, String name) {
     if (bean instanceof BalsaStore store && observe(store)) {
-      all.addAll(store);
+      SharedStores.add(this, store);
+      if (isClosedByContext(name)) {
+        ownedStores.add(store);
+      }
+      all.addNew(store, () -> ownsNewRoutine(store));
+      addUnclaimedRoutines(store);
       concurrentRuns.ifPresent(store::limitConcurrentJobRuns);
     } else if (bean instanceof Routine routine && !AopUtils.isAopProxy(routine)) {
       all.add(routine);
     }
+  }
+
+  /** Spring closes a singleton that it has created, unless its destroy method is turned off. */
+  private boolean isClosedByContext(String name) {
+    if (name == null || !beans.containsBeanDefinition(name) || beans.isFactoryBean(name)) {
+      return false;
+    }
+    BeanDefinition definition = beans.getMergedBeanDefinition(name);
+    return definition.isSingleton() && !"".equals(definition.getDestroyMethodName());
+  }
+
+  private void addUnclaimedRoutines(BalsaStore store) {
+    RoutineGroup existing = new RoutineGroup();
+    existing.addAll(store);
+    Set<Routine> unclaimed = new LinkedHashSet<>(existing.routines());
+    existing.clear();
+    for (ContextRoutines other : SharedStores.others(this, store)) {
+      other.all.routines().forEach(unclaimed::remove);
+    }
+    unclaimed.forEach(all::add);
+  }
+
+  /** Decides on the thread that creates a routine with a store that this context defines. */
+  private boolean ownsNewRoutine(BalsaStore store) {
+    return BeanCreation.currentFactory()
+        .map(this::isThisOrDescendant)
+        .orElseGet(
+            () -> SharedStores.others(this, store).stream().allMatch(ContextRoutines::isStopped));
+  }
+
+  private boolean isThisOrDescendant(BeanFactory factory) {
+    return beans.equals(factory)
+        || (factory instanceof HierarchicalBeanFactory child
+            && isThisOrDescendant(child.getParentBeanFactory()));
   }
 
   /**
@@ -153,20 +206,49 @@ final class ContextRoutines
   private void releaseDelayed() {
     delayed.values().forEach(DelayedStart::release);
     delayed.clear();
+    delayTimer.shutdownNow();
   }
 
   /**
    * Cancels all routines together. The result completes when their work has ended or its time is
    * up.
    */
-  synchronized CompletionStage<Void> suspend() {
+  private synchronized CompletionStage<Void> suspend() {
     if (suspended == null) {
       suspended = all.suspendAsync();
     }
     return suspended;
   }
 
+  /** Cancels the routines, and begins the shutdown of the stores that this context will close. */
+  @SuppressWarnings("FutureReturnValueIgnored") // A member's close() waits for the handover.
+  CompletionStage<Void> beginShutdown() {
+    for (BalsaStore store : ownedStores) {
+      if (ownedStores.remove(store)) {
+        store.announceStop();
+        all.addAll(store);
+      }
+    }
+    return suspend();
+  }
+
+  /** Cancels the routines, and waits for their work. */
+  void stop() {
+    isStopped = true;
+    suspend().toCompletableFuture().join();
+  }
+
+  /** Returns false even before the start, because routines that are not beans run at once. */
+  boolean isStopped() {
+    return isStopped;
+  }
+
+  boolean hasStarted() {
+    return hasStarted;
+  }
+
   synchronized void resume() {
+    isStopped = false;
     suspended = null;
     all.resume();
   }
@@ -189,7 +271,7 @@ final class ContextRoutines
     if (!hasStarted
         && beans.containsBeanDefinition(name)
         && beans.getBeanDefinition(name).isSingleton()) {
-      suspend().toCompletableFuture().join();
+      beginShutdown().toCompletableFuture().join();
     }
   }
 
@@ -199,6 +281,7 @@ final class ContextRoutines
    */
   @Override
   public void destroy() {
+    SharedStores.remove(this);
     createdByBeans.routines().forEach(Routine::closeAsync);
     createdByBeans.clear();
     releaseDelayed();

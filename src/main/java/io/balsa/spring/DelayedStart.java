@@ -4,7 +4,8 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -28,20 +29,32 @@ final class DelayedStart {
   private final BooleanSupplier isInBeanMethod;
   private final RoutineGroup created = new RoutineGroup();
   private final RoutineGroup returned = new RoutineGroup();
-  private final CountDownLatch released = new CountDownLatch(1);
+  private final ScheduledExecutorService timer;
+  private boolean isReleased;
   private boolean isTimerStarted;
 
   @SuppressWarnings("FutureReturnValueIgnored") // The groups are empty.
-  DelayedStart(String bean, BooleanSupplier isInBeanMethod) {
+  DelayedStart(String bean, ScheduledExecutorService timer, BooleanSupplier isInBeanMethod) {
+    this.timer = timer;
     this.bean = bean;
     this.isInBeanMethod = isInBeanMethod;
     created.suspendAsync();
     returned.suspendAsync();
   }
 
+  /** Creates the timer that all beans of a context share. Its thread starts with its first task. */
+  static ScheduledExecutorService newTimer() {
+    return Executors.newSingleThreadScheduledExecutor(
+        task -> {
+          Thread thread = new Thread(task, "balsa-delayed-start");
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
+
   /** Holds back every routine that the method creates with this store, until the method returns. */
   synchronized void observe(BalsaStore store) {
-    if (released.getCount() > 0) {
+    if (!isReleased) {
       created.addNew(
           store,
           () -> {
@@ -66,32 +79,27 @@ final class DelayedStart {
   }
 
   synchronized void release() {
-    released.countDown();
+    isReleased = true;
     for (RoutineGroup group : List.of(created, returned)) {
       group.resume(); // The method may be adding a routine at this moment.
       group.clear();
     }
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The context ends the timer when it has started.
   private synchronized void startTimer() {
-    if (!isTimerStarted) {
+    if (!isTimerStarted && !isReleased) {
       isTimerStarted = true;
-      Thread timer = new Thread(this::releaseAtLimit, "balsa-delayed-start");
-      timer.setDaemon(true);
-      timer.start();
+      timer.schedule(this::releaseAtLimit, LIMIT_SECONDS, TimeUnit.SECONDS);
     }
   }
 
   private void releaseAtLimit() {
-    try {
-      if (!released.await(LIMIT_SECONDS, TimeUnit.SECONDS) && holdsRoutine()) {
-        LOG.warn(
-            "starting a routine although the application context has not started within {} s; its events may reach no listener bean={}",
-            LIMIT_SECONDS,
-            bean);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (holdsRoutine()) {
+      LOG.warn(
+          "starting a routine although the application context has not started within {} s; its events may reach no listener bean={}",
+          LIMIT_SECONDS,
+          bean);
     }
     release();
   }

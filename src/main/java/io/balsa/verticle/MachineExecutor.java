@@ -4,9 +4,9 @@ import io.balsa.bus.MachineThreads;
 import io.balsa.engine.machine.Host;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
+import io.balsa.watchdog.InterruptibleTask;
 import io.vertx.core.Handler;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,9 +31,19 @@ final class MachineExecutor implements Host {
   private final Runnable flushLater;
   private final Handler<Throwable> failed;
   private final ExecutorService threads;
-  // The run on each thread. An entry is removed when its thread is interrupted.
-  private final Map<Thread, MachineRun> running = new HashMap<>();
+  private final Map<Thread, Running> running = new HashMap<>();
   private int waiting; // The number of threads waiting for values from disk.
+
+  /** The run on a thread. */
+  private static final class Running {
+    final MachineRun run;
+    final InterruptibleTask task = InterruptibleTask.begin();
+    boolean isInterrupted;
+
+    Running(MachineRun run) {
+      this.run = run;
+    }
+  }
 
   /**
    * Creates an executor that starts no thread before the first run.
@@ -68,12 +78,10 @@ final class MachineExecutor implements Host {
     if (waiting > 0) {
       replica.notifyAll();
     }
-    for (Iterator<Map.Entry<Thread, MachineRun>> all = running.entrySet().iterator();
-        all.hasNext(); ) {
-      Map.Entry<Thread, MachineRun> each = all.next();
-      if (each.getValue().isOverdue() && each.getValue().isTaken()) {
-        each.getKey().interrupt();
-        all.remove();
+    for (Running each : running.values()) {
+      if (!each.isInterrupted && each.run.isOverdue() && each.run.isTaken()) {
+        each.isInterrupted = true;
+        each.task.interrupt(threads);
       }
     }
   }
@@ -81,15 +89,19 @@ final class MachineExecutor implements Host {
   private void executeFrom(MachineRun first) {
     long startNanos = System.nanoTime();
     try {
-      MachineRun run;
+      Running current;
       synchronized (replica) {
-        run = begin(first);
+        current = begin(first);
       }
-      while (run != null) {
-        run.execute(this);
+      while (current != null) {
+        try {
+          current.run.execute(this);
+        } finally {
+          current.task.end();
+        }
         synchronized (replica) {
           boolean goesOn = !threads.isShutdown() && System.nanoTime() - startNanos < SLICE_NANOS;
-          run = begin(goesOn ? replica.nextRun(run) : null);
+          current = begin(goesOn ? replica.nextRun(current.run) : null);
         }
       }
       flushLater.run();
@@ -100,13 +112,14 @@ final class MachineExecutor implements Host {
     }
   }
 
-  private MachineRun begin(MachineRun run) {
+  private Running begin(MachineRun run) {
     if (run == null || threads.isShutdown()) {
       running.remove(Thread.currentThread());
       return null;
     }
-    running.put(Thread.currentThread(), run);
-    return run;
+    Running begun = new Running(run);
+    running.put(Thread.currentThread(), begun);
+    return begun;
   }
 
   @Override
@@ -137,7 +150,13 @@ final class MachineExecutor implements Host {
 
   /** Interrupts the application's code. Whatever it does afterwards is discarded. */
   void close() {
-    running.values().forEach(MachineRun::close);
-    threads.shutdownNow();
+    if (threads.isShutdown()) {
+      return;
+    }
+    for (Running each : running.values()) {
+      each.run.close();
+      each.task.interrupt(threads);
+    }
+    threads.shutdown();
   }
 }

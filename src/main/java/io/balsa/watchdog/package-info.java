@@ -8,6 +8,7 @@
  * Application code never runs on a guarded context, so that its errors do not count as a loss.
  *
  * <p>Start reading at {@link io.balsa.watchdog.ErrorTrap}, which detects the loss. {@link
- * io.balsa.watchdog.Watchdog} provides the thread that can still react to it.
+ * io.balsa.watchdog.Watchdog} provides the thread that can still react to it. {@link
+ * io.balsa.watchdog.InterruptibleTask} interrupts application code without blocking the caller.
  */
 package io.balsa.watchdog;
