@@ -21,6 +21,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -172,7 +173,11 @@ final class StartedMember implements Balsa {
 
   @Override
   public Future<Void> announceStop() {
-    client.calls().shutdown().begin();
+    try {
+      client.calls().announceClose();
+    } catch (RejectedExecutionException e) {
+      // Vert.x has closed, so nobody waits for work any more.
+    }
     return member.announceStop();
   }
 

@@ -1,5 +1,7 @@
 package io.balsa.jdk;
 
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.core.ClientErrors;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,7 +39,7 @@ final class Delivery<T> {
     loop.addCloseHook(delivery.closeHook);
     stream
         .pause()
-        .exceptionHandler(delivery::end)
+        .exceptionHandler(delivery::streamFailed)
         .endHandler(none -> delivery.streamEnded())
         .handler(item -> delivery.enqueue(() -> delivery.deliver(item)))
         .fetch(WINDOW);
@@ -84,6 +86,15 @@ final class Delivery<T> {
   /** A client that closes itself after an error ends its streams as any close does. */
   private void streamEnded() {
     end(loop.isLost() ? loop.closedError() : null);
+  }
+
+  /** A stream that is between two watches learns of its client's close from a refused call. */
+  private void streamFailed(Throwable failure) {
+    if (ClientErrors.is(failure, ErrorKinds.CLIENT_CLOSED)) {
+      streamEnded();
+    } else {
+      end(failure);
+    }
   }
 
   private void end(Throwable failure) {
