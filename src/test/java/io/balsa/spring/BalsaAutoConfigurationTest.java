@@ -193,6 +193,7 @@ class BalsaAutoConfigurationTest {
                         "balsaContextRoutines",
                         "balsaEagerRoutines",
                         "balsaContextShutdown",
+                        "balsaContextShutdownListener",
                         "balsaKeepAliveCheck",
                         "balsaLivenessBreaker"));
   }

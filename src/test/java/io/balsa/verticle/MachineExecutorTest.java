@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.MachineClient;
 import io.balsa.kit.Await;
+import io.balsa.kit.StalledChannel;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.machine.Machine;
@@ -13,10 +14,13 @@ import io.balsa.machine.State;
 import io.balsa.machine.View;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.io.UncheckedIOException;
+import java.nio.channels.AsynchronousCloseException;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +33,7 @@ class MachineExecutorTest {
   @TempDir Path directory;
   private final Semaphore entered = new Semaphore(0);
   private final Semaphore gate = new Semaphore(0);
+  private final StalledChannel channel = new StalledChannel();
   private TestMember member;
   private MachineClient<String, String> machine;
 
@@ -51,6 +56,13 @@ class MachineExecutorTest {
         entered.release();
         gate.acquireUninterruptibly();
       }
+      if (query.equals("read")) {
+        try {
+          channel.read();
+        } catch (AsynchronousCloseException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
       boolean isOwnThread = Vertx.currentContext() == null && Thread.currentThread().isDaemon();
       return view.get("last", String.class).orElse("") + " " + isOwnThread;
     }
@@ -66,6 +78,7 @@ class MachineExecutorTest {
   @AfterEach
   void open() {
     gate.release(100);
+    channel.respond();
   }
 
   @Test
@@ -90,6 +103,16 @@ class MachineExecutorTest {
     gate.release();
 
     assertThat(await(slow)).isEqualTo("first true");
+  }
+
+  @Test
+  @Tag("extended")
+  void interruptingACommandInFileIoHoldsUpNeitherWritesNorTheStop() {
+    machine.submit("read");
+    Await.until(channel::isInterrupting);
+
+    await(member.client().put("k", "v"));
+    member.stop();
   }
 
   @Test

@@ -1,0 +1,170 @@
+package io.balsa.spring;
+
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Routine;
+import io.balsa.jdk.Scope;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.SmartLifecycle;
+
+/** Tests which routines a context stops, and when. All contexts share one member. */
+@Tag("extended")
+class ContextRoutinesTest {
+  private final BalsaMember shared = BalsaMember.startTemporary();
+  private final Map<String, Scope> leading = new ConcurrentHashMap<>();
+
+  @AfterEach
+  void close() {
+    shared.close();
+  }
+
+  private Routine lead(String name) {
+    return shared
+        .election(name)
+        .whileLeading(
+            "me",
+            scope -> {
+              leading.put(name, scope);
+              try {
+                scope.awaitCancellation();
+              } finally {
+                leading.remove(name);
+              }
+            });
+  }
+
+  /** Returns a context that uses the member without closing it, and has a routine bean. */
+  private ApplicationContextRunner leadingContext(String name) {
+    return Contexts.plain()
+        .withPropertyValues("balsa.autoconfigure=temporary")
+        .withBean(BalsaStore.class, () -> shared, bean -> bean.setDestroyMethodName(""))
+        .withBean(name, Routine.class, () -> lead(name));
+  }
+
+  private Scope awaitLeading(String name) {
+    until(name + " leads", () -> leading.containsKey(name));
+    return leading.get(name);
+  }
+
+  @Test
+  void aStoppedContextDoesNotHoldBackTheRoutinesOfALaterContext() {
+    leadingContext("first")
+        .run(
+            first -> {
+              awaitLeading("first");
+              first.stop();
+
+              leadingContext("second")
+                  .run(
+                      second -> {
+                        lead("at-runtime");
+                        awaitLeading("second");
+                        awaitLeading("at-runtime");
+                        assertThat(leading).doesNotContainKey("first");
+
+                        second.stop();
+                        assertThat(leading).isEmpty();
+                      });
+            });
+  }
+
+  @Test
+  void aLaterContextDoesNotStopTheRoutinesOfAnEarlierContext() {
+    leadingContext("first")
+        .run(
+            first -> {
+              Scope scope = awaitLeading("first");
+
+              leadingContext("second").run(second -> awaitLeading("second"));
+
+              assertThat(scope.isCancelled()).isFalse();
+              assertThat(leading).containsOnlyKeys("first");
+            });
+  }
+
+  private static final class Pool implements SmartLifecycle {
+    private final Runnable onStop;
+    private volatile boolean isRunning;
+
+    Pool(Runnable onStop) {
+      this.onStop = onStop;
+    }
+
+    @Override
+    public void start() {
+      isRunning = true;
+    }
+
+    @Override
+    public void stop() {
+      isRunning = false;
+      onStop.run();
+    }
+
+    @Override
+    public boolean isRunning() {
+      return isRunning;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void removingALifecycleBeanDoesNotChangeTheOrderOfTheStop(boolean closes) {
+    AtomicReference<Boolean> wasWorkingAtStop = new AtomicReference<>();
+    leadingContext("job")
+        .withBean("flow", Pool.class, () -> new Pool(() -> {}))
+        .withBean(
+            "pool", Pool.class, () -> new Pool(() -> wasWorkingAtStop.set(!leading.isEmpty())))
+        .run(
+            context -> {
+              awaitLeading("job");
+              ((DefaultListableBeanFactory) context.getBeanFactory()).removeBeanDefinition("flow");
+
+              if (closes) {
+                context.close();
+              } else {
+                context.stop();
+                context.start();
+                assertThat(wasWorkingAtStop).hasValue(false);
+                awaitLeading("job");
+              }
+            });
+
+    assertThat(wasWorkingAtStop).hasValue(false);
+  }
+
+  @Test
+  void manyRoutineBeansAreHeldBackByOneThread() {
+    ApplicationContextRunner runner = leadingContext("job");
+    for (int i = 0; i < 50; i++) {
+      String name = "job" + i;
+      runner = runner.withBean(name, Routine.class, () -> lead(name));
+    }
+    AtomicLong timersDuringStart = new AtomicLong();
+
+    runner
+        .withBean("last", Long.class, () -> timersDuringStart.addAndGet(timers()))
+        .run(context -> until("the timer ends", () -> timers() == 0));
+
+    assertThat(timersDuringStart).hasValue(1);
+  }
+
+  private static long timers() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("balsa-delayed-start"))
+        .count();
+  }
+}
