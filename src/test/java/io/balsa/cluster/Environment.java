@@ -1,12 +1,8 @@
 package io.balsa.cluster;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
+import io.balsa.kit.Subprocess;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Where and how people run Balsa, beside the usual way. Each part is text for a POSIX shell. */
 enum Environment {
@@ -69,14 +65,14 @@ enum Environment {
   JAVA_25 {
     @Override
     Optional<String> obstacle() {
-      return newJava().isPresent()
+      return Subprocess.newJava().isPresent()
           ? Optional.empty()
           : Optional.of("name a JDK 25 with -Djava25.home=");
     }
 
     @Override
     String setUp() {
-      return "export JAVA_HOME='" + newJava().orElseThrow() + "'";
+      return "export JAVA_HOME='" + Subprocess.newJava().orElseThrow() + "'";
     }
   },
   /** As etcd's systemd unit starts a member: no flags, an environment file, and Type=notify. */
@@ -105,20 +101,5 @@ enum Environment {
   /** Why this machine cannot give it. */
   Optional<String> obstacle() {
     return Optional.empty();
-  }
-
-  /** The home of a JDK 25. */
-  static Optional<Path> newJava() {
-    String named = System.getProperty("java25.home");
-    if (named != null) {
-      return Optional.of(Path.of(named));
-    }
-    try (Stream<Path> beside = Files.list(Path.of(System.getProperty("java.home")).getParent())) {
-      return beside
-          .filter(home -> home.getFileName().toString().matches(".*\\b25\\b.*"))
-          .max(Comparator.naturalOrder());
-    } catch (IOException e) {
-      return Optional.empty();
-    }
   }
 }

@@ -79,7 +79,7 @@ class NewUserTest {
 
   private static Path newestJdk() throws IOException {
     try (Stream<Path> beside = Files.list(Path.of(System.getProperty("java.home")).getParent())) {
-      return Stream.concat(beside, Environment.newJava().stream())
+      return Stream.concat(beside, Subprocess.newJava().stream())
           .filter(jdk -> Files.exists(jdk.resolve("bin/javac")))
           .max(Comparator.comparingInt(NewUserTest::featureVersion))
           .orElseThrow();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.balsa.cluster.MavenProject.Program;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -60,7 +61,7 @@ abstract class SampleApplications {
 
   @Test
   void aThousandVirtualThreadsOnJava25WithoutAWarning() throws IOException {
-    Path java25 = Environment.newJava().orElseGet(() -> abort("name a JDK 25 with -Djava25.home="));
+    Path java25 = Subprocess.newJava().orElseGet(() -> abort("name a JDK 25 with -Djava25.home="));
     Application plain = build("plain", SHADED);
 
     String output =

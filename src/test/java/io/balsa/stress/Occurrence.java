@@ -1,0 +1,27 @@
+package io.balsa.stress;
+
+/** The operations, faults and outcomes that each run must have seen at least once. */
+enum Occurrence {
+  LOCK,
+  LOCK_INTERRUPTIBLY,
+  TRY_LOCK,
+  LOCK_RUN,
+  LOCK_TRY_RUN,
+  LOCK_CALL_ASYNC,
+  PERMIT,
+  CANCELLED_WAIT,
+  CAMPAIGN,
+  LEADER_TASK_RUN,
+  JOB_RUN,
+  GROUP_SUSPENDED_DURING_RUN,
+  WATCH_EVENT,
+  OBSERVED_LEADER,
+  INTERRUPT_THROWN,
+  INTERRUPT_STATUS_KEPT,
+  RUN_INTERRUPTED,
+  LEASE_REVOKED,
+  LOCK_LOST,
+  CLIENT_CLOSED,
+  CLOSE_DURING_WORK,
+  CALL_REFUSED_BY_CLOSE
+}
