@@ -1,21 +1,19 @@
 package io.balsa.spring;
 
 import io.balsa.jdk.BalsaStore;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * Tracks which open application contexts define a store as their bean. Several unrelated contexts
  * can define the same store, for example when test classes share one member. This class is
- * thread-safe, and does not keep a context from being garbage collected.
+ * thread-safe.
  */
 final class SharedStores {
-  private static final Map<ContextRoutines, Set<BalsaStore>> DEFINED =
-      Collections.synchronizedMap(new WeakHashMap<>());
+  private static final Map<ContextRoutines, Set<BalsaStore>> DEFINED = new ConcurrentHashMap<>();
 
   private SharedStores() {}
 
@@ -29,11 +27,9 @@ final class SharedStores {
 
   /** Returns the other contexts that define the store. */
   static List<ContextRoutines> others(ContextRoutines context, BalsaStore store) {
-    synchronized (DEFINED) {
-      return DEFINED.entrySet().stream()
-          .filter(each -> !each.getKey().equals(context) && each.getValue().contains(store))
-          .map(Map.Entry::getKey)
-          .toList();
-    }
+    return DEFINED.entrySet().stream()
+        .filter(each -> !each.getKey().equals(context) && each.getValue().contains(store))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

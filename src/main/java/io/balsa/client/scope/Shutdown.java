@@ -95,17 +95,17 @@ public final class Shutdown {
 
   /** Cancels the call, and returns whether the event has happened within the call's time. */
   Future<Boolean> cancelAndAwait(ScopedCall call, RefusedException why, Future<?> event) {
-    boolean isJustCancelled = call.cancellation() == null;
     call.cancel(why);
     if (event.isComplete()) {
       return Future.succeededFuture(true);
     }
     updateBudget();
     long budgetMillis = WORK_MILLIS - TimeUnit.NANOSECONDS.toMillis(usedNanos);
-    if (isJustCancelled && budgetMillis < RESERVE_MILLIS) {
+    long cancelledMillis = call.millisSinceCancellation();
+    if (cancelledMillis < RESERVE_MILLIS && budgetMillis < RESERVE_MILLIS) {
       budgetMillis += RESERVE_MILLIS;
     }
-    long millis = Math.min(budgetMillis, WORK_MILLIS - call.millisSinceCancellation());
+    long millis = Math.min(budgetMillis, WORK_MILLIS - cancelledMillis);
     if (millis <= 0) {
       return Future.succeededFuture(false);
     }

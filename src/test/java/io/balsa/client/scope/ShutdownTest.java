@@ -434,10 +434,11 @@ class ShutdownTest {
     assertThat(successor.isComplete()).isFalse();
   }
 
-  @Test
-  void aSpentBudgetEndsTheWaitOfAnUndeploymentButNotItsLock() {
-    begin(Kind.LOCK, client);
-    Future<Void> successor = successor(Kind.LOCK);
+  @ParameterizedTest
+  @EnumSource
+  void aSpentBudgetEndsTheWaitOfAnUndeploymentButNotItsLock(Kind kind) {
+    begin(kind, client);
+    Future<Void> successor = successor(kind);
     announceStop();
     assertThat(kindOf(leaderThatStopsAfter("a", YEAR).close())).isEqualTo("timeout");
 
