@@ -224,11 +224,10 @@ final class ContextRoutines
   @SuppressWarnings("FutureReturnValueIgnored") // A member's close() waits for the handover.
   CompletionStage<Void> beginShutdown() {
     for (BalsaStore store : ownedStores) {
-      if (ownedStores.remove(store)) {
-        store.announceStop();
-        all.addAll(store);
-      }
+      store.announceStop();
+      all.addAll(store);
     }
+    ownedStores.clear(); // A failed start calls this method for each bean that is destroyed.
     return suspend();
   }
 
