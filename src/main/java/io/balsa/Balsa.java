@@ -64,7 +64,8 @@ public interface Balsa {
   /**
    * Tells a managed cluster that this member will stop soon, so that it hands over leadership and
    * its vote. Call it when the application begins to shut down. The member serves calls until
-   * {@link #stop}. An announcement cannot be withdrawn, and repeating it has no effect.
+   * {@link #stop}. An announcement cannot be withdrawn, and repeating it has no effect. From then
+   * on, all waits of the member's client for cancelled work share 30 s.
    *
    * <p>The future succeeds when the other members no longer need this one, or after 10 s. Without
    * {@code membership=managed}, it succeeds at once.
