@@ -1,7 +1,5 @@
 package io.balsa.jdk;
 
-import io.balsa.client.ErrorKinds;
-import io.balsa.client.core.ClientErrors;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,7 +37,7 @@ final class Delivery<T> {
     loop.addCloseHook(delivery.closeHook);
     stream
         .pause()
-        .exceptionHandler(delivery::streamFailed)
+        .exceptionHandler(delivery::end)
         .endHandler(none -> delivery.streamEnded())
         .handler(item -> delivery.enqueue(() -> delivery.deliver(item)))
         .fetch(WINDOW);
@@ -86,15 +84,6 @@ final class Delivery<T> {
   /** A client that closes itself after an error ends its streams as any close does. */
   private void streamEnded() {
     end(loop.isLost() ? loop.closedError() : null);
-  }
-
-  /** A stream that is between two watches learns of its client's close from a refused call. */
-  private void streamFailed(Throwable failure) {
-    if (ClientErrors.is(failure, ErrorKinds.CLIENT_CLOSED)) {
-      streamEnded();
-    } else {
-      end(failure);
-    }
   }
 
   private void end(Throwable failure) {

@@ -1,6 +1,7 @@
 package io.balsa.client.lock;
 
 import io.balsa.client.Change;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
@@ -20,6 +21,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   private final Watches watches;
   private final String prefix;
   private final long outageMillis;
+  private final boolean wasClientOpen;
   // Used on the scheduler only.
   private WatchStream watch; // Null while there is none.
   private boolean hasBegun; // The cluster has answered once.
@@ -30,6 +32,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
     this.watches = watches;
     this.prefix = prefix;
     this.outageMillis = outageMillis;
+    this.wasClientOpen = !watches.channel().context().isClosed();
   }
 
   @Override
@@ -136,8 +139,15 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
       if (watch != null) {
         watch.close();
       }
-      end(failure);
+      end(isOrdinaryClose(failure) ? null : failure);
     }
+  }
+
+  /** Between two watches, the stream learns of its client's close from a refused call. */
+  private boolean isOrdinaryClose(Throwable failure) {
+    return wasClientOpen
+        && watches.channel().context().failure() == null
+        && ClientErrors.is(failure, ErrorKinds.CLIENT_CLOSED);
   }
 
   @Override
