@@ -382,6 +382,7 @@ class LayeringTest {
                   "engine.ReplicaOptions",
                   "port",
                   "engine.ManagedSettings",
+                  "storage.DataDir",
                   "discovery.HazelcastOptions")),
           entry(
               "cli.server",

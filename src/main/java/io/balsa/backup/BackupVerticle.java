@@ -231,6 +231,7 @@ final class BackupVerticle extends VerticleBase {
     }
   }
 
+  /** The command {@code doctor} chooses its advice by this wording, also in other releases. */
   private String explain(String failure) {
     return Text.format("%s cannot back up to %s: %s", status.self().name(), directory, failure);
   }

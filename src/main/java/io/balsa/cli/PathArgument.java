@@ -17,7 +17,6 @@ final class PathArgument {
       "must be a local directory, not a URL: give the path of a directory on this machine";
 
   private static final Pattern URL = Pattern.compile("(?s)[A-Za-z][A-Za-z0-9+.-]+://.*");
-  private static final Pattern LOCAL_URL = Pattern.compile("(?is)file://(localhost)?/.*");
 
   /** The argument is a URL. The advice depends on the command, which a converter does not know. */
   static final class UrlException extends TypeConversionException {
@@ -50,8 +49,9 @@ final class PathArgument {
       if (!isUrl(text)) {
         return PathText.parse(text);
       }
-      if (LOCAL_URL.matcher(text).matches()) {
-        return new Setting("", text, true).path();
+      Setting url = new Setting("", text, true);
+      if (url.isLocalUrl()) {
+        return url.path();
       }
       throw new UrlException();
     } catch (InvalidPathException e) {
@@ -63,7 +63,7 @@ final class PathArgument {
 
   /** Refuses a setting for a data directory if it is a URL that names no local path. */
   static void checkDirectory(Setting setting) throws BadSettingException {
-    if (isUrl(setting.value()) && !LOCAL_URL.matcher(setting.value()).matches()) {
+    if (isUrl(setting.value()) && !setting.isLocalUrl()) {
       throw BadSettingException.of(setting.origin(), setting.value(), DIRECTORY_RULE);
     }
   }

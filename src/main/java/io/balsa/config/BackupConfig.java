@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.BucketUrl;
+import io.balsa.storage.DataDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,7 @@ public record BackupConfig(String location, long intervalMillis, int kept) {
    */
   private static void refuseAmongData(Setting directory, Setting dataDir)
       throws BadSettingException {
-    Path data = dataDir.path().toAbsolutePath().normalize();
+    Path data = DataDir.rootOf(dataDir.path());
     for (Path each = directory.meantPath().toAbsolutePath().normalize();
         each.getParent() != null;
         each = each.getParent()) {

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Text;
+import io.balsa.storage.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,35 +12,28 @@ import java.util.stream.Stream;
  * Recognizes a path that narrowly misses an existing member's data directory. A cluster that was
  * bootstrapped there would seem to have lost its keys. The methods of this class block.
  *
- * <p>Balsa removes each {@code ..} from a data directory's path without following symbolic links,
- * and existing members depend on that. The operating system follows the links first, so a path such
- * as {@code current/../data} can have two readings.
+ * <p>{@link DataDir#rootOf} removes each {@code ..} without following symbolic links. The operating
+ * system follows the links first, so a path such as {@code current/../data} can have two readings.
  */
 public final class DataDirPath {
   private static final String MEMBER = "member";
 
   private DataDirPath() {}
 
-  /** Returns the directory that a member uses for the path. */
-  static Path used(Path path) {
-    return path.toAbsolutePath().normalize();
-  }
-
   /**
    * Returns a path under which the operating system finds the data of a member that was started
    * with {@code path}. That is {@code path} itself, unless it has two readings.
    */
   public static Path ofMember(Path path) {
-    return hasMember(used(path)) && !isSame(path, used(path)) ? used(path) : path;
+    Path used = DataDir.rootOf(path);
+    return hasMember(used) && !isSame(path, used) ? used : path;
   }
 
   /** Returns whether a member has or had its data in the directory that is used for the path. */
-  private static boolean isInUse(Path path) {
-    Path used = used(path);
+  static boolean isInUse(Path path) {
+    Path used = DataDir.rootOf(path);
     return hasMember(used)
-        || Stream.of("member.damaged", "member.replaced")
-            .map(used::resolve)
-            .anyMatch(Files::exists);
+        || Stream.of(DataDir.DAMAGED, DataDir.REPLACED).map(used::resolve).anyMatch(Files::exists);
   }
 
   /**
@@ -60,7 +54,7 @@ public final class DataDirPath {
 
   /** Returns which member the path misses, and how to correct it; empty if it misses none. */
   static Optional<String> missedMember(Path path) {
-    Path used = used(path);
+    Path used = DataDir.rootOf(path);
     if (hasMember(path) && !isSame(path, used)) {
       return Optional.of(
           Text.format(
@@ -79,7 +73,7 @@ public final class DataDirPath {
   }
 
   private static boolean hasMember(Path directory) {
-    return Stream.of(MEMBER, "member.next").map(directory::resolve).anyMatch(Files::isDirectory);
+    return Stream.of(MEMBER, DataDir.NEXT).map(directory::resolve).anyMatch(Files::isDirectory);
   }
 
   /** A data directory may itself be named "member", so the contents decide. */

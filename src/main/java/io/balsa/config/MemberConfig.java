@@ -9,6 +9,7 @@ import io.balsa.engine.machine.MachineCode;
 import io.balsa.net.TlsSources;
 import io.balsa.port.SignedTokens;
 import io.balsa.port.WebAccess;
+import io.balsa.storage.DataDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -503,7 +504,7 @@ public record MemberConfig(
   private static InitialCluster soleFounder(Settings settings, Setting name, List<String> peerUrls)
       throws BadSettingException {
     String token = settings.get(Flag.INITIAL_CLUSTER_TOKEN).name();
-    Path directory = settings.get(Flag.DATA_DIR).directory().toAbsolutePath().normalize();
+    Path directory = DataDir.rootOf(settings.get(Flag.DATA_DIR).directory());
     return InitialCluster.of(token + " in " + directory, Map.of(name.value(), peerUrls));
   }
 

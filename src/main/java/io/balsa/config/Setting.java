@@ -9,6 +9,7 @@ import io.balsa.data.Names;
 import io.balsa.data.PathText;
 import io.balsa.data.PemKeys;
 import io.balsa.data.Text;
+import io.balsa.storage.DataDir;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -465,7 +466,7 @@ public record Setting(String origin, String value, boolean given, String former)
   /** A directory that can be written, or created. */
   public Path directory() throws BadSettingException {
     Path directory = path();
-    Path existing = DataDirPath.used(directory);
+    Path existing = DataDir.rootOf(directory);
     Optional<String> link = DanglingLink.explain(existing.resolve("member"));
     if (link.isPresent()) {
       throw refused(link.get());
@@ -548,6 +549,11 @@ public record Setting(String origin, String value, boolean given, String former)
    */
   Path meantPath() throws BadSettingException {
     return path(PathSpelling.mistake(value).isPresent() ? former : PathSpelling.local(value));
+  }
+
+  /** Returns whether the value is a {@code file:} URL that names a path on this machine. */
+  public boolean isLocalUrl() {
+    return !PathSpelling.local(value).equals(value);
   }
 
   /** Returns the bucket that a setting for backups names, if any. */

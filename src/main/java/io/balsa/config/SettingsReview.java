@@ -83,7 +83,7 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
                     "the data stays in %s, where an earlier release has put it; to use %s, stop the member and move that directory there",
                     shown(used), shown(meant))));
       }
-      List<String> findings = DataDirPath.nearMiss(used).isPresent() ? mistakes : doubts;
+      List<String> findings = DataDirPath.isInUse(used) ? doubts : mistakes;
       DataDirPath.missedMember(used).map(directory::remark).ifPresent(findings::add);
       // Correcting only the setting would leave the data behind in the old directory.
       path(

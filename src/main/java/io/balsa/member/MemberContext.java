@@ -92,7 +92,7 @@ record MemberContext(
    * may have left individual files that only that user can open.
    */
   <T> Future<T> explainDenial(Throwable failure) {
-    Path root = config.dataDir().toAbsolutePath().normalize();
+    Path root = DataDir.rootOf(config.dataDir());
     Optional<Path> denied = DeniedAccess.deniedFile(failure).filter(file -> file.startsWith(root));
     return denied.isEmpty()
         ? Future.failedFuture(failure)

@@ -11,6 +11,7 @@ import io.balsa.engine.membership.join.Joining;
 import io.balsa.engine.membership.join.PeerProber;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.recovery.BackupView;
+import io.balsa.storage.DataDir;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.DiscoveryVerticle;
@@ -139,7 +140,7 @@ final class MemberRuntime {
     MemberConfig config = member.config();
     return new SurroundingsVerticle(
         addresses,
-        config.dataDir().toAbsolutePath().normalize().toString(),
+        DataDir.rootOf(config.dataDir()).toString(),
         config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
         member.tls()::ends,
         verticles.peers()::stats,

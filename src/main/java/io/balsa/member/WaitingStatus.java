@@ -3,6 +3,7 @@ package io.balsa.member;
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.request.Reply;
+import io.balsa.storage.DataDir;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ final class WaitingStatus {
         System.currentTimeMillis(),
         startedMillis,
         Runtime.getRuntime().maxMemory(),
-        config.dataDir().toAbsolutePath().normalize().toString(),
+        DataDir.rootOf(config.dataDir()).toString(),
         config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
         member.tls().ends(),
         List.of(),

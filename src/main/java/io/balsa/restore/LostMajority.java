@@ -99,7 +99,7 @@ public final class LostMajority implements AutoCloseable {
       throws StorageException {
     LocalFileSystem files = new LocalFileSystem();
     try {
-      if (!DataDir.isUsed(files, dataDir.toAbsolutePath().normalize())) {
+      if (!DataDir.isUsed(files, DataDir.rootOf(dataDir))) {
         throw new StorageException(
             Text.format("data directory %s has no data of a member", dataDir));
       }

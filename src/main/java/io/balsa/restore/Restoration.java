@@ -129,7 +129,7 @@ public final class Restoration {
   public static Contents restore(Path path, RestoreConfig config, Reading reading)
       throws StorageException {
     StoredFile file = StoredFile.of(path);
-    Path directory = config.dataDir().toAbsolutePath().normalize();
+    Path directory = DataDir.rootOf(config.dataDir());
     refuseUsed(directory);
     Contents contents;
     boolean isNew = Files.notExists(directory);

@@ -54,6 +54,14 @@ public final class DataDir implements AutoCloseable {
   }
 
   /**
+   * Returns the directory that a member uses for a configured path. Each {@code ..} is removed
+   * without following symbolic links, and existing members depend on that.
+   */
+  public static Path rootOf(Path configured) {
+    return configured.toAbsolutePath().normalize();
+  }
+
+  /**
    * Takes the directory, creating it if it is not there. Completes a {@link #replaceBy} that a
    * crash interrupted.
    *
@@ -62,7 +70,7 @@ public final class DataDir implements AutoCloseable {
    */
   public static DataDir open(FileSystem files, Path root) throws StorageException {
     try {
-      Path absolute = root.toAbsolutePath().normalize();
+      Path absolute = rootOf(root);
       refuseForeign(files, absolute);
       createDurably(files, absolute);
       DirectoryLock lock = files.lock(absolute.resolve("lock"));

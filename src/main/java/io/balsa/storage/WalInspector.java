@@ -141,7 +141,7 @@ public final class WalInspector {
     IOException vanished = null;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try {
-        report = read(files, dataDir.toAbsolutePath().normalize());
+        report = read(files, DataDir.rootOf(dataDir));
         if (report.verdict() == Verdict.CLEAN) {
           return report;
         }

@@ -249,7 +249,9 @@ class BucketConnectionTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
+  @DisabledOnOs(
+      value = OS.WINDOWS,
+      disabledReason = "the credential process is a Unix shell command")
   void aCredentialProcessThatFails() throws IOException {
     refuseAll();
     useProfiles("[default]\ncredential_process=echo " + SECRET + " >&2; exit 1\n");

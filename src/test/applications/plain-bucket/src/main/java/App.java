@@ -1,5 +1,6 @@
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
+import java.util.concurrent.TimeUnit;
 
 /** Backs up enough data for a multipart upload to the given bucket, and restores it. */
 @SuppressWarnings("DefaultPackage")
@@ -20,7 +21,12 @@ public final class App {
   private static BalsaMember start(String setting, String bucket) throws InterruptedException {
     BalsaMember member =
         BalsaMember.startTemporary(new MemberSettings().managed().set(setting, bucket));
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (!member.status().notReadyReasons().isEmpty()) {
+      if (System.nanoTime() - deadline > 0) {
+        member.close();
+        throw new IllegalStateException("the member has not become ready");
+      }
       Thread.sleep(100);
     }
     return member;
