@@ -228,7 +228,9 @@ final class LockFile implements DirectoryLock {
   private void renewUntilClosed() {
     while (awaitRenewal()) {
       try {
-        if (kernel == null) { // The search can be slow, so it must not hold up writes.
+        // The search can be slow, so it must not hold up writes. Only POSIX locks need it.
+        // Under Wine it would open the files of Wine's server, and so release that server's locks.
+        if (kernel == null && LocalFileSystem.POSIX) {
           kernel = KernelLockState.of(file);
         }
         check(/* renews= */ true);

@@ -45,6 +45,7 @@ class WindowsTest {
 
   @RegisterExtension static final Servers servers = new Servers();
 
+  private static final List<Program> programs = new ArrayList<>();
   private static Path home;
 
   @BeforeAll
@@ -68,6 +69,9 @@ class WindowsTest {
   void killAll() throws IOException {
     // Kills only the processes of this Wine prefix. The kill fails if there are none.
     start("sh", "-c", "wineserver --kill; wineserver --wait").output(0);
+    until(
+        "the killed programs have ended",
+        () -> programs.stream().noneMatch(program -> program.process().isAlive()));
   }
 
   @Test
@@ -194,6 +198,8 @@ class WindowsTest {
                 "JAVA_HOME=Z:" + JDK.toString().replace('/', '\\'),
                 "JAVA_OPTS=-Xmx512m " + String.join(" ", MavenProject.QUICK_JVM)));
     words.addAll(command);
-    return servers.closeLater(MavenProject.start(home, words));
+    Program program = servers.closeLater(MavenProject.start(home, words));
+    programs.add(program);
+    return program;
   }
 }
