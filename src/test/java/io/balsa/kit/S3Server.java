@@ -13,6 +13,7 @@ import java.util.Map;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -67,6 +68,9 @@ public final class S3Server implements AutoCloseable {
             .build();
     try {
       Await.until(product + " serves", this::createsBucket);
+      if (product == Product.SEAWEEDFS) {
+        Await.until(product + " has warmed up", this::takesTwoWrites);
+      }
     } catch (AssertionError e) {
       close();
       throw e;
@@ -153,6 +157,23 @@ public final class S3Server implements AutoCloseable {
   private boolean createsBucket() {
     try {
       client.createBucket(create -> create.bucket(BUCKET));
+      return true;
+    } catch (SdkException notYet) {
+      return false;
+    }
+  }
+
+  /**
+   * A new SeaweedFS takes its first write at once, but holds up later writes until it is about 15 s
+   * old. That is long enough for a member to abandon a shutdown backup as stalled.
+   */
+  private boolean takesTwoWrites() {
+    String key = "warm-up";
+    try {
+      for (int i = 0; i < 2; i++) {
+        client.putObject(put -> put.bucket(BUCKET).key(key), RequestBody.fromString(key));
+      }
+      client.deleteObject(delete -> delete.bucket(BUCKET).key(key));
       return true;
     } catch (SdkException notYet) {
       return false;
