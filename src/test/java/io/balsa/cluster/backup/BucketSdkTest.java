@@ -78,6 +78,9 @@ class BucketSdkTest {
   private String build(String dependencies) throws IOException {
     Path project = Files.createDirectories(servers.directory().resolve("app"));
     Servers.copyAll(Path.of("src/test/applications/plain-bucket"), project);
+    Files.copy(
+        Path.of("src/test/applications/Checks.java"),
+        Files.createDirectories(project.resolve("src/main/java/app")).resolve("Checks.java"));
     Path pom = project.resolve("pom.xml");
     Files.writeString(
         pom,
