@@ -455,6 +455,7 @@ class LayeringTest {
           "member.Member",
           "bus",
           "watchdog",
+          "client.core.VerticleInstance",
           "client.core.VertxScheduler",
           "client.link.bus",
           "client.link.http",

@@ -3,6 +3,7 @@ package io.balsa.client.scope;
 import io.balsa.client.Change;
 import io.balsa.client.JobRun;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VerticleInstance;
 import io.balsa.client.job.JobPlanner;
 import io.balsa.client.watch.DeletionWatch;
 import io.vertx.core.Future;
@@ -55,9 +56,9 @@ final class JobRoutine {
   }
 
   /** Connects this job to the loop that repeats it. Must be called before the first round. */
-  void attach(RoutineLoop loop) {
+  void attach(RoutineLoop loop, VerticleInstance owner) {
     routineLoop = loop;
-    parts.scheduled().register(parts.keys().name(), loop);
+    parts.scheduled().register(parts.keys().name(), loop, owner);
     loop.ended().onComplete(none -> control.close());
   }
 

@@ -7,6 +7,7 @@ import io.balsa.client.JobRun;
 import io.balsa.client.Routine;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VerticleInstance;
 import io.balsa.client.job.JobAction;
 import io.balsa.client.job.JobPlanner;
 import io.balsa.client.job.JobReport;
@@ -80,6 +81,7 @@ final class PeriodicJob implements Job {
   public <T> Routine schedule(Function<JobRun, Future<T>> work) {
     Objects.requireNonNull(work, "work");
     Scheduler caller = clientContext.schedulerOfCaller();
+    VerticleInstance owner = VerticleInstance.current();
     JobRoutine routine =
         new JobRoutine(
             parts, new JobPlanner(options, /* isScheduled= */ true), controls, caller, work);
@@ -87,7 +89,7 @@ final class PeriodicJob implements Job {
         "job=" + parts.keys().name(),
         caller,
         options.getTtlSeconds(),
-        routine::attach,
+        loop -> routine.attach(loop, owner),
         routine::round);
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VerticleInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,9 @@ public final class ScheduledJobs {
   private final Scheduler scheduler;
   private final Permits starts;
   private final Permits runs;
-  private final Map<String, List<RoutineLoop>> byName = new HashMap<>();
+  private final Map<String, List<Scheduled>> byName = new HashMap<>();
+
+  private record Scheduled(RoutineLoop routine, VerticleInstance owner) {}
 
   public ScheduledJobs(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -56,19 +59,22 @@ public final class ScheduledJobs {
     scheduler.run(() -> runs.setLimit(limit));
   }
 
-  void register(String name, RoutineLoop routine) {
-    List<RoutineLoop> routines = byName.computeIfAbsent(name, first -> new ArrayList<>(1));
-    if (routines.stream().anyMatch(other -> !other.isEnding())) {
+  /** Warns of a repeated name, except among the instances of a verticle, which do the same work. */
+  void register(String name, RoutineLoop routine, VerticleInstance owner) {
+    List<Scheduled> routines = byName.computeIfAbsent(name, first -> new ArrayList<>(1));
+    if (routines.stream()
+        .anyMatch(other -> !other.routine().isEnding() && !owner.isSiblingOf(other.owner()))) {
       LOG.warn(
           "this client already schedules a job with this name, and only one of them runs in each period; give different work different names job={}",
           name);
     }
-    routines.add(routine);
+    Scheduled scheduled = new Scheduled(routine, owner);
+    routines.add(scheduled);
     routine
         .ended()
         .onComplete(
             none -> {
-              routines.remove(routine);
+              routines.remove(scheduled);
               if (routines.isEmpty()) {
                 byName.remove(name);
               }
