@@ -34,6 +34,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private final Channel channel;
   private final WatchOptions options;
   private final boolean isPersistent;
+  private final boolean wasClientOpen;
   private final StreamRecovery recovery;
   private final KnownKeys known = new KnownKeys();
   private final Promise<Void> synced = Promise.promise();
@@ -58,6 +59,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     this.channel = watches.channel();
     this.options = options;
     this.isPersistent = isPersistent;
+    this.wasClientOpen = !channel.context().isClosed();
     Buffer keys = options.getKey() == null ? prefix() : options.getKey();
     this.recovery =
         new StreamRecovery(watches, scheduler, "mirror", keys.toString(), () -> !isOver);
@@ -279,7 +281,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     tellCurrent();
     boolean isCut = channel.context().isClosed();
     synced.tryFail(failure == null || isCut ? channel.context().closedError() : failure);
-    end(isCut ? channel.context().failure() : failure);
+    end(isCut && wasClientOpen ? channel.context().failure() : failure);
   }
 
   @Override
