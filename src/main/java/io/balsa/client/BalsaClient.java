@@ -29,15 +29,21 @@ import java.util.function.Function;
  * <p><b>Errors.</b> A future or stream fails with a {@link BalsaException}: a {@link
  * RefusedException} if the request had no effect, or an {@link OutcomeUnknownException} if it may
  * have been applied, or may still be. "Refused as {@code x}" means that the future fails with a
- * {@code RefusedException} of the kind {@code x}; see {@link ErrorKinds}. Any request can fail as
- * {@code invalid} (an argument is out of range), {@code permission-denied}, {@code
- * too-many-requests}, {@code no-leader}, {@code unreachable} or {@code timeout}, and a write as
- * {@code too-large}, {@code space-exceeded} or {@code disk-full}.
+ * {@code RefusedException} of the kind {@code x}; see {@link ErrorKinds} and {@link
+ * BalsaException#isTemporary}. Any request can fail as {@code invalid} (an argument is out of
+ * range), {@code permission-denied}, {@code too-many-requests}, {@code no-leader}, {@code
+ * unreachable} or {@code timeout}, and a write as {@code too-large}, {@code space-exceeded} or
+ * {@code disk-full}.
  *
  * <p><b>Retries.</b> The client retries whenever that is safe: reads, and writes that were refused
  * before they reached the log. A write with an unknown outcome is retried only in a session; see
  * {@link #exactlyOnce}. Unless stated otherwise, the request timeout bounds a call with all its
  * retries.
+ *
+ * <p><b>Timeouts.</b> Limit the wait for a lock, a permit or leadership only with {@link
+ * LockOptions#setWaitMillis}. {@code Future.timeout} and circuit breakers abandon the call without
+ * cancelling it, and RxJava's {@code timeout} can drop a lock that has just been granted. The
+ * client then holds a lock that nobody can release, or runs the work after its caller has given up.
  *
  * <p><b>Keys and names.</b> A key has 1 to 4,096 bytes; strings are encoded as UTF-8. The prefix
  * {@code balsa/} is reserved: {@code balsa/lock/NAME/}, {@code balsa/semaphore/NAME/} and {@code
@@ -285,7 +291,8 @@ public interface BalsaClient {
   /**
    * Acquires a lock as {@link #lock(String, LockOptions)}, calls the work on the caller's context,
    * and releases the lock when the work has thrown or its future has completed. The result is the
-   * work's, and follows the release. A timeout on it neither stops the work nor leaks the lock.
+   * work's, and follows the release. The work must not complete while one of its steps is still
+   * running; see {@link Scope}.
    *
    * <p>If the work succeeds but the lock was lost meanwhile, the future fails with an {@link
    * OutcomeUnknownException} of the loss's kind. The work learns of a loss from {@link

@@ -12,6 +12,9 @@ import io.vertx.core.Future;
  * #held} as a condition to each transaction. An external store should reject a {@link
  * #fencingToken} that is lower than one it has seen.
  *
+ * <p>Work under the lock should check {@link #ended} between its steps, and let the current step
+ * finish before the lock is released; see {@link Scope}.
+ *
  * <p>A client's locks and leaderships with the same TTL share a lease, up to 128 at a time, so they
  * are lost together if it expires or is revoked. To detect a loss, the client watches the key of a
  * lock that it has held for half a second. Without a watch, or with more than 16 locks on a lease,

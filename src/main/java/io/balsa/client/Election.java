@@ -38,8 +38,8 @@ public interface Election {
 
   /**
    * Campaigns until the result is closed, and runs the work each time this candidate is elected.
-   * The work is called on the caller's context, and must stop when its scope is {@linkplain
-   * Scope#cancelled cancelled}. When its future completes, the candidate resigns, and campaigns
+   * The work is called on the caller's context, and must stop after its current step when its
+   * {@link Scope} is cancelled. When its future completes, the candidate resigns, and campaigns
    * again a second later; it does so too after any outage. If the work throws or fails, that is
    * logged, and the delay grows to 32 s.
    *

@@ -29,7 +29,7 @@ import java.util.function.Function;
  * within a minute.
  *
  * <p>The work is called on the caller's Vert.x context. If it throws, that counts as a failed
- * future.
+ * future. {@link Scope} explains how work should stop, and where blocking steps belong.
  */
 @VertxGen
 public interface Job {
