@@ -1571,6 +1571,10 @@
                 <replaceregexp flags="g" match="ObservableHelper\.toObservable\(this\.getDelegate\(\)\)" replace="toFlowable().toObservable()">
                   <fileset refid="rx"/>
                 </replaceregexp>
+                <!-- The generator cannot express a method that returns a Flowable. -->
+                <replaceregexp match="(class BalsaClient implements RxDelegate) \{" replace="\1, LazyStreams {">
+                  <fileset refid="rx"/>
+                </replaceregexp>
               </target>
             </configuration>
           </execution>

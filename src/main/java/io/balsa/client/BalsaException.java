@@ -34,4 +34,19 @@ public abstract class BalsaException extends RuntimeException {
   public final String kind() {
     return kind;
   }
+
+  /**
+   * Returns whether the cause usually passes by itself, so that the same call may succeed after a
+   * delay. That is the case for overload, timeouts and an unavailable cluster: the statuses 408,
+   * 429, 503 and 504, and the kind {@code bad-answer}, which a proxy's error page causes.
+   *
+   * <p>A temporary {@link OutcomeUnknownException} may still have been applied. Repeat such a write
+   * only if applying it twice is harmless.
+   */
+  public final boolean isTemporary() {
+    return switch (status) {
+      case 408, 429, 503, 504 -> true;
+      default -> ErrorKinds.BAD_ANSWER.equals(kind);
+    };
+  }
 }

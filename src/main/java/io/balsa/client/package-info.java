@@ -26,12 +26,12 @@
  * <p>Disposing an {@code rx} call before its result withdraws it. A waiting {@code rxLock} leaves
  * the queue, and a lock, lease or watch that arrives nevertheless is released. Scoped work that has
  * not begun does not begin, but work that has begun keeps its lock until it ends. A write that was
- * already sent may still be applied. An emitted result belongs to the subscriber, and an operator
- * such as {@code timeout} can drop that result in a race, so limit the wait for a lock with {@link
- * io.balsa.client.LockOptions#setWaitMillis}, or use {@code rxWithLock}.
+ * already sent may still be applied. An emitted result belongs to the subscriber.
  *
- * <p>A stream can be subscribed to once, and a second subscription fails as {@code stream-closed}.
- * To retry a stream, create it inside {@code Flowable.defer}.
+ * <p>{@code rxWatchEvents}, {@code rxScan} and {@code rxMirror} open a new stream for each
+ * subscription. A stream object, such as the result of {@code observe}, can be subscribed to once,
+ * and a second subscription fails as {@code stream-closed}. To retry such a stream, create it
+ * inside {@code Flowable.defer}.
  *
  * <h2>Batching</h2>
  *

@@ -2,6 +2,8 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.link.Fault;
 import io.balsa.data.Refusal;
 import io.balsa.manual.Page;
 import io.balsa.protocol.RefusalCodes;
@@ -43,6 +45,44 @@ class ErrorKindsTest {
                 .map(RefusalCodes::of)
                 .map(codes -> List.of("`" + codes.kind() + "`", Integer.toString(codes.http())))
                 .toList());
+  }
+
+  @Test
+  void onlyTheRefusalsThatPassByThemselvesAreTemporary() {
+    assertThat(
+            Stream.of(Refusal.values())
+                .map(RefusalCodes::of)
+                .map(codes -> new RefusedException(codes.http(), codes.kind(), "", null))
+                .filter(BalsaException::isTemporary)
+                .map(BalsaException::kind))
+        .containsOnly(
+            "too-many-requests",
+            "no-leader",
+            "stopping",
+            "diverged",
+            "value-corrupt",
+            "machine-inactive",
+            "timeout");
+  }
+
+  @Test
+  void anOutageIsTemporaryButAClosedClientOrALostResultIsNot() {
+    assertThat(
+            List.of(
+                Fault.notSent("").asRefused(),
+                Fault.noMember("").asRefused(),
+                Fault.badAnswer("").asRefused(),
+                ClientErrors.refused(408, ErrorKinds.REQUEST_TIMEOUT, ""),
+                ClientErrors.unanswered("")))
+        .allMatch(BalsaException::isTemporary);
+    assertThat(
+            List.of(
+                ClientErrors.closed(),
+                ClientErrors.lockBusy(),
+                ClientErrors.cancelledWork(ClientErrors.closed()),
+                ClientErrors.badResultOfCommand(""),
+                ClientErrors.unknown(409, ErrorKinds.ANSWER_LOST, "")))
+        .noneMatch(BalsaException::isTemporary);
   }
 
   @Test

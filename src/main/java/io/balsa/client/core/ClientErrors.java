@@ -163,7 +163,7 @@ public final class ClientErrors {
         CONFLICT,
         ErrorKinds.STREAM_CLOSED,
         "the stream was already used, and can be read only once: open a new stream for each"
-            + " subscription, for example with Flowable.defer");
+            + " subscription, for example with rxScan, rxMirror, rxWatchEvents or Flowable.defer");
   }
 
   /** Ends a scoped call whose caller has given up before the work began. */
@@ -375,12 +375,15 @@ public final class ClientErrors {
     return refused.status() == UNAUTHENTICATED;
   }
 
-  /** Whether the failure is temporary, so that the same request may succeed later. */
+  /**
+   * Whether the client's own loops should keep trying. Beyond {@link BalsaException#isTemporary},
+   * they outlast failures that an operator or a new login mends, such as a full disk.
+   */
   public static boolean isTemporary(Throwable failure) {
     return failure instanceof OutcomeUnknownException unknown
         ? !isResultGone(unknown.kind())
         : failure instanceof BalsaException refused
-            && (refused.status() == TOO_MANY_REQUESTS
+            && (refused.isTemporary()
                 || refused.status() >= SERVER_ERROR
                 || is(refused, ErrorKinds.TOKEN_STALE));
   }

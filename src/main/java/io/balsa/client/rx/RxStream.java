@@ -1,14 +1,18 @@
 package io.balsa.client.rx;
 
+import io.balsa.client.WatchEvent;
+import io.balsa.client.WatchStream;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Observable;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.lang.rx.TypeArg;
 import io.vertx.rxjava3.CompletableHelper;
 import io.vertx.rxjava3.core.streams.Pipe;
 import io.vertx.rxjava3.core.streams.ReadStream;
 import io.vertx.rxjava3.core.streams.WriteStream;
+import java.util.function.Supplier;
 
 /**
  * The RxJava form of a stream that has no interface of its own, such as a scan or a backup. It
@@ -26,6 +30,18 @@ public final class RxStream<T> implements ReadStream<T> {
   /** Returns a flowable that gives the stream to its first subscriber only. */
   public static <T> Flowable<T> flowableOf(io.vertx.core.streams.ReadStream<T> stream) {
     return new StreamFlowable<>(stream);
+  }
+
+  /** Returns a flowable that opens a watch for each subscriber, and closes it afterwards. */
+  public static Flowable<WatchEvent> watchFlowable(Supplier<Future<WatchStream>> open) {
+    // flatMapPublisher drops a watch that arrives together with the disposal, so the future owns
+    // the watch. It is closed after the cancellation, or the subscriber could see stream-closed.
+    return Flowable.using(
+        open::get,
+        opening ->
+            RxCalls.toSingle(() -> opening, RxStream::flowableOf).flatMapPublisher(watch -> watch),
+        opening -> RxCalls.unlessVertxIsClosed(() -> opening.onSuccess(Resources::release)),
+        /* eager= */ false);
   }
 
   @Override

@@ -146,6 +146,42 @@ class RxStreamsTest {
         .assertComplete();
   }
 
+  private static List<Flowable<?>> lazyStreams(BalsaClient client) {
+    long last = await(member.client().get("items/0")).modRevision();
+    return List.of(
+        client.rxScan("items/"),
+        client.rxScan(pages()),
+        client.rxMirror(WatchOptions.ofPrefix("items/")),
+        client.rxWatchEvents(WatchOptions.ofPrefix("items/").setFrom(last)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLazyStreamIsRetriedFromItsStart(ClientKind kind) {
+    for (Flowable<?> stream : lazyStreams(kind.connect(member))) {
+      Object first = stream.blockingFirst();
+
+      ended(failingOnce(stream).retry(1).take(1).cast(Object.class)).assertResult(first);
+    }
+  }
+
+  @Test
+  void aStreamOfAClosedClientFailsSoThatRepeatEnds() {
+    BalsaClient client = ClientKind.HTTP.connect(member);
+    List<Flowable<?>> streams = new ArrayList<>(lazyStreams(client));
+    streams.add(Flowable.defer(() -> client.service("web").observe().toFlowable()));
+    streams.add(Flowable.defer(() -> client.election("e").observe().toFlowable()));
+    client.rxClose().blockingAwait();
+
+    for (Flowable<?> stream : streams) {
+      ended(stream.repeat(3))
+          .assertError(
+              failure ->
+                  failure instanceof RefusedException refusal
+                      && refusal.kind().equals(ErrorKinds.CLIENT_CLOSED));
+    }
+  }
+
   @Test
   void anUnlimitedRetryOfAUsedStreamDoesNotBlockTheEventLoop() {
     Flowable<?> scan = ClientKind.EMBEDDED.connect(member).scan(pages()).toFlowable();
