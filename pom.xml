@@ -936,6 +936,10 @@
                 <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>5.2.5</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.135.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>4.2.15.Final</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>1.7.36</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.17</version></artifactItem>
                 <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>1.15.12</version></artifactItem>
                 <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.15.12</version></artifactItem>
                 <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>1.3.10</version></artifactItem>

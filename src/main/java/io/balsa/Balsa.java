@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.data.Libraries;
+import io.balsa.member.LogProviderCheck;
 import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -45,6 +46,7 @@ public interface Balsa {
     } catch (IllegalStateException unfit) {
       return Future.failedFuture(unfit);
     }
+    LogProviderCheck.warnIfMissing();
     return StartedMember.start(vertx, options);
   }
 

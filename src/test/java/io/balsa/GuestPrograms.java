@@ -117,6 +117,15 @@ final class GuestPrograms {
     }
   }
 
+  /** Starts and stops two members, after Vert.x has looked for a logger. */
+  static final class TwoStarts {
+    public static void main(String[] arguments) {
+      Vertx.vertx().close().await();
+      BalsaMember.startTemporary().close();
+      BalsaMember.startTemporary().close();
+    }
+  }
+
   /** Calls a {@link Member} with the JDK's client, which offers HTTP/2 in every request. */
   static final class JdkHttpClient {
     public static void main(String[] arguments) throws IOException, InterruptedException {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -80,6 +81,43 @@ class GuestTest {
     List<Path> libraries = older("(micrometer|prometheus)-.*", libraries(MEMBER + LOGGING));
 
     assertServes(run(classPath(libraries), Member.class, memberArguments()));
+    assertThat(log).doesNotContain("SLF4J");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 2.x",
+    "slf4j-simple-1.7.36, 2.x", // SLF4J 2 ignores this provider.
+    "slf4j-api-1.7.36, 1.7.x"
+  })
+  void membersWithoutALogProviderNameTheDependencyOnce(String jars, String version) {
+    run(classPathWithSlf4j(jars), GuestPrograms.TwoStarts.class);
+
+    assertThat(log.lines().filter(line -> line.contains("Balsa")))
+        .singleElement()
+        .asString()
+        .contains("org.slf4j:slf4j-simple, in version " + version, "scope runtime");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"slf4j-nop-2.0.17", "slf4j-api-1.7.36 slf4j-nop-1.7.36"})
+  void membersStaySilentWithSlf4jNop(String jars) {
+    assertThat(run(classPathWithSlf4j(jars), GuestPrograms.TwoStarts.class)).isEmpty();
+
+    assertThat(log).doesNotContain("Balsa", "SLF4J");
+  }
+
+  /**
+   * Returns a member's class path with these jars, which replace SLF4J's API if they include it.
+   */
+  private static List<String> classPathWithSlf4j(String jars) {
+    List<Path> libraries = new ArrayList<>(libraries(MEMBER));
+    libraries.removeIf(jar -> jars.contains("slf4j-api") && artifact(jar).equals("slf4j-api"));
+    Path folder = folderOf(GuestPrograms.class).resolveSibling("old-libraries");
+    Stream.of(jars.split(" "))
+        .filter(name -> !name.isEmpty())
+        .forEach(name -> libraries.add(folder.resolve(name + ".jar")));
+    return classPath(libraries);
   }
 
   @Test

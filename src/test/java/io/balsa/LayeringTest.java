@@ -73,7 +73,7 @@ class LayeringTest {
                   "config",
                   "discovery",
                   "member")),
-          entry("Balsa", List.of("client", "data.Libraries")),
+          entry("Balsa", List.of("client", "data.Libraries", "member.LogProviderCheck")),
           entry("BalsaVerticle", List.of("bus.Steps")),
           entry("BalsaOptions", List.of("config", "machine", "net.TlsSource")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),

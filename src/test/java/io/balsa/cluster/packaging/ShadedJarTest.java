@@ -240,7 +240,11 @@ class ShadedJarTest {
     Output output = runAsModule("static", application());
 
     assertThat(output.ok().lines()).contains("replicated v", "authenticated v");
-    assertThat(output.err().lines()).allMatch(line -> line.startsWith("SLF4J"));
+    assertThat(output.err().lines())
+        .filteredOn(line -> !line.startsWith("SLF4J"))
+        .singleElement()
+        .asString()
+        .startsWith("Balsa logs nothing, because SLF4J has no provider");
   }
 
   @Test
