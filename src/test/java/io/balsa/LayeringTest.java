@@ -274,6 +274,7 @@ class LayeringTest {
           entry("api.etcd", callsAnd("api.etcd..", "port.netty.ShortAnswers")),
           entry("client.spi.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),
           entry("client", client("link..", "spi")),
+          entry("client.BalsaClientOptions", List.of("config.JsonOptions")),
           entry("client.core", client()),
           entry("client.rx", List.of("client", "client.core", "Balsa")),
           entry("client.link.http.Attempt", linkWithChannels()),
@@ -303,7 +304,7 @@ class LayeringTest {
               Stream.concat(
                       client("core", "link..", "lease", "watch", "lock", "scope", "recipe", "job")
                           .stream(),
-                      Stream.of("doctor", "watchdog.ErrorTrap"))
+                      Stream.of("config.JsonOptions", "doctor", "watchdog.ErrorTrap"))
                   .toList()),
           entry(
               "verticle..",

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.config.JsonOptions;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.core.json.JsonArray;
@@ -56,22 +57,29 @@ public class BalsaClientOptions {
     clusterSecretFile = other.clusterSecretFile;
   }
 
-  /** Creates an instance from the JSON form that {@link #toJson} returns. */
+  /**
+   * Creates an instance from the JSON form that {@link #toJson} returns. As in a member's options,
+   * a list may be one string with commas, a null value selects the default, and the timeout may be
+   * a string such as {@code "7s"}, also under the name {@code requestTimeout}. Unknown keys are
+   * ignored, with a warning if they resemble an option.
+   *
+   * @throws IllegalArgumentException if a value cannot be read; the message names the option
+   */
   public BalsaClientOptions(JsonObject json) {
-    JsonArray urls = json.getJsonArray("endpoints", new JsonArray().add(ENDPOINT));
-    endpoints = urls.stream().map(String.class::cast).toList();
-    requestTimeoutMillis = json.getLong("requestTimeoutMillis", REQUEST_TIMEOUT_MILLIS);
-    trustedCaFile = json.getString("trustedCaFile");
-    certFile = json.getString("certFile");
-    keyFile = json.getString("keyFile");
-    keystorePassword = json.getString("keystorePassword");
-    truststorePassword = json.getString("truststorePassword");
-    user = json.getString("user");
-    password = json.getString("password");
-    JsonArray hosts = json.getJsonArray("seeds");
-    seeds = hosts == null ? null : hosts.stream().map(String.class::cast).toList();
-    clusterSecret = json.getString("clusterSecret");
-    clusterSecretFile = json.getString("clusterSecretFile");
+    JsonOptions options = new JsonOptions(json);
+    endpoints = options.addresses("endpoints").orElse(endpoints);
+    requestTimeoutMillis = options.millis("requestTimeout", REQUEST_TIMEOUT_MILLIS);
+    trustedCaFile = options.file("trustedCaFile");
+    certFile = options.file("certFile");
+    keyFile = options.file("keyFile");
+    keystorePassword = options.text("keystorePassword");
+    truststorePassword = options.text("truststorePassword");
+    user = options.text("user");
+    password = options.text("password");
+    seeds = options.addresses("seeds").orElse(null);
+    clusterSecret = options.text("clusterSecret");
+    clusterSecretFile = options.file("clusterSecretFile");
+    options.warnOfMisspeltKeys();
   }
 
   /** Returns the members' client URLs. */

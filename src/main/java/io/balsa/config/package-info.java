@@ -27,7 +27,8 @@
  * they need: see {@link io.balsa.config.RestoreConfig}.
  *
  * <p>Commands that use a cluster read their options by the same rules: {@link
- * io.balsa.config.Settings#ofCommand} and {@link io.balsa.config.ClientTls}.
+ * io.balsa.config.Settings#ofCommand} and {@link io.balsa.config.ClientTls}. A client reads its
+ * JSON options with {@link io.balsa.config.JsonOptions}.
  *
  * <p>Start with {@link io.balsa.config.Flag}, then {@link io.balsa.config.MemberConfig}.
  */

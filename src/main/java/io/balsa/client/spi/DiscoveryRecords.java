@@ -8,6 +8,7 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.http.HttpLink;
 import io.balsa.client.recipe.KeptKey;
+import io.balsa.config.JsonOptions;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -42,7 +43,9 @@ final class DiscoveryRecords implements ServiceDiscoveryBackend, Shareable {
   private final Map<String, KeptKey> published = new ConcurrentHashMap<>();
 
   private DiscoveryRecords(Vertx vertx, JsonObject config) {
-    ttlSeconds = config.getLong("ttlSeconds", LockOptions.TTL_SECONDS);
+    JsonOptions own = new JsonOptions(config);
+    ttlSeconds = own.seconds("ttlSeconds", LockOptions.TTL_SECONDS);
+    own.warnOfMisspeltKeys();
     BalsaClientOptions options = new BalsaClientOptions(config);
     ContextInternal ofVertx = ((VertxInternal) vertx).createEventLoopContext();
     client =

@@ -11,6 +11,7 @@ import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -103,6 +104,31 @@ class DiscoveryBackendTest {
                 .await());
     assertThat(await(client.get(key))).isNull();
     await(caller.close());
+  }
+
+  @Test
+  void theConfigurationMayHaveStringsAndAMisspeltKeyCausesAWarning() {
+    JsonObject config =
+        new JsonObject()
+            .put("backend-name", "balsa")
+            .put("endpoints", member.url())
+            .put("ttlSeconds", "1m")
+            .put("ttl-seconds", 5);
+    Vertx vertx = Vertx.vertx();
+    try (LogLines log = LogLines.warningsOf("io.balsa.config")) {
+      ServiceDiscovery discovery =
+          ServiceDiscovery.create(
+              vertx, new ServiceDiscoveryOptions().setBackendConfiguration(config));
+      Record record = await(discovery.publish(new Record().setName("spelt")));
+
+      String lease = await(client.get("balsa/discovery/" + record.getRegistration())).leaseId();
+      assertThat(await(member.link().send(LinkCalls.keepAlive(lease))).info().ttlSeconds())
+          .isEqualTo(60);
+      assertThat(log.find("WARN"))
+          .containsExactly("WARN ignored unknown option \"ttl-seconds\", did you mean ttlSeconds?");
+    } finally {
+      await(vertx.close());
+    }
   }
 
   @Test
