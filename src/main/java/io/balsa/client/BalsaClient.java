@@ -29,8 +29,8 @@ import java.util.function.Function;
  * <p><b>Errors.</b> A future or stream fails with a {@link BalsaException}: a {@link
  * RefusedException} if the request had no effect, or an {@link OutcomeUnknownException} if it may
  * have been applied, or may still be. "Refused as {@code x}" means that the future fails with a
- * {@code RefusedException} of the kind {@code x}; see {@link ErrorKinds} and {@link
- * BalsaException#isTemporary}. Any request can fail as {@code invalid} (an argument is out of
+ * {@code RefusedException} of the kind {@code x}; see {@link ErrorKinds} and {@code
+ * BalsaException.isTemporary()}. Any request can fail as {@code invalid} (an argument is out of
  * range), {@code permission-denied}, {@code too-many-requests}, {@code no-leader}, {@code
  * unreachable} or {@code timeout}, and a write as {@code too-large}, {@code space-exceeded} or
  * {@code disk-full}.
@@ -40,8 +40,8 @@ import java.util.function.Function;
  * {@link #exactlyOnce}. Unless stated otherwise, the request timeout bounds a call with all its
  * retries.
  *
- * <p><b>Timeouts.</b> Limit the wait for a lock, a permit or leadership only with {@link
- * LockOptions#setWaitMillis}. {@code Future.timeout} and circuit breakers abandon the call without
+ * <p><b>Timeouts.</b> Limit the wait for a lock, a permit or leadership only with {@code
+ * LockOptions.setWaitMillis}. {@code Future.timeout} and circuit breakers abandon the call without
  * cancelling it, and RxJava's {@code timeout} can drop a lock that has just been granted. The
  * client then holds a lock that nobody can release, or runs the work after its caller has given up.
  *
@@ -277,6 +277,8 @@ public interface BalsaClient {
    * <p>Refused as {@code lock-timeout} if the wait time elapses, and as {@code lock-lost} if the
    * waiter's key or lease is gone, as after an outage longer than the TTL. In both cases the
    * request leaves the queue. Refused as {@code invalid} if the name or an option is invalid.
+   *
+   * <p>Put no timeout on the result; see "Timeouts" in the description of this interface.
    */
   Future<BalsaLock> lock(String name, LockOptions options);
 

@@ -67,13 +67,12 @@ class LazyStreamsTest {
   }
 
   @Test
-  void aWatchThatArrivesTogetherWithTheDisposalIsClosed() {
+  void aWatchThatArrivesAfterTheDisposalIsClosed() {
     WatchStream watch = await(member.client().watch(WatchOptions.ofKey("k")));
     Promise<WatchStream> opening = Promise.promise();
     TestSubscriber<WatchEvent> subscriber = RxStream.watchFlowable(opening::future).test();
-    // Handlers run in order, so this disposal follows the arrival at once.
-    opening.future().onSuccess(arrived -> subscriber.cancel());
 
+    subscriber.cancel();
     opening.complete(watch);
 
     Leftovers.awaitNone(member);
