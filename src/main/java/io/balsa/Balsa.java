@@ -25,10 +25,11 @@ public interface Balsa {
    * Starts a member, which recovers from its data directory, or else bootstraps or joins its
    * cluster.
    *
-   * <p>Closing Vert.x stops the member. The member first cancels the routines and scoped calls of
-   * its embedded client and of that Vert.x's event-bus clients, and waits up to 30 s for their
-   * work. Vert.x undeploys its verticles only afterwards, so a verticle that writes in its {@code
-   * stop} method must be undeployed before Vert.x is closed.
+   * <p>Closing Vert.x stops the member. The member first cancels the jobs and leader tasks of its
+   * embedded client and of that Vert.x's event-bus clients, and their {@code withLock} calls that
+   * belong to no verticle. It waits up to 30 s for that work. It then undeploys the application's
+   * verticles, and serves them for up to 30 s more, so that they can finish their open requests and
+   * write in their {@code stop} methods.
    *
    * <p>The future completes when the member serves clients. The cluster may not have a leader yet;
    * requests wait for one. With Hazelcast discovery, a founder without data first waits for all

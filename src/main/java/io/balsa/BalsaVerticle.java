@@ -10,7 +10,9 @@ import io.vertx.core.VerticleBase;
  * form of {@link BalsaOptions}.
  *
  * <p>Deployment completes when the member serves clients, and fails if an option is unknown or
- * {@link Balsa#start} fails. Undeployment stops the member gracefully.
+ * {@link Balsa#start} fails. Undeployment stops the member gracefully. While Vert.x closes,
+ * however, the member keeps serving until all of the application's verticles have stopped,
+ * including the parent of this verticle.
  *
  * <p>The verticle stays deployed if its member {@linkplain Balsa#ended ends on its own}. An
  * application that has the verticle's instance learns of that through {@link #member}. Otherwise it
@@ -42,6 +44,7 @@ public final class BalsaVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    return balsa.stop();
+    // A parent verticle stops after its children, and still needs the member.
+    return VertxCloseHook.isClosing(vertx) ? Future.succeededFuture() : balsa.stop();
   }
 }

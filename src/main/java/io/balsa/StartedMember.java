@@ -35,7 +35,6 @@ final class StartedMember implements Balsa {
   private final boolean servesEventBus;
   private final Supplier<Future<Void>> afterStop;
   private final Promise<Void> ended = Promise.promise();
-  private final Closeable hook = done -> stopWithVertx().onComplete(done);
 
   private StartedMember(
       VertxInternal vertx,
@@ -78,7 +77,7 @@ final class StartedMember implements Balsa {
       return failAfter(leave.get(), Member.vertxClosed(config));
     }
     return discovered
-        .compose(discovery -> start(vertx, eventLoopPlacement, config, discovery, leave))
+        .compose(discovery -> start(vertx, eventLoopPlacement, config, discovery, discovery::close))
         .recover(failure -> failAfter(leave.get(), failure))
         .andThen(done -> vertx.removeCloseHook(leaves));
   }
@@ -131,7 +130,7 @@ final class StartedMember implements Balsa {
               boolean servesEventBus = config.eventBus() != MemberConfig.EventBus.OFF;
               StartedMember started =
                   new StartedMember(vertx, member, client, servesEventBus, afterStop);
-              if (!vertx.closeFuture().add(started.hook)) {
+              if (!VertxCloseHook.add(vertx, started)) {
                 throw Member.vertxClosed(config);
               }
               member.ended().onComplete(how -> started.end(config.name(), how));
@@ -156,7 +155,7 @@ final class StartedMember implements Balsa {
         .eventually(afterStop)
         .onComplete(
             done -> {
-              vertx.removeCloseHook(hook);
+              VertxCloseHook.remove(vertx, this);
               ended.handle(how);
             });
   }
@@ -202,12 +201,26 @@ final class StartedMember implements Balsa {
   }
 
   /**
-   * Stops the member because Vert.x closes. Vert.x undeploys its verticles only after this hook has
-   * completed, so the member cannot wait for that, and drains the verticles' clients itself.
+   * Announces the stop because Vert.x closes, cancels the background work of the embedded and the
+   * event-bus clients, and waits for that work. The member keeps serving.
    */
-  private Future<Void> stopWithVertx() {
-    EventBusClients busClients = servesEventBus ? EventBusClients.of(vertx) : EventBusClients.NONE;
+  Future<Void> endBackgroundWork() {
+    var unused = announceStop(); // The stop itself waits for the handover.
+    return Future.any(
+            ended.future().otherwiseEmpty(),
+            Future.join(client.endBackgroundWork(), busClients().endBackgroundWork())
+                .otherwiseEmpty())
+        .mapEmpty();
+  }
+
+  /** Stops the member because Vert.x closes, and first drains the event-bus clients. */
+  Future<Void> stopWithVertx() {
+    EventBusClients busClients = busClients();
     return stopAfterWork(busClients).andThen(stopped -> busClients.reopen());
+  }
+
+  private EventBusClients busClients() {
+    return servesEventBus ? EventBusClients.of(vertx) : EventBusClients.NONE;
   }
 
   private Future<Void> drainClient() {
@@ -225,7 +238,7 @@ final class StartedMember implements Balsa {
               () -> inTime(Future.join(client.close(), busClients.released()).mapEmpty()),
               member::stop)
           .eventually(afterStop)
-          .onComplete(none -> vertx.removeCloseHook(hook))
+          .onComplete(none -> VertxCloseHook.remove(vertx, this))
           .onComplete(
               none -> stopped.tryComplete(),
               failure -> {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
-import io.balsa.client.BalsaException;
 import io.balsa.client.JobInfo;
 import io.balsa.client.JobRun;
 import io.balsa.kit.Await;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Closing Vert.x stops its member gracefully, although Vert.x undeploys its verticles later. */
+/** Closing Vert.x stops its member gracefully, after the work of its clients. */
 @Tag("extended")
 class VertxCloseTest {
   // So long that no period ends during a test.
@@ -135,21 +134,17 @@ class VertxCloseTest {
   }
 
   @Test
-  void aVerticleThatStopsLaterMayStillTryOtherMembers() {
+  void aVerticleMayStillTakeALockWhenItStops() {
     TestMember.start(closing, TestMember.small(directory));
-    Promise<Throwable> failure = Promise.promise();
+    Promise<String> outcome = Promise.promise();
     deploy(
-        200,
+        TIMEOUT_MILLIS,
         client -> client,
-        client ->
-            client
-                .withLock("l", lock -> Future.succeededFuture())
-                .onFailure(failure::complete)
-                .otherwiseEmpty());
+        client -> client.withLock("l", lock -> Future.succeededFuture("done")).andThen(outcome));
 
     await(closing.close());
 
-    assertThat(((BalsaException) await(failure.future())).kind()).isEqualTo("no-member");
+    assertThat(await(outcome.future())).isEqualTo("done");
   }
 
   @Test

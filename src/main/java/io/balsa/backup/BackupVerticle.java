@@ -3,6 +3,7 @@ package io.balsa.backup;
 import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.MemberDeployable;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.config.BackupConfig;
 import io.balsa.data.Text;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Every member periodically lists the backup directory. The leader then also writes a backup if
  * one is due. Such a cycle is called an attempt, and only one attempt runs at a time.
  */
-final class BackupVerticle extends VerticleBase {
+final class BackupVerticle extends VerticleBase implements MemberDeployable {
   private static final Logger LOG = LoggerFactory.getLogger(BackupVerticle.class);
   private static final long TICK_MILLIS_MAX = 1_000;
   // Gives a cancelled job time to delete its temporary file.

@@ -1,6 +1,7 @@
 package io.balsa.member;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.MemberDeployable;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.request.Reply;
@@ -16,7 +17,7 @@ import io.vertx.core.VerticleBase;
  * shows when that time is over, because it rises only after all members are upgraded. This verticle
  * polls the version once a second and passes it on, until it has risen.
  */
-final class VersionWatch extends VerticleBase {
+final class VersionWatch extends VerticleBase implements MemberDeployable {
   private static final long POLL_MILLIS = 1_000;
   private static final long TIMEOUT_MILLIS = 10_000;
 

@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.EventLoopPlacement;
+import io.balsa.bus.MemberDeployable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -69,7 +70,7 @@ final class Deployments {
   }
 
   /** Starts a verticle only if its context is allowed, and calls the guard first. */
-  private final class Guarded implements Deployable {
+  private final class Guarded implements MemberDeployable {
     private final Deployable verticle;
     private final Predicate<Context> allows;
     private volatile boolean isPlaced;

@@ -87,6 +87,11 @@ public final class SimVerticle implements Scheduler {
   }
 
   @Override
+  public boolean belongsToVerticle() {
+    return true;
+  }
+
+  @Override
   public boolean hasEnded() {
     return hasEnded;
   }

@@ -62,6 +62,11 @@ public interface Scheduler {
   /** Calls an application's handler. Its exceptions are reported instead of propagated. */
   <T> void dispatch(T item, Handler<T> handler);
 
+  /** Whether this is the scheduler of a verticle, which may have been undeployed. */
+  default boolean belongsToVerticle() {
+    return false;
+  }
+
   /** Whether this is the scheduler of a verticle that was undeployed. */
   boolean hasEnded();
 

@@ -119,12 +119,12 @@ public final class VertxScheduler implements Scheduler {
 
   @Override
   public boolean hasEnded() {
-    return context.isDeployment() && context.closeFuture().isClosed();
+    return belongsToVerticle() && context.closeFuture().isClosed();
   }
 
   @Override
   public Pending onEnd(Supplier<Future<?>> action) {
-    if (!context.isDeployment()) {
+    if (!belongsToVerticle()) {
       return Pending.NONE;
     }
     Closeable hook = done -> action.get().onComplete(any -> done.succeed());
@@ -132,6 +132,12 @@ public final class VertxScheduler implements Scheduler {
       hook.close(Promise.promise());
     }
     return () -> context.closeFuture().remove(hook);
+  }
+
+  /** {@code Context.isDeployment} does not serve here: it turns false after an undeployment. */
+  @Override
+  public boolean belongsToVerticle() {
+    return context.deploymentID() != null;
   }
 
   /**

@@ -28,6 +28,7 @@ public final class ScopedCall {
   private final AtomicReference<Thread> worker = new AtomicReference<>();
   private volatile Runnable wake = () -> {}; // Ends the latest pause() or await().
   private volatile Future<?> withdrawn; // Null unless the caller can withdraw the call.
+  private volatile boolean isBackgroundWork = true;
   private boolean hasBegun; // This field and the next three are guarded by "this".
   private RefusedException cancellation;
   private long cancelledNanos;
@@ -41,6 +42,18 @@ public final class ScopedCall {
   /** Returns the name for log messages, such as {@code job=billing}. */
   String name() {
     return name;
+  }
+
+  /**
+   * Marks the call as a verticle's {@code withLock}. Such a call may serve an open request, so it
+   * may finish while Vert.x closes, until its verticle has stopped.
+   */
+  void leaveToVerticle() {
+    isBackgroundWork = false;
+  }
+
+  boolean isBackgroundWork() {
+    return isBackgroundWork;
   }
 
   /** Completes with the reason when the call should stop waiting for its lock, or stop its work. */

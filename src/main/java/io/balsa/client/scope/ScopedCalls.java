@@ -27,6 +27,8 @@ public final class ScopedCalls {
 
   private enum State {
     OPEN,
+    /** The verticles may finish their requests, but no routine begins a round. */
+    BACKGROUND_ENDED,
     /** Cancelled work may still make scoped calls, but no routine begins a round. */
     CLOSING,
     CLOSED
@@ -133,21 +135,33 @@ public final class ScopedCalls {
   }
 
   /**
+   * Stops the routines for good, and cancels the calls that need not outlast them. Succeeds when
+   * their work has ended or is overdue. Must be called on the client's scheduler.
+   */
+  public Future<Void> endBackgroundWork() {
+    if (state == State.OPEN) {
+      state = State.BACKGROUND_ENDED;
+      announceClose();
+    }
+    return cancelAndAwait(all().stream().filter(ScopedCall::isBackgroundWork).toList()).mapEmpty();
+  }
+
+  /**
    * Cancels all calls, and succeeds when their work has ended or is overdue. Must be called on the
    * client's scheduler.
    */
   public Future<Void> drain() {
-    if (state == State.OPEN) {
+    if (state == State.OPEN || state == State.BACKGROUND_ENDED) {
       state = State.CLOSING;
       announceClose();
       // The second pass cancels the calls that began during the first. It also refuses new calls,
       // so a steady load cannot prolong the drain.
       Future<?> passes =
-          cancelAndAwaitAll()
+          cancelAndAwait(all())
               .compose(
                   none -> {
                     state = State.CLOSED;
-                    return cancelAndAwaitAll();
+                    return cancelAndAwait(all());
                   });
       shutdown
           .completesWithin(Shutdown.WORK_MILLIS, Future.any(passes, drained.future()))
@@ -172,9 +186,9 @@ public final class ScopedCalls {
     }
   }
 
-  private Future<?> cancelAndAwaitAll() {
+  private Future<?> cancelAndAwait(List<ScopedCall> calls) {
     RefusedException why = clientContext.closedError();
-    return Future.join(all().stream().map(call -> shutdown.cancelAndAwaitWork(call, why)).toList());
+    return Future.join(calls.stream().map(call -> shutdown.cancelAndAwaitWork(call, why)).toList());
   }
 
   private void refuseAndCancel() {

@@ -65,11 +65,15 @@ public final class Scopes {
         "lock=" + name,
         caller,
         ttlSeconds,
-        call ->
-            acquire
-                .apply(call.cancelled())
-                .recover(failure -> Future.failedFuture(refusal(failure, call)))
-                .compose(lock -> runUnder(lock, call, caller, work)));
+        call -> {
+          if (caller.belongsToVerticle()) {
+            call.leaveToVerticle();
+          }
+          return acquire
+              .apply(call.cancelled())
+              .recover(failure -> Future.failedFuture(refusal(failure, call)))
+              .compose(lock -> runUnder(lock, call, caller, work));
+        });
   }
 
   private static Throwable refusal(Throwable failure, ScopedCall call) {

@@ -9,9 +9,9 @@ import java.util.function.Function;
 
 /**
  * The event-bus clients of one Vert.x instance, as a member sees them when that instance closes.
- * The member calls {@link #drain}, waits briefly for {@link #released}, stops, and calls {@link
- * #reopen}. Clients on other nodes of a clustered event bus are not included. This class is
- * thread-safe.
+ * The member calls {@link #endBackgroundWork} before the verticles are undeployed. Afterwards it
+ * calls {@link #drain}, waits briefly for {@link #released}, stops, and calls {@link #reopen}.
+ * Clients on other nodes of a clustered event bus are not included. This class is thread-safe.
  */
 public final class EventBusClients {
   /** Stands for no clients. */
@@ -30,6 +30,11 @@ public final class EventBusClients {
     return new EventBusClients(Ownership.onEventBusOf(vertx));
   }
 
+  /** Calls {@link InternalClient#endBackgroundWork} of all clients at once. */
+  public Future<Void> endBackgroundWork() {
+    return all(clients, StandardClient::endBackgroundWork);
+  }
+
   /** Cancels the routines and scoped calls of all clients at once, and waits for their work. */
   public Future<Void> drain() {
     return all(clients, StandardClient::drain);
@@ -45,8 +50,8 @@ public final class EventBusClients {
   }
 
   /**
-   * Lets the clients make scoped calls again. A verticle's {@code stop} method runs later, and on a
-   * clustered event bus it can still use the members of other nodes.
+   * Lets the clients make scoped calls again. A verticle's {@code stop} method may still be
+   * running, and on a clustered event bus it can still use the members of other nodes.
    */
   public void reopen() {
     clients.forEach(StandardClient::reopen);

@@ -77,6 +77,12 @@ public interface InternalClient extends BalsaClient {
   ScopedCalls calls();
 
   /**
+   * Stops the routines, cancels all scoped calls except the {@code withLock} calls of verticles,
+   * and waits for their work. The client stays usable, but starts no more routines.
+   */
+  Future<Void> endBackgroundWork();
+
+  /**
    * The first part of {@link #close}: cancels routines and scoped calls, and waits for their work.
    * The client stays usable. Completes on the client's scheduler.
    */

@@ -70,6 +70,9 @@ final class Ownership implements Closeable {
       if (!ownership.owner.add(ownership)) {
         ownership.trap.close();
         ON_EVENT_BUS.remove(ownership);
+        if (VertxScheduler.current(vertx).belongsToVerticle()) { // It was undeployed.
+          client.close();
+        }
       }
       return client;
     } catch (RuntimeException e) { // Wrong options, or the owner has ended.

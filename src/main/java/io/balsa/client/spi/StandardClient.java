@@ -434,10 +434,19 @@ final class StandardClient implements InternalClient {
   }
 
   @Override
+  public Future<Void> endBackgroundWork() {
+    return onScheduler(calls::endBackgroundWork);
+  }
+
+  @Override
   public Future<Void> drain() {
-    Promise<Void> drained = Promise.promise(); // The caller's context may end meanwhile.
-    clientContext.scheduler().run(() -> drainOnScheduler().onComplete(drained));
-    return drained.future();
+    return onScheduler(this::drainOnScheduler);
+  }
+
+  private Future<Void> onScheduler(Supplier<Future<Void>> step) {
+    Promise<Void> done = Promise.promise(); // The caller's context may end meanwhile.
+    clientContext.scheduler().run(() -> step.get().onComplete(done));
+    return done.future();
   }
 
   /** Accepts scoped calls again after a {@link #drain}. The client's routines remain stopped. */

@@ -1,0 +1,258 @@
+package io.balsa;
+
+import static io.balsa.kit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Scope;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When Vert.x closes, its members outlive the application's verticles. */
+@Tag("extended")
+class UndeployAtCloseTest {
+  private static final Duration A_WHILE = Duration.ofMillis(300);
+  // Shorter than the 30 s after which a member stops anyway.
+  private static final Duration PROMPTLY = Duration.ofSeconds(20);
+  private static final Supplier<Future<?>> NOTHING = Future::succeededFuture;
+
+  private final Vertx closing = Vertx.vertx();
+  @TempVertx private Vertx next;
+  @TempDir private Path directory;
+
+  @AfterEach
+  void close() {
+    await(closing.close());
+  }
+
+  private record Verticle(Supplier<Future<?>> onStart, Supplier<Future<?>> onStop)
+      implements Deployable {
+    @Override
+    public Future<?> deploy(Context context) {
+      return onStart.get();
+    }
+
+    @Override
+    public Future<?> undeploy(Context context) {
+      return onStop.get();
+    }
+  }
+
+  private String deploy(Supplier<Future<?>> onStart, Supplier<Future<?>> onStop) {
+    return await(closing.deployVerticle(new Verticle(onStart, onStop)));
+  }
+
+  private BalsaOptions options() {
+    return TestMember.small(directory.resolve("member"));
+  }
+
+  private BalsaClient startMember() {
+    return TestMember.start(closing, options()).client();
+  }
+
+  /** Also proves that the closed member has released its data directory. */
+  private String readAfterRestart(String key) {
+    return await(TestMember.start(next, options()).client().get(key)).text();
+  }
+
+  private static boolean serves(BalsaClient client) {
+    return await(client.get("k").map(true).otherwise(false));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EVENT_LOOP", "WORKER"})
+  void aParentWritesInItsStopToTheMemberThatIsItsChild(ThreadingModel model) {
+    BalsaVerticle child = new BalsaVerticle();
+    DeploymentOptions ofChild =
+        new DeploymentOptions().setThreadingModel(model).setConfig(options().toJson());
+    deploy(
+        () -> closing.deployVerticle(child, ofChild),
+        () -> child.member().client().put("last", "words"));
+
+    await(closing.close());
+
+    assertThat(readAfterRestart("last")).isEqualTo("words");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVerticlesWithLockFinishesWhileTheVerticleStops(boolean isOnEventBus) {
+    BalsaClient embedded = startMember();
+    Promise<Void> held = Promise.promise();
+    Promise<Void> stopping = Promise.promise();
+    Promise<Object> request = Promise.promise();
+    deploy(
+        () -> {
+          BalsaClient client =
+              isOnEventBus ? BalsaClient.onEventBus(closing, Await.LIMIT.toMillis()) : embedded;
+          client
+              .withLock(
+                  "seat",
+                  lock -> {
+                    held.complete();
+                    Future<?> booked = stopping.future().compose(none -> client.put("seat", "17"));
+                    return Future.any(booked, lock.ended()).mapEmpty();
+                  })
+              .onComplete(request);
+          return held.future();
+        },
+        () -> {
+          stopping.complete();
+          return request.future();
+        });
+
+    await(closing.close());
+
+    await(request.future());
+    assertThat(readAfterRestart("seat")).isEqualTo("17");
+  }
+
+  @Test
+  void noVerticleStopsBeforeTheBackgroundWorkOfEveryMemberHasEnded() {
+    BalsaClient first = startMember();
+    BalsaOptions ofSecond = TestMember.small(directory.resolve("second")).setEventBus("off");
+    BalsaClient second = TestMember.start(closing, ofSecond).client();
+    List<Promise<Scope>> begun = List.of(Promise.promise(), Promise.promise());
+    List<Promise<Void>> ends = List.of(Promise.promise(), Promise.promise());
+    Promise<Object> lastWrites = Promise.promise();
+    AtomicBoolean isStopping = new AtomicBoolean();
+    deploy(
+        () -> {
+          first
+              .job("report", Duration.ofDays(365).toMillis())
+              .schedule(run -> work(run, begun.get(0), ends.get(0)));
+          second
+              .election("boss")
+              .whileLeading(Buffer.buffer(), scope -> work(scope, begun.get(1), ends.get(1)));
+          return Future.all(begun.get(0).future(), begun.get(1).future());
+        },
+        () -> {
+          isStopping.set(true);
+          return Future.all(first.put("a", "1"), second.put("b", "2"))
+              .mapEmpty()
+              .andThen(lastWrites);
+        });
+
+    Future<Void> closed = closing.close();
+
+    begun.forEach(scope -> await(scope.future().result().cancelled()));
+    ends.get(0).complete();
+    Await.never("the verticle stops", A_WHILE, isStopping::get);
+    ends.get(1).complete();
+    await(closed, PROMPTLY);
+    await(lastWrites.future());
+  }
+
+  private static Future<Void> work(Scope scope, Promise<Scope> begun, Promise<Void> end) {
+    begun.complete(scope);
+    return end.future();
+  }
+
+  @Test
+  void aChildThatFailsToStopKeepsNeitherItsSiblingNorItsAncestorsFromTheMember() {
+    BalsaClient client = startMember();
+    Promise<Void> flush = Promise.promise();
+    Verticle failing = new Verticle(NOTHING, () -> Future.failedFuture("a planted failure"));
+    Verticle slow =
+        new Verticle(NOTHING, () -> flush.future().compose(none -> client.put("slow", "stopped")));
+    Verticle parent =
+        new Verticle(
+            () -> Future.all(closing.deployVerticle(failing), closing.deployVerticle(slow)),
+            () -> client.put("parent", "stopped"));
+    deploy(() -> closing.deployVerticle(parent), () -> client.put("root", "stopped"));
+
+    Future<Void> closed = closing.close();
+    Await.never("the member stops", A_WHILE, () -> !serves(client));
+    flush.complete();
+    await(closed, PROMPTLY);
+
+    BalsaClient restarted = TestMember.start(next, options()).client();
+    assertThat(List.of("slow", "parent", "root"))
+        .allMatch(key -> await(restarted.get(key)) != null);
+  }
+
+  @Test
+  void aVerticleMayStopTheMemberItself() {
+    Balsa member = TestMember.start(closing, options()).balsa();
+    deploy(NOTHING, () -> member.client().put("last", "words").compose(put -> member.stop()));
+
+    await(closing.close(), PROMPTLY);
+
+    assertThat(readAfterRestart("last")).isEqualTo("words");
+  }
+
+  @Test
+  void aWorkerVerticleMayCloseVertx() {
+    BalsaClient client = startMember();
+    Promise<Context> ofWorker = Promise.promise();
+    Verticle worker =
+        new Verticle(
+            () -> Future.succeededFuture(closing.getOrCreateContext()).andThen(ofWorker),
+            () -> client.put("last", "words"));
+    DeploymentOptions asWorker = new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER);
+    await(closing.deployVerticle(worker, asWorker));
+    Promise<Void> closed = Promise.promise();
+
+    await(ofWorker.future()).runOnContext(none -> closing.close().onComplete(closed));
+
+    await(closed.future(), PROMPTLY);
+    assertThat(readAfterRestart("last")).isEqualTo("words");
+  }
+
+  /** A shutdown hook may undeploy a verticle, give up waiting for it, and then close Vert.x. */
+  @Test
+  void theCloseDoesNotWaitForAVerticleThatTheApplicationHasGivenUpOn() {
+    await(startMember().put("k", "v"));
+    Promise<Void> stopping = Promise.promise();
+    String hanging =
+        deploy(
+            NOTHING,
+            () -> {
+              stopping.complete();
+              return Promise.promise().future();
+            });
+    closing.undeploy(hanging);
+    await(stopping.future());
+
+    await(closing.close(), PROMPTLY);
+
+    assertThat(readAfterRestart("k")).isEqualTo("v");
+  }
+
+  @Test
+  @Tag("slow")
+  void theMemberStopsAfterThirtySecondsButTheCloseWaitsForTheVerticle() {
+    BalsaClient client = startMember();
+    Promise<Void> flush = Promise.promise();
+    deploy(NOTHING, flush::future);
+
+    Future<Void> closed = closing.close();
+
+    Await.never("the member stops", PROMPTLY, () -> !serves(client));
+    Await.until("the member has stopped", () -> !serves(client));
+    Await.never("Vert.x closes", Duration.ofSeconds(3), closed::isComplete);
+    flush.complete();
+    await(closed);
+  }
+}

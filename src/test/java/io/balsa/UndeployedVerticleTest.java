@@ -1,0 +1,112 @@
+package io.balsa;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.WatchOptions;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a verticle begins after its undeployment, for example in a late callback, ends at once. */
+@Tag("extended")
+class UndeployedVerticleTest {
+  private static final Duration A_WHILE = Duration.ofMillis(500);
+
+  @TempVertx private Vertx vertx;
+  @TempDir private Path directory;
+  private TestMember member;
+  private BalsaClient shared;
+  private Context undeployed;
+
+  @BeforeEach
+  void deployAndUndeploy() {
+    member = TestMember.start(vertx, TestMember.small(directory));
+    shared = member.client();
+    await(shared.put("prices/tea", "1"));
+    String id =
+        await(
+            vertx.deployVerticle(
+                context -> {
+                  undeployed = context;
+                  return Future.succeededFuture();
+                }));
+    await(vertx.undeploy(id));
+  }
+
+  private <T> T late(Supplier<T> step) {
+    Promise<T> result = Promise.promise();
+    undeployed.runOnContext(none -> result.complete(step.get()));
+    return await(result.future());
+  }
+
+  private static String kindOf(Future<?> failing) {
+    return ((BalsaException) failure(failing)).kind();
+  }
+
+  @Test
+  void aWatchIsRefused() {
+    assertThat(kindOf(late(() -> shared.watch(WatchOptions.ofPrefix("prices/")))))
+        .isEqualTo(ErrorKinds.STREAM_CLOSED);
+  }
+
+  @Test
+  void aMirrorGetsNoLaterChange() {
+    AtomicInteger laterChanges = new AtomicInteger();
+    late(
+        () ->
+            shared
+                .mirror(WatchOptions.ofPrefix("prices/"))
+                .exceptionHandler(closed -> {})
+                .handler(
+                    event ->
+                        event.changes().stream()
+                            .filter(change -> change.item().text().equals("2"))
+                            .forEach(change -> laterChanges.incrementAndGet())));
+
+    await(shared.put("prices/tea", "2"));
+
+    Await.never("the mirror delivers", A_WHILE, () -> laterChanges.get() > 0);
+  }
+
+  @Test
+  void aJobAndALeaderTaskNeverRun() {
+    AtomicInteger runs = new AtomicInteger();
+    Supplier<Future<Integer>> work = () -> Future.succeededFuture(runs.incrementAndGet());
+
+    late(() -> shared.job("tick", 1_000).schedule(run -> work.get()));
+    late(() -> shared.election("boss").whileLeading(Buffer.buffer(), scope -> work.get()));
+
+    Await.never("the work runs", A_WHILE, () -> runs.get() > 0);
+  }
+
+  @Test
+  void aNewClientIsClosed() {
+    BalsaClientOptions options = new BalsaClientOptions().setEndpoints(List.of(member.url()));
+
+    BalsaClient remote = late(() -> BalsaClient.create(vertx, options));
+    BalsaClient onBus = late(() -> BalsaClient.onEventBus(vertx, Await.LIMIT.toMillis()));
+
+    assertThat(kindOf(remote.lock("a"))).isEqualTo(ErrorKinds.CLIENT_CLOSED);
+    assertThat(kindOf(onBus.lock("b"))).isEqualTo(ErrorKinds.CLIENT_CLOSED);
+  }
+}
