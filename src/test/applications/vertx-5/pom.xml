@@ -33,6 +33,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>2.0.20</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -89,7 +90,10 @@
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-              <mainClass>app.Main</mainClass>
+              <mainClass>io.vertx.launcher.application.VertxApplication</mainClass>
+              <manifestEntries>
+                <Main-Verticle>app.Shop</Main-Verticle>
+              </manifestEntries>
             </transformer>
           </transformers>
         </configuration>

@@ -2,14 +2,17 @@ package io.balsa.cluster.applications;
 
 import static io.balsa.kit.Await.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cluster.Answer;
 import io.balsa.cluster.artifacts.MavenProject.Program;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -30,6 +33,7 @@ final class ShopCustomers implements AutoCloseable {
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(7);
   private final List<ScheduledFuture<?>> writers = new ArrayList<>();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+  private final Map<String, Integer> failed = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();
   private final Program checkout;
   private final PrintStream checkoutInput;
@@ -39,22 +43,39 @@ final class ShopCustomers implements AutoCloseable {
     instances.forEach(instance -> words.add(instance.clientUrl()));
     checkout = ShopInstance.java(project, words);
     checkoutInput = new PrintStream(checkout.process().getOutputStream(), true, UTF_8);
-    repeat(() -> checkoutInput.println("tea"));
+    repeat(50, () -> checkoutInput.println("tea"));
     for (ShopInstance instance : instances) {
-      repeat(() -> write(instance, "orders/", "/tea"));
-      repeat(() -> write(instance, "payments/", ""));
+      repeat(5, () -> write(instance, "orders/", "/tea"));
+      repeat(5, () -> write(instance, "payments/", ""));
     }
   }
 
-  private void repeat(Runnable write) {
-    writers.add(threads.scheduleWithFixedDelay(write, 0, 50, TimeUnit.MILLISECONDS));
+  private void repeat(long pauseMillis, Runnable write) {
+    writers.add(threads.scheduleWithFixedDelay(write, 0, pauseMillis, TimeUnit.MILLISECONDS));
   }
 
   private void write(ShopInstance instance, String prefix, String suffix) {
     String key = prefix + instance.name() + "-" + ids.incrementAndGet();
-    if (instance.web().send("PUT", "/" + key + suffix, null).status() == 200) {
+    Answer answer = instance.web().send("PUT", "/" + key + suffix, null);
+    if (answer.status() == 200) {
       acknowledged.add(key);
+    } else {
+      failed.put(key, answer.status());
     }
+  }
+
+  /**
+   * Waits until the requests for these keys have ended, and returns the HTTP status of each failed
+   * request. The status is 0 if the connection broke.
+   */
+  Map<String, Integer> failuresAmong(List<String> keys) {
+    until(
+        "the accepted requests have ended",
+        () -> keys.stream().allMatch(key -> acknowledged.contains(key) || failed.containsKey(key)));
+    return keys.stream()
+        .distinct()
+        .filter(failed::containsKey)
+        .collect(toMap(key -> key, failed::get));
   }
 
   /** Waits until the checkout, and both clients of these instances, have stored further writes. */

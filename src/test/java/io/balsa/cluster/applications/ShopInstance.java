@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
 /** One instance of the Vert.x sample's fat jar, which a test can stop and start again. */
 final class ShopInstance implements AutoCloseable {
   private static final Pattern SAMPLE_PORT = Pattern.compile("\\b(808|570|237|238)[123]\\b");
+  private static final String LOG_REQUESTS = "-Dorg.slf4j.simpleLogger.log.app.Shop=debug";
+  private static final Pattern ACCEPTED_WRITE =
+      Pattern.compile("accepted PUT /(\\w+/[\\w-]+)[/\\r\\n]");
   private static final int ENDED_BY_SIGTERM = 143;
 
   private final Path project;
@@ -73,7 +76,7 @@ final class ShopInstance implements AutoCloseable {
   }
 
   void start() throws IOException {
-    runs.add(java(project, List.of("-jar", "target/shop.jar", file)));
+    runs.add(java(project, List.of(LOG_REQUESTS, "-jar", "target/shop.jar", "-conf", file)));
   }
 
   void awaitReady() {
@@ -92,7 +95,8 @@ final class ShopInstance implements AutoCloseable {
   /** Sends SIGTERM, and waits until the process has ended. */
   void terminate() {
     current().process().destroy();
-    assertThat(current().output(ENDED_BY_SIGTERM)).doesNotContain("did not stop cleanly");
+    assertThat(current().output(ENDED_BY_SIGTERM))
+        .doesNotContain("Failure in stopping", "Timed out waiting for Vert.x");
   }
 
   void kill() {
@@ -102,6 +106,14 @@ final class ShopInstance implements AutoCloseable {
   /** Returns what all of the instance's processes have logged. */
   List<String> log() {
     return runs.stream().flatMap(run -> run.printed().lines()).toList();
+  }
+
+  /** Returns the keys of all orders and payments that the instance's web server has accepted. */
+  List<String> acceptedWrites() {
+    return runs.stream()
+        .flatMap(run -> ACCEPTED_WRITE.matcher(run.printed()).results())
+        .map(write -> write.group(1))
+        .toList();
   }
 
   private Program current() {

@@ -28,7 +28,7 @@ class VertxShopTest {
   @RegisterExtension final Servers servers = new Servers();
 
   @Test
-  void threeInstancesLoseNoWriteThroughAKilledLeaderAndARollingRestart() throws Exception {
+  void aRollingRestartFailsNoAcceptedRequestAndAKilledLeaderLosesNoWrite() throws Exception {
     Path project = build();
     List<ShopInstance> shops = ShopInstance.three(project);
     shops.forEach(servers::closeLater);
@@ -42,15 +42,20 @@ class VertxShopTest {
         "the gauges show that the report has succeeded",
         () -> shops.get(0).reportsMetric("balsa_job_last_success_timestamp.*report.* [1-9].*"));
 
-    ShopInstance leader = leader(shops);
-    leader.kill();
-    serveWithoutAndRestart(leader, shops, customers);
-
     for (ShopInstance shop : shops) {
       assertThat(shop.web().get("/").status()).isEqualTo(200);
       shop.terminate();
       serveWithoutAndRestart(shop, shops, customers);
     }
+
+    List<String> accepted = shops.stream().flatMap(shop -> shop.acceptedWrites().stream()).toList();
+    System.out.println("requests accepted during the rolling restart: " + accepted.size());
+    assertThat(accepted).isNotEmpty();
+    assertThat(customers.failuresAmong(accepted)).as("accepted requests that failed").isEmpty();
+
+    ShopInstance leader = leader(shops);
+    leader.kill();
+    serveWithoutAndRestart(leader, shops, customers);
 
     List<String> acknowledged = customers.finish();
     Set<String> lost = new HashSet<>(acknowledged);

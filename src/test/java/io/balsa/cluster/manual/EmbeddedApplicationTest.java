@@ -34,7 +34,7 @@ class EmbeddedApplicationTest {
   private static final Path VERTX = Path.of("src/test/applications/vertx-5");
   private static final String RUN_PLAIN = "mvn -q compile exec:java";
   private static final String RUN_VERTX = "mvn -B -ntp compile exec:java";
-  private static final String READ = "curl http://127.0.0.1:2379/v1/kv/greeting";
+  private static final String VISIT = "curl -X POST http://127.0.0.1:8080/visits";
 
   @RegisterExtension static final Servers servers = new Servers();
 
@@ -49,7 +49,7 @@ class EmbeddedApplicationTest {
   void thePagesHaveNoOtherCommands() {
     assertThat(steps())
         .extracting(Step::command)
-        .containsExactlyInAnyOrder(RUN_PLAIN, RUN_VERTX, READ);
+        .containsExactlyInAnyOrder(RUN_PLAIN, RUN_VERTX, VISIT);
   }
 
   @Test
@@ -74,23 +74,34 @@ class EmbeddedApplicationTest {
 
   @Test
   @Tag("slow")
-  void aVerticleStartsAMemberTakesALockAndWatchesAKeyInTwentyFiveLines() throws IOException {
+  void aShortVerticleServesRequestsAndExitsWhenItsMemberEnds() throws IOException {
     MavenProject project = copy(VERTX);
-    assertThat(lines(VERTX.resolve("src/main/java/app/App.java"))).isLessThanOrEqualTo(25);
+    assertThat(lines(VERTX.resolve("src/main/java/app/App.java"))).isLessThanOrEqualTo(35);
 
     String testOptions = "-DargLine=" + String.join(" ", MavenProject.QUICK_JVM);
-    assertThat(project.maven(testOptions, "test")).contains("seen hello", "BUILD SUCCESS");
+    assertThat(project.maven(testOptions, "test")).contains("BUILD SUCCESS");
 
     ClientPort port = ClientPort.ofPort(Ports.free());
-    JsonObject options =
-        new JsonObject()
-            .put("listenClientUrls", port.base().toString())
-            .put("listenPeerUrls", Ports.freeUrl());
+    JsonObject settings =
+        JsonObject.of(
+            "dataDir",
+            "data",
+            "listenClientUrls",
+            Ports.freeUrl(),
+            "listenPeerUrls",
+            Ports.freeUrl());
+    JsonObject options = JsonObject.of("port", port.base().getPort(), "balsa", settings);
     Files.writeString(project.directory().resolve("options.json"), options.encode());
     try (Program application =
         project.startMaven(RUN_VERTX, "-Dexec.args=app.App -conf options.json")) {
       application.awaitOutput(step(RUN_VERTX)::beginsWith);
-      assertThat(port.get("/v1/kv/greeting").text()).matches(step(READ)::prints);
+      application.awaitOutput(printed -> printed.contains("Succeeded in deploying verticle"));
+      assertThat(port.send("POST", "/visits", null).text()).matches(step(VISIT)::prints);
+
+      Files.move(project.directory().resolve("data"), project.directory().resolve("lost"));
+
+      assertThat(application.output(1))
+          .doesNotContain("Timed out waiting for Vert.x", "BUILD FAILURE");
     }
   }
 

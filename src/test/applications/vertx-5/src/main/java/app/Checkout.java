@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.rxjava3.client.BalsaClient;
 import io.reactivex.rxjava3.disposables.Disposable;
-import io.vertx.rxjava3.core.RxHelper;
 import io.vertx.rxjava3.core.Vertx;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -23,7 +22,7 @@ public final class Checkout {
     Vertx vertx = Vertx.vertx();
     try {
       BalsaClient balsa = BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(List.of(urls)));
-      Orders orders = new Orders(balsa, RxHelper.scheduler(vertx));
+      Orders orders = new Orders(vertx, balsa);
       Disposable display = orders.follow().subscribe(
           change -> System.out.println("seen " + change.item().keyText()),
           failure -> System.err.println("cannot show the orders: " + failure));

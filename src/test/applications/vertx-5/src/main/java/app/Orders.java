@@ -1,11 +1,9 @@
 package app;
 
-import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.Change;
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LockOptions;
 import io.balsa.client.WatchEvent;
@@ -16,23 +14,24 @@ import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Scheduler;
 import io.reactivex.rxjava3.core.Single;
-import io.reactivex.rxjava3.functions.Function;
-import java.util.Set;
+import io.vertx.core.Future;
+import io.vertx.rxjava3.core.RxHelper;
+import io.vertx.rxjava3.core.Vertx;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The shop's orders. This class works with an embedded, an HTTP and an event bus client. */
 final class Orders {
-  private static final Set<String> TEMPORARY = Set.of(
-      ErrorKinds.NO_LEADER, ErrorKinds.NO_MEMBER, ErrorKinds.REQUEST_TIMEOUT, ErrorKinds.STOPPING,
-      ErrorKinds.TIMEOUT, ErrorKinds.TOO_MANY_REQUESTS, ErrorKinds.UNAVAILABLE, ErrorKinds.UNREACHABLE,
-      ErrorKinds.CONNECTION_LOST);
-
+  private final Vertx vertx;
   private final BalsaClient balsa;
   private final Scheduler scheduler;
 
-  /** The scheduler runs the timers of retries and timeouts. */
-  Orders(BalsaClient balsa, Scheduler scheduler) {
+  Orders(Vertx vertx, BalsaClient balsa) {
+    this.vertx = vertx;
     this.balsa = balsa;
-    this.scheduler = scheduler;
+    this.scheduler = RxHelper.scheduler(vertx);
   }
 
   /** Stores an order. An order never changes, so writing it twice is harmless. */
@@ -45,9 +44,16 @@ final class Orders {
 
   /** Emits the stored orders, and then each new order. After a retry, it emits them all again. */
   Flowable<Change> follow() {
-    return Flowable.defer(() -> balsa.mirror(WatchOptions.ofPrefix("orders/")).toFlowable())
+    return balsa.rxMirror(WatchOptions.ofPrefix("orders/"))
         .retryWhen(this::afterASecond)
         .concatMapIterable(WatchEvent::changes);
+  }
+
+  private Flowable<Long> afterASecond(Flowable<Throwable> failures) {
+    return failures.concatMap(failure ->
+        failure instanceof BalsaException e && e.isTemporary()
+            ? Flowable.timer(1, SECONDS, scheduler)
+            : Flowable.error(failure));
   }
 
   /**
@@ -55,25 +61,32 @@ final class Orders {
    * runs at a time in the whole cluster.
    */
   Single<Long> export(Function<KeyValue, Completable> target) {
-    return balsa.rxWithLock("export", new LockOptions().setWaitMillis(5_000), lock ->
-        balsa.scan("orders/").toFlowable()
-            .concatMapSingle(order -> target.apply(order).toSingleDefault(order))
-            .count()
-            .timeout(1, MINUTES, scheduler)
-            .takeUntil(lock.rxEnded()));
+    return balsa.rxWithLock("export", new LockOptions().setWaitMillis(5_000), lock -> {
+      Future<Void> ended = lock.getDelegate().ended();
+      return forEachOrder(ended::isComplete, target);
+    });
   }
 
-  /** Stores the number of orders under the run's period, so a repeated run adds no second report. */
-  Single<?> report(JobRun run) {
-    return balsa.scan("orders/").toFlowable().count()
-        .flatMap(count -> balsa.rxPut("reports/" + run.periodStartMillis(), count.toString()))
-        .takeUntil(run.rxCancelled());
+  /**
+   * Passes all orders to a ledger that may block, and stores their number under the run's period,
+   * so a repeated run adds no second report.
+   */
+  Single<?> report(JobRun run, Consumer<KeyValue> ledger) {
+    Function<KeyValue, Completable> step = order -> vertx.rxExecuteBlocking(() -> {
+      ledger.accept(order);
+      return order;
+    }).ignoreElement();
+    return forEachOrder(run::isCancelled, step)
+        .flatMap(count -> balsa.rxPut("reports/" + run.periodStartMillis(), count.toString()));
   }
 
-  private Flowable<Long> afterASecond(Flowable<Throwable> failures) {
-    return failures.concatMap(failure ->
-        failure instanceof BalsaException e && TEMPORARY.contains(e.kind())
-            ? Flowable.timer(1, SECONDS, scheduler)
-            : Flowable.error(failure));
+  /** Runs one step for each order, and never ends while a step is running. */
+  private Single<Long> forEachOrder(BooleanSupplier isCancelled, Function<KeyValue, Completable> step) {
+    return balsa.rxScan("orders/")
+        // If the scan fails, "DelayError" lets the current step finish. "false" starts no further step.
+        .concatMapSingleDelayError(order -> isCancelled.getAsBoolean()
+            ? Single.error(new CancellationException("stopped before " + order.keyText()))
+            : step.apply(order).toSingleDefault(order), false)
+        .count();
   }
 }

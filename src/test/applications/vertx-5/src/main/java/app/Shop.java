@@ -1,6 +1,7 @@
 package app;
 
 import io.balsa.Balsa;
+import io.balsa.BalsaVerticle;
 import io.balsa.micrometer.BalsaMetrics;
 import io.balsa.rxjava3.client.BalsaClient;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -8,44 +9,60 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Single;
 import io.reactivex.rxjava3.disposables.Disposable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.healthchecks.Status;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
-import io.vertx.rxjava3.RxHelper;
+import io.vertx.rxjava3.core.Vertx;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The shop's main verticle: its web server, and its daily report. */
-final class Shop extends VerticleBase {
-  private final Balsa member;
+/** One instance of the shop: a Balsa member, a web server, and a daily report. */
+public final class Shop extends VerticleBase {
+  private static final Logger LOG = LoggerFactory.getLogger(Shop.class);
+
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private Balsa member;
   private Orders orders;
   private BalsaMetrics metrics;
   private HttpServer server;
   private boolean wasReady;
   private long visits;
 
-  Shop(Balsa member) {
-    this.member = member;
-  }
-
   @Override
   public Future<?> start() {
+    BalsaVerticle balsa = new BalsaVerticle();
+    JsonObject settings = config().getJsonObject("balsa", new JsonObject());
+    return vertx.deployVerticle(balsa, new DeploymentOptions().setConfig(settings))
+        .compose(id -> serve(balsa.member()));
+  }
+
+  private Future<?> serve(Balsa member) {
+    this.member = member;
+    // System.exit waits for Vert.x to close, so it would hang on an event loop.
+    member.ended().onComplete(ended -> new Thread(() -> System.exit(1)).start());
+
     BalsaClient balsa = BalsaClient.newInstance(member.client());
-    orders = new Orders(balsa, RxHelper.scheduler(context));
-    balsa.job("report", Duration.ofDays(1).toMillis()).schedule(orders::report);
+    orders = new Orders(Vertx.newInstance(vertx), balsa);
+    balsa.job("report", Duration.ofDays(1).toMillis())
+        .schedule(run -> orders.report(run, order -> System.out.println(order.keyText())));
 
     metrics = BalsaMetrics.of(member);
     metrics.bindTo(registry);
 
-    server = vertx.createHttpServer().requestHandler(router());
-    return vertx.deployVerticle(new Payments())
-        .compose(id -> server.listen(config().getInteger("port", 8080), config().getString("host", "127.0.0.1")));
+    // The idle timeout ends an export whose reader has stalled, and so frees the export's lock.
+    server = vertx.createHttpServer(new HttpServerOptions().setIdleTimeout(60)).requestHandler(router());
+    return Payments.listen(vertx.eventBus())
+        .compose(none -> server.listen(config().getInteger("port", 8080), config().getString("host", "127.0.0.1")));
   }
 
   /** Finishes the open requests, and adds this instance's visits to the cluster's counter. */
@@ -62,6 +79,7 @@ final class Shop extends VerticleBase {
 
   private Router router() {
     Router router = Router.router(vertx);
+    router.route().handler(Shop::log);
     router.get("/").handler(this::welcome);
     router.put("/orders/:id/:item").handler(this::place);
     router.get("/orders").handler(this::export);
@@ -70,6 +88,11 @@ final class Shop extends VerticleBase {
     router.get("/ready").handler(HealthCheckHandler.create(vertx).register("balsa", this::checkReady));
     router.get("/metrics").handler(request -> request.response().putHeader("Content-Type", "text/plain").end(registry.scrape()));
     return router;
+  }
+
+  private static void log(RoutingContext request) {
+    LOG.debug("accepted {} {}", request.request().method(), request.request().path());
+    request.next();
   }
 
   private void welcome(RoutingContext request) {

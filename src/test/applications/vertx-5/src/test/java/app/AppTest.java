@@ -2,11 +2,14 @@ package app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.balsa.client.BalsaClient;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.client.WebClient;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -15,15 +18,25 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 class AppTest {
   @Test
-  void isRedeployedWithItsData(Vertx vertx, @TempDir Path data) {
+  void isRedeployedWithItsData(Vertx vertx, @TempDir Path data) throws IOException {
     JsonObject member =
         JsonObject.of("dataDir", data.toString(), "listenClientUrls", "none", "listenPeerUrls", "none");
-    DeploymentOptions options = new DeploymentOptions().setConfig(JsonObject.of("balsa", member, "colour", "red"));
-    vertx.undeploy(vertx.deployVerticle(new App(), options).await()).await();
 
-    String second = vertx.deployVerticle(new App(), options).await();
+    for (String visits : new String[] {"1", "2"}) {
+      int port = freePort();
+      JsonObject config = JsonObject.of("balsa", member, "port", port);
+      String app = vertx.deployVerticle(new App(), new DeploymentOptions().setConfig(config)).await();
 
-    assertEquals(2, BalsaClient.onEventBus(vertx, 30_000).get("greeting").await().version());
-    vertx.undeploy(second).await();
+      WebClient web = WebClient.create(vertx);
+      assertEquals(visits, web.post(port, "127.0.0.1", "/visits").send().await().bodyAsString());
+      web.close();
+      vertx.undeploy(app).await();
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
   }
 }
