@@ -102,6 +102,7 @@ class LayeringTest {
                   "client.job.JobReport",
                   "client.lease.KeptLease",
                   "client.recipe.KeyLatch",
+                  "client.recipe.RecipeKeys",
                   "client.recipe.TypedMachine",
                   "client.scope.HeldScope",
                   "client.scope.ScopedCall",
@@ -121,6 +122,7 @@ class LayeringTest {
               List.of(
                   "spring..",
                   "gauges",
+                  "names",
                   "shedlock",
                   "machine",
                   "jdk",
@@ -157,6 +159,7 @@ class LayeringTest {
                   "Balsa",
                   "BalsaOptions")),
           entry("data", List.of()),
+          entry("names", List.of()),
           entry("net", List.of("data")),
           entry("logging", List.of()),
           entry("watchdog", List.of()),
@@ -299,6 +302,7 @@ class LayeringTest {
           entry("client.watch", client("core", "link")),
           entry("client.lock", client("core", "link", "lease", "watch")),
           entry("client.recipe", client("core", "link", "lease", "watch")),
+          entry("client.recipe.RecipeKeys", List.of("data", "names", "client", "client.core")),
           entry("client.job", client("core", "link", "watch", "recipe.RecipeKeys")),
           entry("client.scope", client("core", "link", "lock", "watch", "job")),
           entry(

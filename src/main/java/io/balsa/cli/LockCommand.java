@@ -8,6 +8,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.recipe.RecipeKeys;
+import io.balsa.data.Names;
 import io.balsa.data.Text;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +41,7 @@ final class LockCommand {
   private static final String JSON_HELP = "Print JSON.";
   private static final String ELECTION = "--election";
   private static final String SEMAPHORE = "--semaphore";
-  // The prefix of a job's lock. Lock names have no slash, so they cannot be confused with jobs.
+  // The prefix of a job's lock. The lock named job/x is listed as job%2Fx, so the two differ.
   private static final String JOB = "job/";
   private static final String JOB_LOCK = "lock/";
 
@@ -55,6 +57,7 @@ final class LockCommand {
   @Command(
       description = {
         "List the holders and waiters of all locks, or of one.",
+        "Names are listed as they are stored: the lock orders/42 as orders%%2F42.",
         "A job's lock is listed as job/NAME, if the user may read it."
       })
   int list(
@@ -107,13 +110,12 @@ final class LockCommand {
     String root = root(isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
       Map<String, List<KeyValue>> found = locks(cluster, root, name);
-      String lock = found.containsKey(name) ? name : JOB + name;
-      List<KeyValue> keys = found.get(lock);
-      if (keys == null) {
-        throw CommandException.unmet("nobody holds " + SafeText.line(name));
-      }
+      String lock =
+          found.keySet().stream()
+              .min(Comparator.comparing(each -> each.startsWith(JOB))) // A job's lock comes last.
+              .orElseThrow(() -> CommandException.unmet("nobody holds " + SafeText.line(name)));
       String shown = SafeText.line(lock);
-      KeyValue holder = keys.get(0);
+      KeyValue holder = found.get(lock).get(0);
       String who = SafeText.line(holder.text());
       if (!yes) {
         PrintWriter prompt = spec.commandLine().getErr(); // Standard output may be JSON.
@@ -156,26 +158,44 @@ final class LockCommand {
    * @param name the lock's name, or null for all locks
    */
   private static Map<String, List<KeyValue>> locks(Cluster cluster, String root, String name)
-      throws CommandException, InterruptedException {
+      throws Exception {
     boolean hasJobs = root.equals(RecipeKeys.LOCKS);
     if (hasJobs && name != null && name.startsWith(JOB)) {
       return jobLocks(cluster, name.substring(JOB.length()));
     }
-    Map<String, List<KeyValue>> locks =
-        queues(
-            cluster,
-            name == null ? root : root + name + "/",
-            key -> key.substring(root.length()).split("/", 2)[0]);
-    if (hasJobs) {
-      try {
-        locks.putAll(jobLocks(cluster, name));
-      } catch (CommandException e) {
-        if (!e.is(ErrorKinds.PERMISSION_DENIED)) {
-          throw e;
-        }
-      }
+    String stored = name == null ? null : RecipeKeys.storedName(name);
+    Map<String, List<KeyValue>> locks = plainLocks(cluster, root, stored);
+    if (name != null && locks.isEmpty() && (!name.equals(stored) || name.contains("\\"))) {
+      // The list also prints names that the mapping does not find: SafeText escapes invisible
+      // characters, and an HTTP client may have put an unescaped name into its key.
+      locks.putAll(ifPermitted(() -> plainLocks(cluster, root, null)));
+      locks.keySet().removeIf(lock -> !lock.equals(name) && !SafeText.line(lock).equals(name));
+    }
+    if (hasJobs && (name == null || Names.isName(name))) {
+      locks.putAll(ifPermitted(() -> jobLocks(cluster, name)));
     }
     return locks;
+  }
+
+  /** Returns the locks that a search finds, or none if the user may not read its keys. */
+  private static Map<String, List<KeyValue>> ifPermitted(
+      Callable<Map<String, List<KeyValue>>> search) throws Exception {
+    try {
+      return search.call();
+    } catch (CommandException e) {
+      if (!e.is(ErrorKinds.PERMISSION_DENIED)) {
+        throw e;
+      }
+      return Map.of();
+    }
+  }
+
+  private static Map<String, List<KeyValue>> plainLocks(Cluster cluster, String root, String stored)
+      throws CommandException, InterruptedException {
+    return queues(
+        cluster,
+        stored == null ? root : root + stored + "/",
+        key -> key.substring(root.length()).split("/", 2)[0]);
   }
 
   private static Map<String, List<KeyValue>> jobLocks(Cluster cluster, String job)

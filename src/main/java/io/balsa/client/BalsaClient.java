@@ -50,7 +50,9 @@ import java.util.function.Function;
  * balsa/election/NAME/} have one key per holder or waiter, and the other primitives use {@code
  * balsa/counter/NAME}, {@code balsa/latch/NAME}, {@code balsa/job/NAME/} and {@code
  * balsa/service/NAME/ID}. A valid name has 1 to 128 characters, without spaces, control characters,
- * commas, slashes or equals signs.
+ * commas, slashes or equals signs. Jobs, services and their instances need valid names. Any text
+ * but the empty string names a lock, semaphore, election, latch or counter: a text that is not a
+ * valid name is escaped in the keys, so {@code a/b} and {@code a%2Fb} are one lock or counter.
  *
  * <p><b>Lifecycle.</b> A client from {@link #create} or {@link #onEventBus} is closed with the
  * verticle that created it, after that verticle's {@code stop} method. A client created outside a
@@ -276,7 +278,8 @@ public interface BalsaClient {
    *
    * <p>Refused as {@code lock-timeout} if the wait time elapses, and as {@code lock-lost} if the
    * waiter's key or lease is gone, as after an outage longer than the TTL. In both cases the
-   * request leaves the queue. Refused as {@code invalid} if the name or an option is invalid.
+   * request leaves the queue. Refused as {@code invalid} if the name is empty or an option is
+   * invalid.
    *
    * <p>Put no timeout on the result; see "Timeouts" in the description of this interface.
    */
@@ -383,21 +386,21 @@ public interface BalsaClient {
   /**
    * Returns the leader election with this name.
    *
-   * @throws RefusedException of the kind {@code invalid} if the name is invalid
+   * @throws RefusedException of the kind {@code invalid} if the name is empty
    */
   Election election(String name);
 
   /**
    * Returns the atomic counter with this name, which is initially 0.
    *
-   * @throws RefusedException of the kind {@code invalid} if the name is invalid
+   * @throws RefusedException of the kind {@code invalid} if the name is empty
    */
   Counter counter(String name);
 
   /**
    * Returns the countdown latch with this name, which is open until its count is set.
    *
-   * @throws RefusedException of the kind {@code invalid} if the name is invalid
+   * @throws RefusedException of the kind {@code invalid} if the name is empty
    */
   Latch latch(String name);
 

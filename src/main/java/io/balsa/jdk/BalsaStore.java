@@ -46,10 +46,12 @@ import java.util.stream.Stream;
  * <p>The {@linkplain io.balsa.jdk package description} specifies threading, exceptions and null
  * handling.
  *
- * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Names of locks,
- * semaphores, elections, jobs, latches and counters have 1 to 128 characters without spaces,
- * control characters, commas, slashes and equals signs. An invalid name is refused as {@code
- * invalid}: for a lock or semaphore when it is acquired, otherwise when the object is obtained.
+ * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Any text but the empty
+ * string names a lock, semaphore, election, latch or counter. Balsa escapes a name where necessary,
+ * so {@code a/b} and {@code a%2Fb} are one lock or counter. A job's name has 1 to 128 characters
+ * without spaces, control characters, commas, slashes and equals signs. An invalid name is refused
+ * as {@code invalid}: for a lock or semaphore when it is acquired, otherwise when the object is
+ * obtained.
  *
  * <p>A time to live (TTL) is rounded up to whole seconds. A TTL that is not positive causes an
  * {@link IllegalArgumentException}.
@@ -415,11 +417,11 @@ public class BalsaStore implements AutoCloseable {
    *     election timeouts
    */
   public FencedLock lock(String name, Duration ttl) {
-    return lock(new ThreadHolds.Name(name, false), ttl);
+    return lock(name, false, ttl);
   }
 
-  private FencedLock lock(ThreadHolds.Name name, Duration ttl) {
-    return new FencedLock(loop, client, holds, name, Ttl.seconds(ttl));
+  private FencedLock lock(String name, boolean isRead, Duration ttl) {
+    return new FencedLock(loop, client, holds, name, isRead, Ttl.seconds(ttl));
   }
 
   /** Returns the read-write lock with this name and a TTL of 10 s, without acquiring it. */
@@ -433,7 +435,7 @@ public class BalsaStore implements AutoCloseable {
    * @param ttl as for {@link #lock(String, Duration)}
    */
   public FencedReadWriteLock readWriteLock(String name, Duration ttl) {
-    return new FencedReadWriteLock(lock(new ThreadHolds.Name(name, true), ttl), lock(name, ttl));
+    return new FencedReadWriteLock(lock(name, true, ttl), lock(name, ttl));
   }
 
   /** Returns the semaphore with this name, 1 to 10,000 permits and a TTL of 10 s. */

@@ -3,6 +3,7 @@ package io.balsa.jdk;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
+import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.scope.ScopedCall;
 import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.spi.InternalClient;
@@ -45,15 +46,21 @@ public class FencedLock implements Lock {
   private final ScopedCalls calls;
   private final CallbackThreads threads;
   private final ThreadHolds holds;
+  private final String text;
   private final ThreadHolds.Name name;
   private final Contender<Hold> contender;
 
   FencedLock(
-      Loop loop, InternalClient client, ThreadHolds holds, ThreadHolds.Name name, long ttlSeconds) {
+      Loop loop,
+      InternalClient client,
+      ThreadHolds holds,
+      String text,
+      boolean isRead,
+      long ttlSeconds) {
     this.calls = client.calls();
     this.holds = holds;
-    this.name = name;
-    String text = Objects.requireNonNull(name.text(), "name");
+    this.text = Objects.requireNonNull(text, "name");
+    this.name = new ThreadHolds.Name(RecipeKeys.storedName(text), isRead);
     LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
     Function<Future<?>, Future<BalsaLock>> request =
         giveUp ->
@@ -63,12 +70,12 @@ public class FencedLock implements Lock {
     this.threads = loop.threads();
     this.contender =
         new Contender<>(
-            loop, text, giveUp -> request.apply(giveUp).map(lock -> Hold.of(loop, lock)));
+            loop, name.stored(), giveUp -> request.apply(giveUp).map(lock -> Hold.of(loop, lock)));
   }
 
   /** Returns the lock's name. */
   public String name() {
-    return name.text();
+    return text;
   }
 
   /**
@@ -120,7 +127,7 @@ public class FencedLock implements Lock {
   }
 
   private ScopedCall beginCall() {
-    return calls.begin("lock=" + name());
+    return calls.begin("lock=" + name.stored());
   }
 
   private static <E extends Exception> Computation<Hold, Void, E> withoutResult(

@@ -10,10 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ThreadHolds {
   private record Owner(Thread thread, Name lock) {}
 
-  /** A lock, or its read lock. */
-  record Name(String text, boolean isRead) {
+  /**
+   * A lock, or its read lock.
+   *
+   * @param stored the name in the lock's keys, so that a thread can reenter under either spelling
+   */
+  record Name(String stored, boolean isRead) {
     Name other() {
-      return new Name(text, !isRead);
+      return new Name(stored, !isRead);
     }
   }
 

@@ -55,7 +55,9 @@ public final class BalsaLockRegistry implements LockRegistry {
    *
    * <p>The lock's name is that string, with percent signs and the characters that names may not
    * have escaped: {@code orders/7} is {@code orders%2F7}. A name that would be empty or too long
-   * ends in a SHA-256 digest.
+   * ends in a SHA-256 digest. The key {@code orders/7} therefore gives the same lock as {@code
+   * BalsaStore.lock("orders/7")}. A valid name with a percent sign is an exception: the key {@code
+   * 50%} gives the lock {@code 50%25}, not the lock {@code 50%}.
    *
    * @param lockKey any key
    * @return a reentrant lock with a fencing token

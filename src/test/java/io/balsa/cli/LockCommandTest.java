@@ -72,6 +72,47 @@ class LockCommandTest {
     await(client.close());
   }
 
+  @Test
+  void acceptsANameAsTheApplicationSpellsItAndAsTheListPrintsIt() {
+    BalsaClient client = client();
+    for (String name : List.of("orders/42", "Nightly Report", "a\u200Bb", "long ".repeat(2_000))) {
+      BalsaLock first = await(client.lock(name));
+      assertThat(cluster.run("lock", "break", name, "--yes").exitCode()).isZero();
+      assertThat(failure(first.ended())).hasMessageContaining("was deleted");
+
+      BalsaLock second = await(client.lock(name));
+      String row = cluster.run("lock", "list", name).out().lines().toList().get(1);
+      assertThat(cluster.run("lock", "break", row.split(" ", 2)[0], "--yes").exitCode()).isZero();
+      assertThat(failure(second.ended())).hasMessageContaining("was deleted");
+      assertThat(cluster.run("lock", "break", name, "--yes").exitCode()).isEqualTo(4);
+    }
+    await(client.close());
+  }
+
+  @Test
+  void breaksALockWhoseKeyHasAnUnescapedName() {
+    BalsaClient client = client();
+    await(client.put("balsa/lock/by hand/1", Buffer.buffer("script")));
+
+    assertThat(cluster.run("lock", "break", "by hand", "--yes").out())
+        .isEqualTo("applied: by hand taken from script\n");
+    await(client.close());
+  }
+
+  @Test
+  void aNameThatBeginsWithJobMeansAJobOnlyAmongLocks() {
+    BalsaClient client = client();
+    await(client.lock("job/x", new LockOptions().setHolder("web-1")));
+    await(client.permit("job/x", 2, new LockOptions().setHolder("web-2")));
+
+    assertThat(cluster.run("lock", "break", "job/x", "--yes").exitCode()).isEqualTo(4);
+    assertThat(cluster.run("lock", "break", "job%2Fx", "--yes").out())
+        .isEqualTo("applied: job%2Fx taken from web-1\n");
+    assertThat(cluster.run("lock", "break", "--semaphore", "job/x", "--yes").out())
+        .isEqualTo("applied: job%2Fx taken from web-2\n");
+    await(client.close());
+  }
+
   private static List<String> states(String argument) {
     return cluster
         .run("lock", "list", argument)

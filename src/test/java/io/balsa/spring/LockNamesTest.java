@@ -3,6 +3,7 @@ package io.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Names;
 import io.balsa.kit.Seed;
 import java.time.LocalDate;
@@ -54,6 +55,29 @@ class LockNamesTest {
 
       assertThat(name).matches(Names::isName);
       assertThat(keysByName.computeIfAbsent(name, none -> key)).isEqualTo(key);
+    }
+  }
+
+  @Test
+  void clientsKeepValidNamesAndMapAllOthersAsTheRegistryDoes() {
+    Random random = Seed.random(LockNamesTest.class);
+    List<String> parts =
+        List.of("%", "%2F", "/", " ", "é", "😀", "\uD83D", "\uDE00", "\uFFFD", "x".repeat(61));
+    for (int i = 0; i < 20_000; i++) {
+      StringBuilder built = new StringBuilder();
+      for (int count = 1 + random.nextInt(8); count > 0; count--) {
+        int part = random.nextInt(parts.size() + 1);
+        built.append(part < parts.size() ? parts.get(part) : (char) random.nextInt(0x3100));
+      }
+      String text = built.toString();
+      String stored = RecipeKeys.storedName(text);
+
+      assertThat(stored).isEqualTo(Names.isName(text) ? text : LockNames.of(text));
+      assertThat(stored).matches(Names::isName);
+      assertThat(RecipeKeys.lock(stored)).isEqualTo(RecipeKeys.lock(text));
+      assertThat(stored.equals(LockNames.of(text)))
+          .as("whether a client and the registry share the lock %s", stored)
+          .isEqualTo(!Names.isName(text) || !text.contains("%"));
     }
   }
 

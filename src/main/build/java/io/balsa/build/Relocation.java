@@ -14,8 +14,9 @@ final class Relocation {
   static final String SPRING = "io/balsa/spring/";
   private static final String MACHINE = "io/balsa/machine/";
   private static final String SHEDLOCK = "io/balsa/shedlock/";
-  // This package is internal, but the Spring classes use it, and they are not rewritten.
+  // These packages are internal, but the Spring classes use them, and they are not rewritten.
   private static final String GAUGES = "io/balsa/gauges/";
+  private static final String NAMES = "io/balsa/names/";
   private static final String BALSA = "io/balsa/";
   private static final String SHADED = "io/balsa/shaded/";
   private static final Pattern EXCEPTIONS =
@@ -60,6 +61,7 @@ final class Relocation {
         || type.startsWith(SHEDLOCK)
         || type.startsWith(SPRING)
         || type.startsWith(GAUGES)
+        || type.startsWith(NAMES)
         || EXCEPTIONS.matcher(type).matches();
   }
 

@@ -2,6 +2,7 @@ package io.balsa.client.recipe;
 
 import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Names;
+import io.balsa.names.NameEscaping;
 
 /**
  * The keys of locks, semaphores, elections, jobs, counters, latches and services, under a prefix of
@@ -22,19 +23,29 @@ public final class RecipeKeys {
 
   private RecipeKeys() {}
 
+  /**
+   * Returns the name of a lock, semaphore, election, latch or counter as its keys spell it. A
+   * {@linkplain Names#isName valid name} is unchanged, even if it has a percent sign, because older
+   * clients use the same keys. Other text is escaped, so {@code a/b} and {@code a%2Fb} are one
+   * lock. The empty name stays empty, and has no keys.
+   */
+  public static String storedName(String name) {
+    return name.isEmpty() || Names.isName(name) ? name : NameEscaping.escape(name);
+  }
+
   /** The prefix of the keys of all holders and waiters of a lock. */
   public static String lock(String name) {
-    return LOCKS + checked("lock", name) + "/";
+    return LOCKS + mapped("lock", name) + "/";
   }
 
   /** The same of a semaphore. */
   public static String semaphore(String name) {
-    return SEMAPHORES + checked("semaphore", name) + "/";
+    return SEMAPHORES + mapped("semaphore", name) + "/";
   }
 
   /** The prefix of the keys of all candidates. */
   public static String election(String name) {
-    return ELECTIONS + checked("election", name) + "/";
+    return ELECTIONS + mapped("election", name) + "/";
   }
 
   /** The prefix of a job's record and of its lock's keys. */
@@ -43,11 +54,11 @@ public final class RecipeKeys {
   }
 
   public static String counter(String name) {
-    return "balsa/counter/" + checked("counter", name);
+    return "balsa/counter/" + mapped("counter", name);
   }
 
   public static String latch(String name) {
-    return "balsa/latch/" + checked("latch", name);
+    return "balsa/latch/" + mapped("latch", name);
   }
 
   /** The prefix of the keys of all instances. */
@@ -58,6 +69,13 @@ public final class RecipeKeys {
   /** The key of an instance, in the prefix of its service. */
   static String instance(String prefix, String id) {
     return prefix + checked("instance", id);
+  }
+
+  private static String mapped(String what, String name) {
+    if (name.isEmpty()) {
+      throw ClientErrors.invalid(what + " name: found '', expected at least one character");
+    }
+    return storedName(name);
   }
 
   private static String checked(String what, String name) {

@@ -318,7 +318,8 @@ final class StandardClient implements InternalClient {
   public <T> Future<T> withLock(
       String name, LockOptions options, Function<BalsaLock, Future<T>> work) {
     LockOptions copy = new LockOptions(options);
-    return scopes.withLock(name, copy.getTtlSeconds(), stop -> lock(name, copy, stop), work);
+    String logged = RecipeKeys.storedName(String.valueOf(name)); // A null name fails the future.
+    return scopes.withLock(logged, copy.getTtlSeconds(), stop -> lock(name, copy, stop), work);
   }
 
   @Override
@@ -380,7 +381,7 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Election election(String name) {
-    return scopes.election(name, RecipeKeys.election(name));
+    return scopes.election(RecipeKeys.storedName(name), RecipeKeys.election(name));
   }
 
   @Override

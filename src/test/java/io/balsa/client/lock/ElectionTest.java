@@ -231,8 +231,8 @@ class ElectionTest {
 
   @Test
   void refusesNamesThatBreakTheRule() {
-    assertThatThrownBy(() -> client.election("a/b"))
+    assertThatThrownBy(() -> client.election(""))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("election name: found 'a/b'");
+        .hasMessageContaining("election name: found ''");
   }
 }

@@ -131,9 +131,9 @@ class LatchTest {
   void refusesWhatBreaksTheRules() {
     assertThat(((RefusedException) cluster.failure(client.latch("rules").trySet(0))).kind())
         .isEqualTo("invalid");
-    assertThatThrownBy(() -> client.latch("a=b"))
+    assertThatThrownBy(() -> client.latch(""))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("latch name: found 'a=b'");
+        .hasMessageContaining("latch name: found ''");
     cluster.await(client.put("balsa/latch/else", Buffer.buffer("x")));
     assertThat(((RefusedException) cluster.failure(client.latch("else").countDown())).kind())
         .isEqualTo("not-a-number");
