@@ -194,7 +194,7 @@ final class StartedMember implements Balsa {
     if (MachineThreads.isCurrent()) {
       return Future.failedFuture(MachineThreads.callRefused());
     }
-    boolean isCalledByWork = client.calls().isCalledByWork();
+    boolean isCalledByWork = client.calls().noteClose();
     // Event-bus clients are left alone, because another member may serve them.
     Future<Void> stopped = stopAfterWork(EventBusClients.NONE);
     return isCalledByWork ? Future.succeededFuture() : stopped;

@@ -19,7 +19,8 @@ public interface Routine {
    * than 30 s, the future fails as {@code timeout}, and the run keeps its lock or leadership until
    * it ends. All closes during one shutdown share those 30 s.
    *
-   * <p>This method is idempotent. If the work's function itself calls it, it does not wait.
+   * <p>This method is idempotent. If the work's function itself calls it, it does not wait. That
+   * run is cancelled too, but its success counts unless it has noticed the cancellation.
    */
   Future<Void> close();
 }

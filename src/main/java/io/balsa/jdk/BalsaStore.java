@@ -694,7 +694,7 @@ public class BalsaStore implements AutoCloseable {
   @Override
   public void close() {
     EventLoops.refuseToBlock();
-    boolean isCalledByWork = client.calls().isCalledByWork();
+    boolean isCalledByWork = client.calls().noteClose();
     CompletableFuture<Void> closed = closer.get();
     if (!isCalledByWork) {
       closeDeadline.join(closed);
@@ -707,7 +707,7 @@ public class BalsaStore implements AutoCloseable {
     if (MachineThreads.isCurrent()) {
       return CompletableFuture.failedFuture(MachineThreads.callRefused());
     }
-    boolean isCalledByWork = client.calls().isCalledByWork();
+    boolean isCalledByWork = client.calls().noteClose();
     CompletableFuture<Void> closed = closer.get();
     return closeDeadline.stage(
         isCalledByWork ? CompletableFuture.completedFuture(null) : closed, loop.threads());

@@ -115,11 +115,13 @@ public class Job {
    * instance can take over. If the work throws, the exception is logged and the work is retried.
    * The delay grows from 1 to 32 s, but ends when the period ends.
    *
-   * <p>A run that is interrupted by a shutdown, a suspension, a close or the loss of its lock is
-   * repeated, even if it returns normally, because it may have stopped early. After a {@link
-   * #timeout}, a normal return counts as a success unless the work has noticed the cancellation
-   * through its {@link JobRun}, or has consumed the interrupt. Work that restores the interrupt
-   * status when it stops early must therefore throw.
+   * <p>A run that is interrupted by a shutdown, a suspension, another thread's close or the loss of
+   * its lock is repeated, even if it returns normally, because it may have stopped early.
+   *
+   * <p>A run is also cancelled and interrupted at its {@link #timeout}, and when it closes its own
+   * routine or store. In those cases, a normal return counts as a success unless the work has
+   * noticed the cancellation through its {@link JobRun}, or has consumed the interrupt. Work that
+   * restores the interrupt status when it stops early must therefore throw.
    */
   public Routine schedule(Work<JobRun, ?> work) {
     Objects.requireNonNull(work, "work");

@@ -119,7 +119,8 @@ public class Routine implements AutoCloseable {
 
   /**
    * Stops the routine, cancels a run in progress, and waits until the run has ended and its lock or
-   * leadership is released. If the work itself calls this method, it does not wait. This method is
+   * leadership is released. If the work itself calls this method, it does not wait. The run is
+   * still cancelled and interrupted, but {@linkplain Job#schedule can succeed}. This method is
    * idempotent.
    *
    * @throws io.balsa.client.BalsaException of the kind {@code timeout} if the run has not ended 30
@@ -141,6 +142,7 @@ public class Routine implements AutoCloseable {
   }
 
   private CompletableFuture<Void> stop() {
+    thread.noteClose();
     markClosed();
     return loop.releaseAfterWork(
         () -> routineLoop == null ? Future.succeededFuture() : routineLoop.close());

@@ -142,13 +142,19 @@ public class Scope {
 
   /**
    * Records that the work was interrupted, and so may have stopped early however it has returned.
-   * The exception is a timeout whose interrupt is still pending: work that always outlasts its
-   * timeout could otherwise never succeed.
+   * An interrupt that is still pending does not count if it came from a timeout or from the work's
+   * own close. Every repetition would be interrupted in the same way, and could never succeed.
    */
   void noteInterrupt(boolean isConsumed) {
-    if (isConsumed || !scope.wasCancelledByTimeout()) {
+    boolean wouldRecur = scope.wasCancelledByTimeout() || scope.call().isClosedByWork();
+    if (isConsumed || !wouldRecur) {
       scope.markCancellationObserved();
     }
+  }
+
+  /** Notes that the current thread closes the routine that runs this scope's work. */
+  void noteClose() {
+    scope.call().noteClose();
   }
 
   /** Runs a quick action on the loop when this scope is cancelled, or at once if it already is. */

@@ -11,6 +11,7 @@ import io.vertx.core.Promise;
 final class WorkThread {
   private final Loop loop;
   private volatile InterruptibleTask running; // Null between runs.
+  private volatile Scope runningScope; // Null between runs.
 
   WorkThread(Loop loop) {
     this.loop = loop;
@@ -32,6 +33,7 @@ final class WorkThread {
   private <S extends Scope> Throwable execute(S scope, Work<S, ?> work) {
     InterruptibleTask task = InterruptibleTask.begin();
     running = task;
+    runningScope = scope;
     scope.runsAs(task);
     scope.onCancellation(
         () -> {
@@ -46,10 +48,19 @@ final class WorkThread {
       return e;
     } finally {
       running = null;
+      runningScope = null;
       boolean isPending = task.end();
       if (task.wasInterrupted()) {
         scope.noteInterrupt(/* isConsumed= */ !isPending);
       }
+    }
+  }
+
+  /** Notes that the current thread closes the routine, which matters if it runs the work. */
+  void noteClose() {
+    Scope scope = runningScope;
+    if (scope != null) {
+      scope.noteClose();
     }
   }
 

@@ -7,13 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.scope.HeldScope;
 import io.balsa.kit.LogLines;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +68,97 @@ class InterruptedWorkTest {
       assertThat(done(attempt)).isOne();
       assertThat(log.count("INFO", "will be repeated", "job=j")).isOne();
     }
+  }
+
+  private enum OwnClose {
+    ROUTINE,
+    ROUTINE_ASYNC,
+    STORE,
+    STORE_ASYNC;
+
+    void close(Routine routine, BalsaStore store) {
+      switch (this) {
+        case ROUTINE -> routine.close();
+        case ROUTINE_ASYNC -> routine.closeAsync();
+        case STORE -> store.close();
+        case STORE_ASYNC -> store.closeAsync();
+      }
+    }
+  }
+
+  /** Schedules work that gets its own routine, and returns whether its first run was recorded. */
+  private boolean isRecorded(BalsaStore store, BiConsumer<Routine, JobRun> work) {
+    CompletableFuture<Routine> routine = new CompletableFuture<>();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    routine.complete(
+        store
+            .job("j", YEAR)
+            .schedule(
+                run -> {
+                  work.accept(routine.join(), run);
+                  ended.complete(null);
+                }));
+    done(ended);
+    until("the lock is released", () -> balsa.list("balsa/job/j/lock/").isEmpty());
+    return balsa.job("j", YEAR).info().lastDone().isPresent();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRunThatClosesItsOwnRoutineOrStoreIsInterruptedAndDone(OwnClose own) {
+    BalsaStore session = balsa.exactlyOnce(Duration.ofMinutes(1));
+
+    assertThat(
+            isRecorded(
+                session,
+                (routine, run) -> {
+                  own.close(routine, session);
+                  returnAtInterrupt();
+                }))
+        .isTrue();
+  }
+
+  @Test
+  void aRunThatClosesItsOwnMemberIsDone(@TempDir Path directory) {
+    MemberSettings settings = new MemberSettings().dataDir(directory);
+    BalsaMember own = BalsaMember.start(settings);
+    own.job("j", YEAR)
+        .schedule(
+            run -> {
+              own.close();
+              returnAtInterrupt();
+            });
+    until(() -> !workers.isEmpty());
+    own.close();
+
+    try (BalsaMember restarted = BalsaMember.start(settings)) {
+      assertThat(restarted.job("j", YEAR).info().lastDone()).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRunThatObservesItsOwnCloseIsNotDone(boolean consumesInterrupt) {
+    BiConsumer<Routine, JobRun> work =
+        (routine, run) -> {
+          routine.close();
+          returnAtInterrupt();
+          assertThat(consumesInterrupt ? Thread.interrupted() : run.isCancelled()).isTrue();
+        };
+
+    assertThat(isRecorded(balsa, work)).isFalse();
+  }
+
+  @Test
+  void aRunThatAnotherThreadHasCancelledIsNotDoneByClosingItsRoutineToo() {
+    BiConsumer<Routine, JobRun> work =
+        (routine, run) -> {
+          CompletableFuture.runAsync(routine::closeAsync);
+          returnAtInterrupt();
+          routine.close();
+        };
+
+    assertThat(isRecorded(balsa, work)).isFalse();
   }
 
   @Test

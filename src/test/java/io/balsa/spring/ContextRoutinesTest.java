@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Job;
+import io.balsa.jdk.JobRun;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.Scope;
+import io.balsa.jdk.Work;
 import io.balsa.kit.LogLines;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -95,6 +102,28 @@ class ContextRoutinesTest {
 
               assertThat(scope.isCancelled()).isFalse();
               assertThat(leading).containsOnlyKeys("first");
+            });
+  }
+
+  @Test
+  void aRunThatClosesItsOwnContextIsDone() {
+    CompletableFuture<ConfigurableApplicationContext> own = new CompletableFuture<>();
+    Job job = shared.job("migration", Duration.ofDays(366));
+    Work<JobRun, RuntimeException> work =
+        run -> {
+          own.join().close();
+          while (!Thread.currentThread().isInterrupted()) {
+            LockSupport.park();
+          }
+        };
+
+    leadingContext("first")
+        .withBean("migration", Routine.class, () -> job.schedule(work))
+        .run(
+            context -> {
+              own.complete(context.getSourceApplicationContext());
+
+              until("the run is recorded", () -> job.info().lastDone().isPresent());
             });
   }
 

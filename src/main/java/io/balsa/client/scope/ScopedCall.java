@@ -29,10 +29,11 @@ public final class ScopedCall {
   private volatile Runnable wake = () -> {}; // Ends the latest pause() or await().
   private volatile Future<?> withdrawn; // Null unless the caller can withdraw the call.
   private volatile boolean isBackgroundWork = true;
-  private boolean hasBegun; // This field and the next three are guarded by "this".
+  private boolean hasBegun; // This field and the next four are guarded by "this".
   private RefusedException cancellation;
   private long cancelledNanos;
   private boolean isOverdue;
+  private boolean isClosedByWork;
 
   ScopedCall(String name, LongSupplier nanos) {
     this.name = name;
@@ -143,6 +144,21 @@ public final class ScopedCall {
 
   boolean runsOnThisThread() {
     return Thread.currentThread().equals(worker.get());
+  }
+
+  /**
+   * Notes that the current thread closes the call's routine or client. Returns whether that thread
+   * is running the work.
+   */
+  public synchronized boolean noteClose() {
+    boolean isCalledByWork = runsOnThisThread();
+    isClosedByWork |= isCalledByWork && cancellation == null;
+    return isCalledByWork;
+  }
+
+  /** Returns whether the work closed its routine or client before anything else cancelled it. */
+  public synchronized boolean isClosedByWork() {
+    return isClosedByWork;
   }
 
   /** Cancels the call. Only the first cancellation counts, and starts the work's time to stop. */

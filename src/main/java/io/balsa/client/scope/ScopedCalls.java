@@ -114,9 +114,16 @@ public final class ScopedCalls {
     return all().stream().anyMatch(ScopedCall::isAtWork);
   }
 
-  /** Returns whether the current thread is running a call's work, and so would wait for itself. */
-  public boolean isCalledByWork() {
-    return all().stream().anyMatch(ScopedCall::runsOnThisThread);
+  /**
+   * Notes that the current thread closes the client. Returns whether that thread is running a
+   * call's work, and so would wait for itself.
+   */
+  public boolean noteClose() {
+    boolean isCalledByWork = false;
+    for (ScopedCall call : all()) {
+      isCalledByWork |= call.noteClose();
+    }
+    return isCalledByWork;
   }
 
   boolean isClosing() {

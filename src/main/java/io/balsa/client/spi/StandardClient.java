@@ -470,7 +470,7 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<Void> close() {
-    boolean isCalledByWork = calls.isCalledByWork();
+    boolean isCalledByWork = calls.noteClose();
     return clientContext.release(
         () -> {
           Future<Void> drained = drainOnScheduler();

@@ -260,6 +260,21 @@ class ShutdownTest {
   }
 
   @Test
+  void aRunThatClosesItsOwnRoutineOrClientIsDone() {
+    List<Routine> own = new ArrayList<>();
+    own.add(
+        client
+            .job("a", YEAR)
+            .schedule(run -> own.get(0).close().compose(none -> cluster.delay(20))));
+    cluster.advance(1_000);
+    client.job("b", YEAR).schedule(run -> client.close().compose(none -> cluster.delay(20)));
+    cluster.advance(1_000);
+
+    assertThat(cluster.await(other.get("balsa/job/a/done"))).isNotNull();
+    assertThat(cluster.await(other.get("balsa/job/b/done"))).isNotNull();
+  }
+
+  @Test
   void aCallCountsUnlessItsWorkKnewOfTheCancellation() {
     Future<String> unaware = client.withLock("a", lock -> cluster.delay(2_000).map("all"));
     Future<String> told = client.withLock("b", lock -> lock.ended().map("all").otherwise("half"));
