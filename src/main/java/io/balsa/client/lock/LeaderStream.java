@@ -11,6 +11,7 @@ import io.balsa.client.watch.LazyStream;
 import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.StreamRecovery;
 import io.balsa.client.watch.UncertainHistoryException;
+import io.balsa.client.watch.WatchRefusedException;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -136,7 +137,9 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   }
 
   private void recoverOrFail(Throwable failure) {
-    if (ClientErrors.isCompacted(failure) || failure instanceof UncertainHistoryException) {
+    if (ClientErrors.isCompacted(failure)
+        || failure instanceof UncertainHistoryException
+        || failure instanceof WatchRefusedException) {
       findAgain(0);
     } else if (StreamRecovery.isRefusal(failure) && hasBegun && !reportsFailures()) {
       closeWatch();

@@ -89,6 +89,11 @@ final class LocalQueue {
     return waiter.outcome();
   }
 
+  /** Returns whether the members have no room for a watch, and so for a long poll. */
+  boolean mustPoll() {
+    return watches.mustPoll();
+  }
+
   QueueView view() {
     view = view == null ? new QueueView(watches, prefix) : view;
     return view;

@@ -17,7 +17,7 @@ import io.vertx.core.Future;
  * <p>An entry waits in one of two ways. For an exclusive lock, it long-polls a member, which
  * responds when the key is first in the queue. For a read lock or semaphore, it watches the whole
  * queue through a {@link QueueView}. It also falls back to watching if the member refuses the long
- * poll, as members before 0.3.0 do.
+ * poll, as members before 0.3.0 do, or has no room for it.
  */
 final class LockQueueEntry {
   private enum State {
@@ -129,7 +129,7 @@ final class LockQueueEntry {
         ifOccupied.run();
       }
       case BEHIND -> {
-        if (request.isShared()) {
+        if (request.isShared() || queue.mustPoll()) {
           enterView();
         } else {
           onBehind();

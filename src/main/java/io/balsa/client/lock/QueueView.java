@@ -14,7 +14,8 @@ import java.util.Map;
 /**
  * Mirrors a lock's queue in the client, and notifies each waiting {@link LockQueueEntry} when it
  * acquires the lock, has to wait, or has lost its key. The view reads the queue once and then
- * watches it until closed, so many entries cost little more than one.
+ * watches it until closed, so many entries cost little more than one. While the members refuse
+ * watches, it polls the queue.
  */
 final class QueueView {
   private final Watches watches;
@@ -78,7 +79,7 @@ final class QueueView {
         .forEach(this::notifyEntry);
     if (!isClosed) {
       changes = DeletionWatch.following(watches, prefix, revision + 1, this::apply);
-      changes.deleted().onComplete(compacted -> readUnlessClosed(), this::failed);
+      changes.deleted().onComplete(interrupted -> readUnlessClosed(), this::failed);
     }
   }
 

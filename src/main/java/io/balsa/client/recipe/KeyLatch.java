@@ -7,7 +7,6 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.recipe.NumberKey.Seen;
 import io.balsa.client.watch.DeletionWatch;
-import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -53,42 +52,54 @@ public final class KeyLatch implements Latch {
 
   /** Whether it is open, or opens before {@code stop} completes. */
   public Future<Boolean> await(Future<?> stop) {
-    return clientContext.call(
-        () -> {
-          Promise<Boolean> open = Promise.promise();
-          look(open, stop);
-          return open.future();
-        });
+    return clientContext.call(() -> new Wait(stop).start());
   }
 
-  private void look(Promise<Boolean> open, Future<?> stop) {
-    clientContext
-        .retry(() -> number.read(Deadline.NEVER), () -> !stop.isComplete())
-        .onSuccess(
-            seen -> {
-              if (seen.isMissing() || stop.isComplete()) {
-                open.complete(seen.isMissing());
-              } else {
-                watch(seen, open, stop);
-              }
-            })
-        .onFailure(open::fail);
-  }
+  /** One caller's wait. It reads the key, watches it, and reads it again if the watch ends. */
+  private final class Wait {
+    private final Promise<Boolean> open = Promise.promise();
+    private final Future<?> stop;
+    private Seen earlier; // Null before the first read.
+    private DeletionWatch watch; // Null before the first watch.
 
-  private void watch(Seen seen, Promise<Boolean> open, Future<?> stop) {
-    DeletionWatch watch =
-        new DeletionWatch(watches, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL);
-    stop.onComplete(none -> clientContext.scheduler().run(watch::cancel));
-    watch
-        .deleted()
-        .onSuccess(
-            deleted -> {
-              if (deleted || stop.isComplete()) {
-                open.complete(deleted);
-              } else {
-                look(open, stop);
-              }
-            })
-        .onFailure(open::fail);
+    Wait(Future<?> stop) {
+      this.stop = stop;
+    }
+
+    Future<Boolean> start() {
+      look();
+      return open.future();
+    }
+
+    private void look() {
+      clientContext
+          .retry(() -> number.read(Deadline.NEVER), () -> !stop.isComplete())
+          .onSuccess(this::onRead)
+          .onFailure(open::fail);
+    }
+
+    private void onRead(Seen seen) {
+      // The latch may have opened and been set again since the earlier read.
+      boolean hasOpened =
+          seen.isMissing() || (earlier != null && seen.createRevision() > earlier.revision());
+      if (hasOpened || stop.isComplete()) {
+        open.complete(hasOpened);
+        return;
+      }
+      watch = DeletionWatch.orPolling(watches, Buffer.buffer(number.key()), seen.revision() + 1);
+      if (earlier == null) { // A listener for each poll would accumulate.
+        stop.onComplete(none -> clientContext.scheduler().run(() -> watch.cancel()));
+      }
+      earlier = seen;
+      watch.deleted().onSuccess(this::onWatchEnded).onFailure(open::fail);
+    }
+
+    private void onWatchEnded(boolean isDeleted) {
+      if (isDeleted || stop.isComplete()) {
+        open.complete(isDeleted);
+      } else {
+        look();
+      }
+    }
   }
 }

@@ -28,9 +28,10 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
    * The number at one revision.
    *
    * @param revision the revision of the store
+   * @param createRevision the create revision of the key, 0 if it is missing
    * @param modRevision the mod revision of the key, 0 if it is missing
    */
-  record Seen(long revision, long modRevision, long number) {
+  record Seen(long revision, long createRevision, long modRevision, long number) {
     boolean isMissing() {
       return modRevision == 0;
     }
@@ -108,11 +109,12 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
   private Seen seen(TxnResult read) {
     List<KeyValue> items = read.results().get(0).items();
     if (items.isEmpty()) {
-      return new Seen(read.revision(), 0, 0);
+      return new Seen(read.revision(), 0, 0, 0);
     }
     long number =
         Decimals.parse(Bytes.wrap(items.get(0).value().getBytes()))
             .orElseThrow(() -> ClientErrors.notANumber(key));
-    return new Seen(read.revision(), items.get(0).modRevision(), number);
+    return new Seen(
+        read.revision(), items.get(0).createRevision(), items.get(0).modRevision(), number);
   }
 }

@@ -32,6 +32,8 @@ import java.util.Map;
  * up to a higher limit, and the remaining jobs get none. A job without a watch still notices a
  * command, because it also reads its keys periodically.
  *
+ * <p>While the members have no room for a watch, the jobs without one read their keys more often.
+ *
  * <p>A refusal expires, because the member may be upgraded or the user may gain the permission.
  * Each job then moves to the filtered watch when it next reads its keys. If that watch is refused
  * again, only the jobs that have moved need to reread their keys.
@@ -92,6 +94,7 @@ final class ControlWatches {
     private final String key;
     private final Runnable wake;
     private Feed feed; // Null while no watch covers the key.
+    private boolean isPolling;
     private Deadline nextTry = Deadline.in(0, scheduler);
 
     private Listener(String key, Runnable wake) {
@@ -101,7 +104,8 @@ final class ControlWatches {
 
     /** Makes sure that any change after this revision wakes the routine. */
     void watchAfter(long revision) {
-      if (!nextTry.hasPassed()) {
+      isPolling = feed == null && watches.mustPoll();
+      if (isPolling || !nextTry.hasPassed()) {
         return;
       }
       if (sharedDenial.hasPassed() && filterRefusal.hasPassed()) {
@@ -111,6 +115,11 @@ final class ControlWatches {
       } else if (feed == null && feeds.size() < OWN_WATCHES_MAX) {
         moveTo(Target.ofKey(key), revision);
       }
+    }
+
+    /** Returns whether the job has no watch because the members have no room for one. */
+    boolean isPolling() {
+      return isPolling;
     }
 
     private void moveTo(Target target, long revision) {
@@ -169,7 +178,7 @@ final class ControlWatches {
 
     /**
      * Wakes all listeners when the watch ends, so that each job rereads its keys and watches again.
-     * The failure is null after a compaction.
+     * The failure is null after a compaction, or if the members have no room for the watch.
      */
     private void ended(Throwable failure) {
       feeds.remove(target, this);

@@ -19,7 +19,8 @@ import java.util.function.Function;
  * <p>This class must be used only on the client's scheduler.
  *
  * <p>When a period starts, the client that last ran the job tries the lock first, and the others
- * try up to 0.5 s later. Between runs, each client reads the job's keys every 50 s.
+ * try up to 0.5 s later. Between runs, each client reads the job's keys every 50 s, or every 5 s
+ * while the members have no room for its watch.
  *
  * <p>A run costs four writes, however many clients there are: taking the lock, recording the start,
  * recording the end, and releasing the lock. If a client's runs are over 10 s apart, each run also
@@ -28,6 +29,7 @@ import java.util.function.Function;
 final class JobRoutine {
   // Sleep is limited because the wall clock may jump, and an operator may change the keys.
   private static final long SLEEP_MILLIS_MAX = 50_000;
+  private static final long POLL_MILLIS = 5_000;
   private static final long HEAD_START_MILLIS_MAX = 500;
 
   private final JobRunner.Parts parts;
@@ -82,7 +84,10 @@ final class JobRoutine {
                 awaitRelease(call, outcome.state().revision())
                     .onComplete(none -> standBy(call, sleep));
               } else {
-                Future.succeededFuture(outcome).map(this::sleepMillis).onComplete(sleep);
+                Future.succeededFuture(outcome)
+                    .map(this::sleepMillis)
+                    .map(millis -> control.isPolling() ? Math.min(millis, POLL_MILLIS) : millis)
+                    .onComplete(sleep);
               }
             },
             sleep::fail);
@@ -101,8 +106,8 @@ final class JobRoutine {
                 over.tryComplete();
               }
             });
-    // If the watch is refused, the timer still ends the wait.
-    watch.deleted().onSuccess(compacted -> over.tryComplete());
+    // If the watch fails, for example for lack of a permission, the timer still ends the wait.
+    watch.deleted().onSuccess(mustReread -> over.tryComplete());
     long millis =
         Math.min(SLEEP_MILLIS_MAX, TimeUnit.SECONDS.toMillis(parts.lockOptions().getTtlSeconds()));
     return call.pause(scheduler, millis, over).andThen(none -> watch.cancel());

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -25,7 +26,8 @@ public final class DeletionWatch {
   private boolean isClosing;
 
   /**
-   * Starts waiting for the key's deletion.
+   * Starts waiting for the key's deletion. If the members have no room for the watch, it keeps
+   * trying.
    *
    * @param from the first revision at which the key may have been deleted
    * @param outageMillis how long to keep retrying during an outage; see {@link Outage}
@@ -33,14 +35,29 @@ public final class DeletionWatch {
   public DeletionWatch(Watches watches, Buffer key, long from, long outageMillis) {
     this(
         watches,
+        watches::watch,
         new WatchOptions().setKey(key).setFrom(from),
         outageMillis,
-        event -> event.changes().stream().anyMatch(Change::isDelete));
+        DeletionWatch::hasDeletion);
+  }
+
+  /** Waits for the key's deletion, or lets the caller poll if the members have no room. */
+  public static DeletionWatch orPolling(Watches watches, Buffer key, long from) {
+    return new DeletionWatch(
+        watches,
+        watches::watchOrPoll,
+        new WatchOptions().setKey(key).setFrom(from),
+        Outage.USUAL,
+        DeletionWatch::hasDeletion);
+  }
+
+  private static boolean hasDeletion(WatchEvent event) {
+    return event.changes().stream().anyMatch(Change::isDelete);
   }
 
   /**
-   * Passes all changes below a prefix to the listener, until the watch is cancelled or its revision
-   * is compacted. The watch survives outages of any length.
+   * Passes all changes below a prefix to the listener, until the watch is cancelled, its revision
+   * is compacted, or the members have no room for it. The watch survives outages of any length.
    */
   public static DeletionWatch following(
       Watches watches, String prefix, long from, Consumer<WatchEvent> listener) {
@@ -52,6 +69,7 @@ public final class DeletionWatch {
       Watches watches, WatchOptions keys, long from, Consumer<WatchEvent> listener) {
     return new DeletionWatch(
         watches,
+        watches::watchOrPoll,
         keys.setFrom(from),
         Outage.ENDLESS,
         event -> {
@@ -61,17 +79,22 @@ public final class DeletionWatch {
   }
 
   private DeletionWatch(
-      Watches watches, WatchOptions options, long outageMillis, Predicate<WatchEvent> isAwaited) {
+      Watches watches,
+      Function<WatchOptions, Future<WatchStream>> open,
+      WatchOptions options,
+      long outageMillis,
+      Predicate<WatchEvent> isAwaited) {
     this.isAwaited = isAwaited;
     options.setOutageMillis(outageMillis);
-    Outage.retry(watches.channel(), outageMillis, () -> watches.watch(options), () -> !isOver())
+    Outage.retry(watches.channel(), outageMillis, () -> open.apply(options), () -> !isOver())
         .onSuccess(this::opened)
-        .onFailure(deleted::tryFail);
+        .onFailure(this::failed);
   }
 
   /**
-   * Completes with true if the key was deleted. Completes with false after {@link #cancel}, or if
-   * the history was compacted, in which case the caller must read the key.
+   * Completes with true if the key was deleted. Completes with false after {@link #cancel}. It also
+   * completes with false if the history was compacted or the watch was refused for lack of room.
+   * The caller must then read the key, and may watch again at once.
    */
   public Future<Boolean> deleted() {
     return deleted.future();
@@ -93,14 +116,7 @@ public final class DeletionWatch {
       return;
     }
     watch
-        .exceptionHandler(
-            failure -> {
-              if (ClientErrors.isCompacted(failure)) {
-                complete(false);
-              } else {
-                deleted.tryFail(failure);
-              }
-            })
+        .exceptionHandler(this::failed)
         .endHandler(
             none -> {
               if (!isClosing) { // The end handler is also called after a compaction.
@@ -113,6 +129,14 @@ public final class DeletionWatch {
                 complete(true);
               }
             });
+  }
+
+  private void failed(Throwable failure) {
+    if (ClientErrors.isCompacted(failure) || failure instanceof WatchRefusedException) {
+      complete(false);
+    } else {
+      deleted.tryFail(failure);
+    }
   }
 
   /** Closes the watch before completing the future, so that the caller continues with none open. */

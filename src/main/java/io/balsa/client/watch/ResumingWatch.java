@@ -45,6 +45,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   private final Link link;
   private final WatchOptions options;
   private final boolean needsOneHistory;
+  private final PollingFallback polling; // Null unless the reader can poll instead.
   private final Consumer<String> onLoss;
   private final Consumer<ResumingWatch> over;
   private final Backoff backoff = Backoff.ofFailures();
@@ -65,6 +66,8 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
    *
    * @param needsOneHistory whether to fail with an {@link UncertainHistoryException} instead of
    *     resuming, if no member could be reached
+   * @param polling if not null, the watch fails with a {@link WatchRefusedException} instead of
+   *     retrying when the members have no room for it
    * @param over called once when the stream has ended, on its context
    */
   ResumingWatch(
@@ -72,6 +75,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
       Scheduler scheduler,
       WatchOptions options,
       boolean needsOneHistory,
+      PollingFallback polling,
       Consumer<String> onLoss,
       Consumer<ResumingWatch> over) {
     super(scheduler);
@@ -79,6 +83,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     this.link = channel.link();
     this.options = options;
     this.needsOneHistory = needsOneHistory;
+    this.polling = polling;
     this.onLoss = onLoss;
     this.over = over;
   }
@@ -97,7 +102,12 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
           ClientErrors.invalid(
               "outageMillis: found " + options.getOutageMillis() + ", expected 0 or more"));
     }
-    reopen();
+    if (polling != null && polling.mustPoll()) {
+      long millis = polling.nextDelayMillis(scheduler.random());
+      outageTimer = scheduler.after(millis, () -> fail(new WatchRefusedException()));
+    } else {
+      reopen();
+    }
     return ready.future();
   }
 
@@ -300,7 +310,9 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
                 if (current != this) {
                   return;
                 }
-                if (ready.future().isComplete() && ClientErrors.isTemporary(failure)) {
+                if (polling != null && polling.takesOver(options, failure)) {
+                  fail(new WatchRefusedException());
+                } else if (ready.future().isComplete() && ClientErrors.isTemporary(failure)) {
                   notReopened(failure);
                 } else {
                   fail(failure);

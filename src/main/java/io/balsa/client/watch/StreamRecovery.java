@@ -64,18 +64,24 @@ public final class StreamRecovery {
   /**
    * Opens a watch, and keeps trying for the outage limit of its options. Instead of resuming after
    * no member could be reached, the future or the watch fails with a {@link
-   * UncertainHistoryException}.
+   * UncertainHistoryException}. If the members have no room for the watch, it fails with a {@link
+   * WatchRefusedException}. In both cases, the stream must read its keys again.
    */
   public Future<WatchStream> watch(WatchOptions options) {
-    return resuming(options).map(watch -> watch);
+    return open(options, /* canPoll= */ true).map(watch -> watch);
   }
 
+  /** Works like {@link #watch}, but waits for room, because the keys may be too many to poll. */
   Future<ResumingWatch> resuming(WatchOptions options) {
+    return open(options, /* canPoll= */ false);
+  }
+
+  private Future<ResumingWatch> open(WatchOptions options, boolean canPoll) {
     hasFailedToOpen = false;
     return Outage.retry(
             watches.channel(),
             options.getOutageMillis(),
-            () -> watches.inOneHistory(options).onFailure(this::notOpened),
+            () -> watches.inOneHistory(options, canPoll).onFailure(this::notOpened),
             isWanted)
         .compose(this::opened);
   }

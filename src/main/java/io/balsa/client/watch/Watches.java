@@ -20,12 +20,14 @@ import java.util.function.Consumer;
  */
 public final class Watches {
   private final Channel channel;
+  private final PollingFallback polling;
   // Maps each watch to the hook that ends it when its verticle is undeployed. The map is ordered to
   // keep the simulator deterministic.
   private final Map<ResumingWatch, Scheduler.Pending> open = new LinkedHashMap<>();
 
   public Watches(Channel channel) {
     this.channel = channel;
+    this.polling = new PollingFallback(this, channel.scheduler());
   }
 
   public Channel channel() {
@@ -42,19 +44,46 @@ public final class Watches {
    * stream's scheduler.
    */
   public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
-    return channel
-        .context()
-        .admit(() -> begin(new WatchOptions(options), onLoss, false))
-        .map(watch -> watch);
+    return admit(options, onLoss, false, null).map(watch -> watch);
   }
 
-  /** Opens a watch that fails with an {@link UncertainHistoryException} after an outage. */
-  Future<ResumingWatch> inOneHistory(WatchOptions options) {
-    return channel.context().admit(() -> begin(new WatchOptions(options), reason -> {}, true));
+  /**
+   * Opens the watch of a waiter that can poll instead. If the members have no room, the future or
+   * the watch fails with a {@link WatchRefusedException} when the waiter should read again.
+   */
+  Future<WatchStream> watchOrPoll(WatchOptions options) {
+    return admit(options, reason -> {}, false, polling).map(watch -> watch);
+  }
+
+  /** Returns whether the members refuse watches, so that waiters must poll. */
+  public boolean mustPoll() {
+    return polling.mustPoll();
+  }
+
+  /**
+   * Opens a watch that fails with an {@link UncertainHistoryException} after an outage.
+   *
+   * @param canPoll whether the watch may also fail as in {@link #watchOrPoll}
+   */
+  Future<ResumingWatch> inOneHistory(WatchOptions options, boolean canPoll) {
+    return admit(options, reason -> {}, true, canPoll ? polling : null);
+  }
+
+  private Future<ResumingWatch> admit(
+      WatchOptions options,
+      Consumer<String> onLoss,
+      boolean needsOneHistory,
+      PollingFallback fallback) {
+    return channel
+        .context()
+        .admit(() -> begin(new WatchOptions(options), onLoss, needsOneHistory, fallback));
   }
 
   private Future<ResumingWatch> begin(
-      WatchOptions options, Consumer<String> onLoss, boolean needsOneHistory) {
+      WatchOptions options,
+      Consumer<String> onLoss,
+      boolean needsOneHistory,
+      PollingFallback fallback) {
     Scheduler reader = channel.context().schedulerOfCaller();
     Promise<ResumingWatch> placed = ClientContext.promise();
     if (reader.hasEnded()) {
@@ -62,7 +91,8 @@ public final class Watches {
       return placed.future();
     }
     ResumingWatch watch =
-        new ResumingWatch(channel, reader, options, needsOneHistory, onLoss, this::forget);
+        new ResumingWatch(
+            channel, reader, options, needsOneHistory, fallback, onLoss, this::forget);
     synchronized (open) {
       open.put(watch, reader.onEnd(() -> cutAtOnce(watch)));
     }

@@ -66,6 +66,9 @@ public final class FaultyLink implements Link {
 
   public volatile boolean refusesWatches;
 
+  /** If not null, refuses watches with this failure and lock waits with 429, as a full member. */
+  public volatile RefusedException noRoomForWatches;
+
   /** Refuses waits for locks, additions and watches with a suffix, as a member before 0.3.0. */
   public volatile boolean isOld;
 
@@ -261,7 +264,12 @@ public final class FaultyLink implements Link {
                   request
                       .get()
                       .onSuccess(none -> ended(call.remote().document().get().getString("id"))));
-      case LOCK_WAIT -> isOld ? noRoute() : request.get();
+      case LOCK_WAIT -> {
+        if (noRoomForWatches != null) {
+          yield Future.failedFuture(new RefusedException(429, "too-many-requests", "no room"));
+        }
+        yield isOld ? noRoute() : request.get();
+      }
       case RANGE -> request.get().onSuccess(page -> pages.incrementAndGet());
       default -> request.get();
     };
@@ -284,6 +292,9 @@ public final class FaultyLink implements Link {
 
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
+    if (noRoomForWatches != null) {
+      return Future.failedFuture(noRoomForWatches);
+    }
     if (refusesWatches) {
       return Future.failedFuture(new RefusedException(503, "no-leader", "no leader"));
     }

@@ -1,0 +1,214 @@
+package io.balsa.client.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Latch;
+import io.balsa.client.Leadership;
+import io.balsa.client.LockOptions;
+import io.balsa.client.RefusedException;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.kit.LogLines;
+import io.balsa.kit.Seed;
+import io.balsa.sim.ClientCluster;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that waiters make progress while the members have no room for their watches. */
+class PollingFallbackTest {
+  private static final long YEAR = 365 * 24 * 3_600_000L;
+  private static final long POLL_MILLIS = 1_500;
+
+  /** A member's API and its replica refuse a watch with different errors. */
+  private enum Refusal {
+    OF_API(429, "too-many-requests"),
+    OF_REPLICA(503, "unavailable");
+
+    private final int status;
+    private final String kind;
+
+    Refusal(int status, String kind) {
+      this.status = status;
+      this.kind = kind;
+    }
+  }
+
+  private final ClientCluster cluster = new ClientCluster(Seed.of(PollingFallbackTest.class));
+  private final FaultyLink link = cluster.faultyLink();
+  private final BalsaClient client = cluster.client(link);
+  private final BalsaClient other = cluster.client();
+  private final LogLines log = LogLines.of(Watches.class.getPackage());
+
+  @AfterEach
+  void closeLog() {
+    log.close();
+  }
+
+  private void refuse(Refusal refusal) {
+    link.noRoomForWatches = new RefusedException(refusal.status, refusal.kind, "too many watches");
+  }
+
+  /** Checks that the waiter waits until the release, and is served by its next poll. */
+  private void assertServedAfter(Runnable release, Future<?> waiter) {
+    cluster.advance(100_000);
+    assertThat(waiter.isComplete()).isFalse();
+
+    release.run();
+
+    assertThat(cluster.millisUntil(waiter)).isLessThan(POLL_MILLIS);
+    cluster.await(waiter);
+    assertThat(log.count("WARN", "refuses watches", "too many watches")).isOne();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLockIsHandedOver(Refusal refusal) {
+    refuse(refusal);
+    BalsaLock held = cluster.await(other.lock("n"));
+
+    assertServedAfter(held::unlock, client.lock("n"));
+    assertThat(log.count("WARN")).isOne();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReadLockIsHandedOver(Refusal refusal) {
+    refuse(refusal);
+    BalsaLock held = cluster.await(other.lock("n"));
+
+    assertServedAfter(held::unlock, client.readLock("n", new LockOptions()));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPermitIsHandedOver(Refusal refusal) {
+    refuse(refusal);
+    cluster.await(other.permit("n", 2, new LockOptions()));
+    BalsaLock held = cluster.await(other.permit("n", 2, new LockOptions()));
+
+    assertServedAfter(held::unlock, client.permit("n", 2, new LockOptions()));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCandidateIsElectedAndObserved(Refusal refusal) {
+    refuse(refusal);
+    Leadership first = cluster.await(other.election("n").campaign(Buffer.buffer("first")));
+    List<String> leaders = new ArrayList<>();
+    client
+        .election("n")
+        .observe()
+        .exceptionHandler(failure -> leaders.add(failure.toString()))
+        .handler(leader -> leaders.add(leader.value().toString()));
+
+    assertServedAfter(first::resign, client.election("n").campaign(Buffer.buffer("second")));
+
+    cluster.advance(POLL_MILLIS);
+    assertThat(leaders).containsExactly("first", "second");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLatchOpensAlthoughItIsSetAgainBetweenTwoPolls(Refusal refusal) {
+    refuse(refusal);
+    Latch latch = other.latch("n");
+    cluster.await(latch.trySet(1));
+
+    assertServedAfter(
+        () -> cluster.await(latch.countDown().compose(zero -> latch.trySet(1))),
+        client.latch("n").await());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aJobIsTakenOver(Refusal refusal) {
+    refuse(refusal);
+    Promise<Void> firstRun = Promise.promise();
+    Promise<Void> secondRun = Promise.promise();
+    other.job("n", YEAR).runIfDue(run -> firstRun.future());
+    cluster.advance(1_000);
+    client.job("n", YEAR).schedule(run -> Future.succeededFuture(secondRun.tryComplete()));
+
+    assertServedAfter(() -> firstRun.fail("a bug"), secondRun.future());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aJobNoticesACommand(Refusal refusal) {
+    refuse(refusal);
+    cluster.await(other.job("n", YEAR).pause());
+    Promise<Void> ran = Promise.promise();
+    client.job("n", YEAR).schedule(run -> Future.succeededFuture(ran.tryComplete()));
+    cluster.advance(60_000);
+
+    cluster.await(other.job("n", YEAR).resume());
+
+    assertThat(cluster.millisUntil(ran.future())).isLessThan(5_500);
+    assertThat(log.count("WARN")).isOne();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWaiterPollsIfItsBrokenWatchCannotBeReopened(Refusal refusal) {
+    BalsaLock held = cluster.await(other.lock("n"));
+    Future<BalsaLock> waiter = client.readLock("n", new LockOptions());
+    cluster.until("it watches", () -> link.openWatches() == 1);
+
+    refuse(refusal);
+    link.endWatches(false);
+
+    assertServedAfter(held::unlock, waiter);
+  }
+
+  @Test
+  void aHolderLearnsOfItsLoss() {
+    refuse(Refusal.OF_API);
+    BalsaLock held = cluster.await(client.lock("n"));
+    cluster.advance(60_000);
+
+    cluster.await(other.delete(held.key()));
+
+    assertThat(cluster.millisUntil(held.ended())).isLessThan(600);
+    assertThat(held.ended().failed()).isTrue();
+  }
+
+  @Test
+  void pollingIsPacedAndEndsWhenThereIsRoomAgain() {
+    refuse(Refusal.OF_API);
+    cluster.await(other.latch("n").trySet(1));
+    Future<Void> opened = client.latch("n").await();
+    cluster.advance(60_000);
+    assertThat(link.reads.get()).isBetween(45, 100);
+
+    link.noRoomForWatches = null;
+    cluster.advance(10_000);
+    int sent = link.sent();
+    cluster.advance(60_000);
+
+    assertThat(link.sent()).isEqualTo(sent);
+    assertThat(link.openWatches()).isOne();
+    cluster.await(other.latch("n").countDown());
+    assertThat(cluster.millisUntil(opened)).isLessThan(100);
+  }
+
+  @Test
+  void closingTheClientEndsAWaitThatPolls() {
+    refuse(Refusal.OF_API);
+    cluster.await(other.latch("n").trySet(1));
+    Future<Void> opened = client.latch("n").await();
+    cluster.advance(10_000);
+
+    client.close();
+
+    assertThat(cluster.millisUntil(opened)).isLessThan(100);
+    assertThat(opened.cause()).hasMessageContaining("closed");
+  }
+}
