@@ -102,7 +102,13 @@ final class Leases {
 
   /** The lowest key attached to a lease that exists, or null. */
   Bytes firstKey(long id) {
-    return entries.get(id).keys.ceiling(Bytes.EMPTY);
+    return keyFrom(id, Bytes.EMPTY);
+  }
+
+  /** Returns a lease's lowest key at or above {@code from}; null also if there is no such lease. */
+  Bytes keyFrom(long id, Bytes from) {
+    Entry entry = entries.get(id);
+    return entry == null ? null : entry.keys.ceiling(from);
   }
 
   Lease grant(long id, long ttlSeconds) {

@@ -374,6 +374,11 @@ public final class Store {
     return leases.keys(id);
   }
 
+  /** Returns a lease's lowest key at or above {@code from}; null also if there is no such lease. */
+  public Bytes leaseKeyFrom(long id, Bytes from) {
+    return leases.keyFrom(id, from);
+  }
+
   /** The heap that a list of these keys takes. */
   public long leaseKeyBytes(long id) {
     return leases.keyBytes(id);

@@ -99,8 +99,8 @@ final class AuthRows {
    * @param json the path in the gateway; null for those that are asked over gRPC only
    * @param answers of Balsa to nobody, a wrong token, a void token, a user without and one with
    *     permission, and root
-   * @param etcd the same of etcd 3.5.30, which is stricter with leases whose keys a user may not
-   *     see and with the status, and says in some other words who is refused
+   * @param etcd the same of etcd 3.5.30, which is stricter with the status, and says in some other
+   *     words who is refused
    */
   record Row(String method, Message request, String json, List<String> answers, List<String> etcd) {
     /** Where Balsa answers otherwise on purpose. */
@@ -270,17 +270,15 @@ final class AuthRows {
             null,
             anyUser("0")),
         row(
-                LEASE + "LeaseLeases",
-                LeaseLeasesRequest.getDefaultInstance(),
-                "lease/leases",
-                anyUser("0"))
-            .inEtcd(root("0")),
+            LEASE + "LeaseLeases",
+            LeaseLeasesRequest.getDefaultInstance(),
+            "lease/leases",
+            root("0")),
         row(
-                LEASE + "LeaseKeepAlive",
-                LeaseKeepAliveRequest.newBuilder().setID(SECRET_LEASE).build(),
-                "lease/keepalive",
-                anyUser("0"))
-            .inEtcd(root("0")),
+            LEASE + "LeaseKeepAlive",
+            LeaseKeepAliveRequest.newBuilder().setID(SECRET_LEASE).build(),
+            "lease/keepalive",
+            root("0")),
         row(
             LEASE + "LeaseRevoke",
             LeaseRevokeRequest.newBuilder().setID(OWN_LEASE).build(),

@@ -127,7 +127,7 @@ class AuthRpcTest {
     plain(wire, "POST", "compact", "{\"revision\":1}", root("200"));
     plain(wire, "POST", "leases", "{\"ttlSeconds\":60}", anyUser("200"));
     plain(wire, "GET", "leases", "", anyUser("200"));
-    plain(wire, "POST", "leases/64/keepalive", "", anyUser("200"));
+    plain(wire, "POST", "leases/64/keepalive", "", root("200"));
     plain(wire, "GET", "leases/64", "", root("200")); // It tells the keys.
     plain(wire, "GET", "leases/c8", "", user("200", "200"));
     plain(wire, "DELETE", "leases/65", "", root("200"));

@@ -148,6 +148,17 @@ final class AuthWire {
     return answers;
   }
 
+  /** Returns the answer to one caller's request over gRPC. */
+  String grpc(String method, Message request, String token) {
+    Came came = await(ask(METHODS.get(method), request, token));
+    return came.code().equals("0") ? "0" : came.code() + " " + came.text();
+  }
+
+  /** Returns the answer to one caller's request over JSON. */
+  String json(String path, Message request, String token) throws InvalidProtocolBufferException {
+    return await(askJson(path, PRINTER.print(request), token));
+  }
+
   private static String text(AuthRows.Row row, Came came) throws InvalidProtocolBufferException {
     if (came.code().equals("0") && row.method().endsWith("/Watch")) {
       WatchResponse response = WatchResponse.parseFrom(came.message());

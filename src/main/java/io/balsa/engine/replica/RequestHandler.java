@@ -173,10 +173,22 @@ final class RequestHandler {
           !(asked.request() instanceof Request.WatchOpen watch) || watches.needsReadIndex(watch);
       // If it would be refused: the permission or the machine may have been committed meanwhile.
       case WRITE ->
-          policy.check(state.auth(), asked.by()) != null || machines.targetsUnknownMachine(asked);
+          policy.check(state.auth(), asked.by()) != null
+              || machines.targetsUnknownMachine(asked)
+              || isRenewalByKeys(asked);
       case ROOT_WRITE -> state.auth().isEnabled() || machines.targetsUnknownMachine(asked);
       case MEMBER_WRITE -> true;
     };
+  }
+
+  /**
+   * Returns whether a request is a renewal whose permission depends on the lease's keys. That
+   * permission is not checked again on apply, so it must be decided on an up-to-date state.
+   */
+  private boolean isRenewalByKeys(ClientRequest asked) {
+    return asked.request() instanceof Request.Change change
+        && change.command() instanceof Command.LeaseKeepAlive renewal
+        && !state.machine().access().mayAlwaysRenew(asked.by(), renewal.id());
   }
 
   /** Serves the requests that need not wait any longer. */

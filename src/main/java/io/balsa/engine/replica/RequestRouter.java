@@ -5,6 +5,7 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.mvcc.command.Command;
 
 /**
  * Dispatches each type of client request to the replica component that serves it. A request arrives
@@ -42,6 +43,15 @@ final class RequestRouter implements Request.Handler<ClientRequest, Reply> {
 
   @Override
   public Reply onChange(Request.Change request, ClientRequest call) {
+    if (request.command() instanceof Command.LeaseKeepAlive renewal
+        && !parts.state.machine().access().mayAlwaysRenew(call.by(), renewal.id())) {
+      if (parts.reads.defer(call)) {
+        return null;
+      }
+      if (!parts.state.machine().access().mayWriteKeys(call.by(), renewal.id())) {
+        return new Reply.Refused(Refusal.PERMISSION_DENIED);
+      }
+    }
     return parts.admission.command(call, request.command());
   }
 
@@ -71,10 +81,13 @@ final class RequestRouter implements Request.Handler<ClientRequest, Reply> {
 
   @Override
   public Reply onLeaseList(Request.LeaseList request, ClientRequest call) {
+    if (parts.reader.readsLeaseKeys(request) && parts.reads.defer(call)) {
+      return null;
+    }
     return parts.reads.readList(
         call,
         () -> parts.state.store().leaseCount() * Reply.Leases.LEASE_BYTES,
-        () -> parts.reader.leases(request.byEnd()));
+        () -> parts.reader.leases(request, call.by()));
   }
 
   @Override

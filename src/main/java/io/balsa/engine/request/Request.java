@@ -246,11 +246,13 @@ public sealed interface Request {
   }
 
   /**
-   * A linearizable list; answered by {@link Reply.Leases}.
+   * A linearizable list of the leases whose keys the caller may read; answered by {@link
+   * Reply.Leases}.
    *
-   * @param byEnd those first that end first, by this member's clock; else in the order of their ids
+   * @param likeEtcd whether to refuse the request rather than leave a lease out, and to sort by the
+   *     remaining time on this member's clock rather than by id
    */
-  record LeaseList(boolean byEnd) implements Request {
+  record LeaseList(boolean likeEtcd) implements Request {
     /** In the order of their ids. */
     public LeaseList() {
       this(false);

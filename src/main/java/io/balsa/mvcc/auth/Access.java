@@ -144,6 +144,39 @@ public record Access(Auth auth, Store store) {
     return lease == 0 ? null : checkKeys(by, lease, Type.WRITE);
   }
 
+  /**
+   * Returns whether an authenticated caller may renew a lease whatever keys it has. The owner may,
+   * because otherwise another user could take the owner's locks by attaching a key to the lease.
+   */
+  public boolean mayAlwaysRenew(Credentials by, long lease) {
+    return hasAllKeys(by, Type.WRITE)
+        || store.lease(lease).filter(found -> found.owner() == by.owner()).isPresent();
+  }
+
+  /**
+   * Returns whether an authenticated caller may write all keys of a lease. The caller's present
+   * roles count, even if its signed token is older: a stream of renewals outlives changes of roles.
+   */
+  public boolean mayWriteKeys(Credentials by, long lease) {
+    return hasKeys(by, lease, Type.WRITE);
+  }
+
+  /** Returns whether an authenticated caller may read all keys of a lease, by its present roles. */
+  public boolean mayReadKeys(Credentials by, long lease) {
+    return hasKeys(by, lease, Type.READ);
+  }
+
+  private boolean hasKeys(Credentials by, long lease, Type wanted) {
+    return hasAllKeys(by, wanted)
+        || auth.grantedRanges(by.name(), wanted).containsAll(key -> store.leaseKeyFrom(lease, key));
+  }
+
+  private boolean hasAllKeys(Credentials by, Type wanted) {
+    return !auth.isEnabled()
+        || by.kind() == Credentials.Kind.TRUSTED
+        || auth.isGranted(by.name(), KeyRange.ALL, wanted);
+  }
+
   /** Why the keys of a lease must not be told, or null. */
   public Refusal checkLook(Credentials by, long lease) {
     return checkKeys(by, lease, Type.READ);

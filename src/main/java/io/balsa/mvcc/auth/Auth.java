@@ -27,6 +27,8 @@ public final class Auth {
 
   private static final AuthAnswer DONE = new AuthAnswer.Done();
 
+  private static final Ranges NO_KEYS = new Ranges(List.of());
+
   private static final long GRANTED_BYTES_MIN = 1 << 20;
 
   private record Granted(Ranges read, Ranges write) {}
@@ -466,18 +468,20 @@ public final class Auth {
 
   /** Whether the user has it now, however old what it is known by. */
   boolean isGranted(String name, KeyRange keys, Permission.Type wanted) {
-    if (isRoot(name)) {
-      return true;
-    }
+    return isRoot(name) || grantedRanges(name, wanted).contains(keys);
+  }
+
+  /** Returns the keys on which a user's roles grant a permission. The role root adds none. */
+  Ranges grantedRanges(String name, Permission.Type wanted) {
     if (!users.containsKey(name)) {
-      return false;
+      return NO_KEYS;
     }
     Granted all = granted.get(name);
     if (all == null) {
       all = granted(name);
       granted.put(name, all);
     }
-    return (wanted == Permission.Type.READ ? all.read() : all.write()).contains(keys);
+    return wanted == Permission.Type.READ ? all.read() : all.write();
   }
 
   private boolean isRoot(String name) {

@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The union of some ranges of keys. */
 final class Ranges {
@@ -48,16 +49,40 @@ final class Ranges {
     if (asked.end() != null && asked.begin().compareTo(asked.end()) > 0) {
       asked = new Span(asked.end(), asked.begin());
     }
+    Span span = lastSpanFrom(asked.begin());
+    return span != null && !isBelow(span.end(), asked.end());
+  }
+
+  /**
+   * Returns whether every key of a sorted set lies in the union. It takes one step for each span
+   * that holds keys, however many keys there are.
+   *
+   * @param ceiling returns the set's lowest key at or above its argument, or null if there is none
+   */
+  boolean containsAll(UnaryOperator<Bytes> ceiling) {
+    Bytes key = ceiling.apply(Bytes.EMPTY);
+    while (key != null) {
+      Span span = lastSpanFrom(key);
+      if (span == null || !isBelow(key, span.end())) {
+        return false;
+      }
+      key = span.end() == null ? null : ceiling.apply(span.end());
+    }
+    return true;
+  }
+
+  /** Returns the last span that begins at or below a key, or null. */
+  private Span lastSpanFrom(Bytes key) {
     int low = 0;
-    int high = spans.size(); // The first span that begins above the asked one.
+    int high = spans.size(); // The first span that begins above the key.
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (spans.get(middle).begin().compareTo(asked.begin()) <= 0) {
+      if (spans.get(middle).begin().compareTo(key) <= 0) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low > 0 && !isBelow(spans.get(low - 1).end(), asked.end());
+    return low == 0 ? null : spans.get(low - 1);
   }
 }

@@ -215,6 +215,88 @@ class ReplicaAuthTest {
     assertThat(((Reply.Lease) reply(new Request.LeaseGet(7, false), user)).keys()).isEmpty();
   }
 
+  private static Request renewal(long lease) {
+    return new Request.Change(new Command.LeaseKeepAlive(lease));
+  }
+
+  private void leaseWith(long lease, Credentials owner, String... keys) {
+    reply(new Request.Change(new Command.LeaseGrant(lease, 60)), owner);
+    for (String key : keys) {
+      reply(new Request.Write(Op.Put.of(Bytes.utf8(key), Bytes.EMPTY, lease)), Credentials.TRUSTED);
+    }
+  }
+
+  @Test
+  void aRefusedRenewalStaysOutOfTheLogAndFailsNoOtherOfItsBatch() {
+    leaseWith(7, Credentials.TRUSTED, "k", "x");
+    leaseWith(8, Credentials.TRUSTED);
+    long index = solo.index;
+
+    solo.give(
+        new ReplicaInput.Calls(
+            CLIENT,
+            List.of(new Call(1, 1_000, renewal(7), user), new Call(2, 1_000, renewal(8), user))));
+    confirmReads();
+    solo.commitProposed();
+
+    solo.assertRefused(1, Refusal.PERMISSION_DENIED, false);
+    assertThat(solo.replies.get(2L)).isInstanceOf(Reply.Lease.class);
+    assertThat(solo.index).isEqualTo(index + 1);
+  }
+
+  @Test
+  void anOwnersRenewalWaitsForNoReadIndex() {
+    colleague(ClusterVersion.LATEST);
+    leaseWith(7, user, "x");
+
+    long number = ask(renewal(7), user);
+    solo.commitProposed();
+
+    assertThat(solo.replies.get(number)).isInstanceOf(Reply.Lease.class);
+  }
+
+  @Test
+  void aLaggingMemberDecidesOnARenewalAfterItHasCaughtUp() {
+    leaseWith(7, Credentials.TRUSTED, "k");
+    long revoked = ask(renewal(7), user);
+    long context = solo.readContext();
+    commit(TAKE_AWAY);
+    solo.give(new ReplicaInput.ReadReady(context, solo.index));
+    solo.assertRefused(revoked, Refusal.PERMISSION_DENIED, false);
+
+    long granted = ask(renewal(7), user);
+    context = solo.readContext();
+    commit(new AuthCommand.RoleGrant("r", new Permission(Permission.Type.WRITE, K)));
+    solo.give(new ReplicaInput.ReadReady(context, solo.index));
+    solo.commitProposed();
+    assertThat(solo.replies.get(granted)).isInstanceOf(Reply.Lease.class);
+  }
+
+  @Test
+  void aRenewalNeedsToWriteEveryKeyAndTheListToReadIt() {
+    KeyRange m = KeyRange.prefix(Bytes.utf8("m"));
+    KeyRange r = KeyRange.prefix(Bytes.utf8("r"));
+    commit(new AuthCommand.RoleGrant("r", new Permission(Permission.Type.WRITE, m)));
+    commit(new AuthCommand.RoleGrant("r", new Permission(Permission.Type.READ, r)));
+    leaseWith(1, Credentials.TRUSTED, "k", "m1", "m2");
+    leaseWith(2, Credentials.TRUSTED, "r1");
+    leaseWith(3, Credentials.TRUSTED, "m3", "n");
+    leaseWith(4, Credentials.TRUSTED, "a", "m4");
+    // A signed token that is older than these roles.
+    Credentials signed = new Credentials(Credentials.Kind.CLAIM, "u", 1);
+
+    for (Credentials by : List.of(user, signed)) {
+      assertThat(reply(renewal(1), by)).isInstanceOf(Reply.Lease.class);
+      assertRefused(renewal(2), by, Refusal.PERMISSION_DENIED);
+      assertRefused(renewal(3), by, Refusal.PERMISSION_DENIED);
+      assertRefused(renewal(4), by, Refusal.PERMISSION_DENIED);
+      assertRefused(renewal(5), by, Refusal.LEASE_NOT_FOUND);
+      assertThat(((Reply.Leases) reply(new Request.LeaseList(), by)).leases())
+          .extracting(Reply.LeaseState::id)
+          .containsExactly(2L);
+    }
+  }
+
   private static Request once(long sequence) {
     return new Request.Write(put("k", "v"), new Once(7, sequence));
   }

@@ -12,7 +12,8 @@ import io.balsa.mvcc.command.Command;
  *
  * <p>A request is checked before it becomes a proposal, so members of an earlier version apply the
  * same log alike. Its keys are checked by {@link io.balsa.mvcc.auth.Access} when it is served or
- * applied.
+ * applied. The keys of a lease are checked before its renewal is proposed, because earlier versions
+ * apply every renewal.
  *
  * @param isDiagnostic whether a member that has diverged still answers it, so that operators see
  *     what is wrong

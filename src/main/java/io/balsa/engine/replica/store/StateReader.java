@@ -9,6 +9,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
 import io.balsa.mvcc.Answer;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.auth.Access;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.auth.AuthQuery;
@@ -21,7 +22,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Answers clients from the present state, once {@link #check} has allowed their read. */
 public final class StateReader {
@@ -63,13 +63,19 @@ public final class StateReader {
   public AnswerWork beginList(ClientRequest asked, LongSupplier heapBytes, Supplier<Reply> list) {
     Supplier<Reply> checked =
         () -> {
-          if (asked.request() instanceof Request.LeaseGet && store().isChanging()) {
+          if (readsLeaseKeys(asked.request()) && store().isChanging()) {
             return null;
           }
           Refusal denied = check(asked.request(), asked.by());
           return denied == null ? list.get() : new Reply.Refused(denied);
         };
     return new ListAnswer(heapBytes, checked, ++lastAnswer);
+  }
+
+  /** Returns whether a request looks at the keys of leases, to list them or to check access. */
+  public boolean readsLeaseKeys(Request request) {
+    return request instanceof Request.LeaseGet
+        || (request instanceof Request.LeaseList && state.auth().isEnabled());
   }
 
   private Answer.Limits limits(Request.InParts inParts, long pageBytes) {
@@ -112,15 +118,21 @@ public final class StateReader {
     return new Reply.Identity(user, roles, auth.checkAdmin(by) == null);
   }
 
-  public Reply leases(boolean byEnd) {
+  public Reply leases(Request.LeaseList list, Credentials by) {
     record Left(Reply.LeaseState lease, long nanos) {}
-    Stream<Lease> all = store().leases().stream();
-    if (!byEnd) {
-      return new Reply.Leases(all.map(this::leaseState).toList());
+    Access access = state.machine().access();
+    List<Lease> readable =
+        store().leases().stream().filter(each -> access.mayReadKeys(by, each.id())).toList();
+    if (!list.likeEtcd()) {
+      return new Reply.Leases(readable.stream().map(this::leaseState).toList());
+    }
+    if (readable.size() < store().leaseCount()) {
+      return new Reply.Refused(Refusal.PERMISSION_DENIED);
     }
     LeaseClock clock = leases.get();
     return new Reply.Leases(
-        all.map(
+        readable.stream()
+            .map(
                 each ->
                     new Left(leaseState(each), clock.remainingNanos(each.id(), state.nowNanos())))
             .sorted(Comparator.comparingLong(Left::nanos))
