@@ -114,7 +114,7 @@ public final class CallAdmission {
    *
    * @return how many of the bytes are now held, possibly 0
    */
-  long holdSpare(long bytes) {
+  public long holdSpare(long bytes) {
     long slow = memory.slow.takeSpare(bytes);
     long held = memory.calls.takeSpare(slow);
     settleSlow(slow - held);

@@ -23,6 +23,7 @@ public final class FaultyProxy {
   private int hangUps;
   private boolean hangsUp;
   private volatile long bytesPerSecond; // 0 for unlimited.
+  private volatile long delayMillis;
   private final AtomicLong relayedBytes = new AtomicLong();
   private long bytesUntilCut = Long.MAX_VALUE;
 
@@ -80,6 +81,11 @@ public final class FaultyProxy {
   /** Limits each direction of each connection. The bytes queue in the sockets before it. */
   public void narrow(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Delays each direction of each connection. Call this before the first connection. */
+  public void delay(long millis) {
+    delayMillis = millis;
   }
 
   /** Closes all connections once, in place of relaying the byte that comes after so many more. */
@@ -175,7 +181,11 @@ public final class FaultyProxy {
             return;
           }
           relayedBytes.addAndGet(bytes.length());
-          to.write(bytes);
+          if (delayMillis == 0) {
+            to.write(bytes);
+          } else {
+            vertx.setTimer(delayMillis, id -> to.write(bytes));
+          }
           if (bytesPerSecond != 0) {
             from.pause();
             vertx.setTimer(1 + bytes.length() * 1_000L / bytesPerSecond, id -> resume(from));

@@ -14,12 +14,16 @@ import io.balsa.engine.request.Request;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.Command;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.PortMemory;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.client.GrpcClientRequest;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,14 +32,31 @@ import org.junit.jupiter.api.Test;
 class KeepAlivesTest {
   @TempVertx private static Vertx vertx;
   private final BlockingQueue<LeaseKeepAliveResponse> responses = new LinkedBlockingQueue<>();
-  private final Promise<String> end = Promise.promise();
+  private Promise<String> end;
+  private PortMemory memory;
   private ApiServer server;
   private EtcdClient client;
   private GrpcClientRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(vertx);
+    start(16 << 20);
+  }
+
+  private void start(long requestBytes) {
+    server =
+        ApiServer.start(
+            vertx,
+            defaults -> {
+              ApiOptions options =
+                  defaults
+                      .withRequestLimits(1 << 10, 10, 60_000)
+                      .within(requestBytes, 16 << 20, 16 << 20, 16 << 20, 1);
+              memory = options.memory();
+              return options;
+            });
+    Promise<String> ended = Promise.promise();
+    end = ended;
     client = new EtcdClient(vertx, server.port);
     call = await(client.grpc.request(client.server, LeaseGrpcClient.LeaseKeepAlive));
     call.response()
@@ -44,7 +65,7 @@ class KeepAlivesTest {
               response.handler(responses::add);
               response.endHandler(
                   none ->
-                      end.complete(
+                      ended.complete(
                           response.status().name()
                               + " "
                               + (response.trailers().contains("grpc-message")
@@ -92,6 +113,112 @@ class KeepAlivesTest {
       assertThat(answer.getHeader().getClusterId()).isEqualTo(77);
     }
     assertThat(await(end.future())).isEqualTo("OK null");
+  }
+
+  private static long leaseOf(Request request) {
+    return request instanceof Request.Change change
+            && change.command() instanceof Command.LeaseKeepAlive renewal
+        ? renewal.id()
+        : 0;
+  }
+
+  private long renewalsAtReplica() {
+    return server.replica.requests.stream().filter(request -> leaseOf(request) != 0).count();
+  }
+
+  /** Renews the leases from 1 to {@code count}, which the replica holds back until it speaks. */
+  private void holdBack(int count) throws InterruptedException {
+    keepAlive(-1);
+    next();
+    server.replica.requests.clear();
+    server.replica.silent = true;
+    for (long id = 1; id <= count; id++) {
+      keepAlive(id);
+    }
+    Await.until(() -> renewalsAtReplica() >= Math.min(count, 1_024));
+  }
+
+  private void assertAnswered(long... ids) throws InterruptedException {
+    for (long id : ids) {
+      assertThat(next().getID()).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void aBoundedNumberOfRenewalsIsOpenAtOnce() throws Exception {
+    holdBack(1_500);
+    await(call.end());
+    assertThat(renewalsAtReplica()).isEqualTo(1_024);
+
+    server.replica.speak();
+
+    assertAnswered(LongStream.rangeClosed(1, 1_500).toArray());
+    assertThat(await(end.future())).isEqualTo("OK null");
+  }
+
+  @Test
+  void openRenewalsAreBookedUntilTheyAreAnsweredOrTheCallEnds() throws Exception {
+    holdBack(100);
+    assertThat(memory.reservedBytes().requests()).isGreaterThanOrEqualTo(100 * 512);
+    server.replica.speak();
+    assertAnswered(LongStream.rangeClosed(1, 100).toArray());
+    Await.until(() -> memory.reservedBytes().requests() == 0);
+
+    holdBack(100);
+    call.cancel();
+    Await.until(() -> memory.reservedBytes().requests() == 0);
+  }
+
+  @Test
+  void aStreamIsServedWithLittleMemory() throws Exception {
+    stop();
+    start(128 << 10);
+
+    for (long id = 1; id <= 1_500; id++) {
+      keepAlive(id);
+    }
+
+    assertAnswered(LongStream.rangeClosed(1, 1_500).toArray());
+    assertThat(server.replica.largestBatch).isLessThan(64); // A quarter of the memory is spare.
+  }
+
+  @Test
+  void aRenewalWithoutPermissionEndsTheCallAfterTheOthersAreAnswered() throws Exception {
+    server.replica.override =
+        request -> leaseOf(request) == 2 ? new Reply.Refused(Refusal.PERMISSION_DENIED) : null;
+    holdBack(4);
+
+    server.replica.speak();
+
+    assertAnswered(1, 3, 4);
+    assertThat(await(end.future())).isEqualTo("PERMISSION_DENIED etcdserver: permission denied");
+  }
+
+  @Test
+  void aRenewalThatFindsNoPlaceBehindOthersIsSentAgain() throws Exception {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    server.replica.override =
+        request ->
+            leaseOf(request) == 1 && isFull.getAndSet(false)
+                ? new Reply.Refused(Refusal.TOO_MANY_REQUESTS)
+                : null;
+    holdBack(3);
+
+    server.replica.speak();
+
+    assertAnswered(1, 2, 3);
+    assertThat(renewalsAtReplica()).isEqualTo(4);
+  }
+
+  @Test
+  void aReplicaWithoutAnyPlaceEndsTheCall() throws Exception {
+    server.replica.override =
+        request -> leaseOf(request) > 0 ? new Reply.Refused(Refusal.TOO_MANY_REQUESTS) : null;
+    holdBack(3);
+
+    server.replica.speak();
+
+    assertThat(await(end.future())).endsWith("etcdserver: too many requests");
   }
 
   @Test
