@@ -226,7 +226,7 @@ class ReplicaDutiesTest {
   }
 
   @Test
-  void revisionModeKeepsSoManyRevisions() throws MalformedException {
+  void revisionModeKeepsSoManyRevisionsAndRunsEveryFiveMinutes() throws MalformedException {
     SoloReplica.Settings settings = new SoloReplica.Settings();
     settings.autoCompaction = new AutoCompaction(AutoCompaction.Mode.REVISION, 5);
     SoloReplica solo = settings.start();
@@ -234,8 +234,24 @@ class ReplicaDutiesTest {
     for (int i = 0; i < 20; i++) {
       solo.call(write("a", "1"));
     }
-    solo.ticks(200);
+    solo.ticks(2_950);
+    assertThat(solo.proposed()).as("after 295 s").isEmpty();
+    solo.ticks(100);
     assertThat(commands(solo.proposed())).contains(new Command.Compact(21 - 5));
+  }
+
+  @Test
+  void revisionModeDoesNotDelayTheLimitOnHistory() throws MalformedException {
+    SoloReplica.Settings settings = new SoloReplica.Settings();
+    settings.historyBytes = 1_000;
+    settings.autoCompaction = new AutoCompaction(AutoCompaction.Mode.REVISION, 1_000);
+    SoloReplica solo = settings.start();
+    solo.leader(1, 1);
+    for (int i = 0; i < 20; i++) {
+      solo.call(write("a", "x".repeat(1_000)));
+    }
+    solo.ticks(20);
+    assertThat(commands(solo.proposed())).hasAtLeastOneElementOfType(Command.Compact.class);
   }
 
   @Test

@@ -22,7 +22,8 @@ public final class LeaderDuties implements ReplicaPart {
   private static final int LEASES_PER_TICK_MAX = 1_000;
   // In shortest leases, each longer than an election: clients must also find the new leader.
   private static final int GRACE_IN_SHORTEST_LEASES = 5;
-  private static final long REVISION_MODE_NANOS = 10_000 * NANOS_PER_MILLI;
+  // As in etcd, whose users rely on this time to finish a paged read of a busy store.
+  private static final long REVISION_MODE_NANOS = 5 * 60_000 * NANOS_PER_MILLI;
   // How much of the allowed history one compaction gives back.
   private static final int HISTORY_SHARE = 4;
   // So long a paged read or a resumed watch can rely on the history of a nearly full index.
