@@ -43,8 +43,7 @@ public record PageToken(long revision, long count, Bytes prefix, Bytes last) {
       long prefixLength = reader.varint();
       Bytes last = reader.bytes();
       reader.expectEnd();
-      boolean good =
-          format == FORMAT && revision > 0 && count >= 0 && last.length() <= Keys.BYTES_MAX;
+      boolean good = format == FORMAT && revision > 0 && count >= 0;
       if (good && prefixLength == prefix.length() && last.startsWith(prefix)) {
         return new PageToken(revision, count, prefix, last);
       }
