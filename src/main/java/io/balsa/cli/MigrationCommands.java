@@ -30,6 +30,15 @@ final class MigrationCommands {
       new ClusterOptions("--from", "Client URLs of the source store", true, "--from-", Map.of());
   private static final ClusterOptions TO =
       new ClusterOptions("--to", "Client URLs of the destination store", false, "--to-", Map.of());
+  private static final String SWITCH_ADVICE =
+      """
+      note: revisions start anew in the destination, and users and roles are not copied.
+      A running client would miss events, so never point one at the destination. To switch safely:
+        1. stop all clients of the source
+        2. run import again with --delete-extra, or let import --follow catch up
+        3. check that compare says equal, and stop import --follow
+        4. restart the clients with the destination's URLs, and without revisions that they have saved\
+      """;
 
   private MigrationCommands() {}
 
@@ -73,7 +82,8 @@ final class MigrationCommands {
       name = "import",
       description = {
         "Copy the keys of a running etcd, and their leases with the same ids.",
-        "Safe to run again: only differences are copied."
+        "Safe to run again: only differences are copied.",
+        "Revisions, users and roles are not copied, so clients must be restarted."
       },
       sortOptions = false)
   static final class Import implements Callable<Integer> {
@@ -104,35 +114,42 @@ final class MigrationCommands {
     @Override
     public Integer call() throws Exception {
       PrintWriter out = spec.commandLine().getOut();
-      ProgressLines lines = new ProgressLines(spec, streams, progress, "comparing");
+      ProgressLines lines = new ProgressLines(spec, streams, progress, "copying");
+      PrintWriter err = spec.commandLine().getErr();
+      Report report = report(spec, lines);
       Extra onExtra = deleteExtra ? Extra.DELETE : Extra.KEEP;
       return MigrationCommands.run(
           spec,
           (from, to) -> {
+            if (from.requiresLogin() && !to.requiresLogin()) {
+              report.warning(
+                  "the source requires a login and the destination does not, so everyone can read and write the copied keys: create the users and roles in the destination, and enable authentication there");
+            }
             if (follow) {
-              follow(from, to, onExtra, out, lines);
+              say(err, SWITCH_ADVICE); // The operator switches while the command runs.
+              follow(from, to, onExtra, report);
               return BalsaCommand.OK;
             }
             Summary found =
-                new Reconciliation(from, to, ByteString.copyFromUtf8(prefix), report(out, lines))
-                    .run(onExtra);
+                new Reconciliation(from, to, ByteString.copyFromUtf8(prefix), report).run(onExtra);
             say(
                 out,
                 Text.format(
-                    "%d keys, %d bytes as of revision %d; %d were missing, %d different, %d extra%s",
+                    "%d keys, %d bytes as of revision %d; %d were missing, %d different, %s%d extra%s",
                     found.keys(),
                     found.bytes(),
                     found.revision(),
                     found.missing(),
                     found.different(),
+                    found.misplaced() > 0 ? found.misplaced() + " misplaced, " : "",
                     found.extra(),
                     found.kept() > 0 ? " and kept (--delete-extra)" : ""));
+            say(err, SWITCH_ADVICE);
             return found.kept() > 0 ? BalsaCommand.FAILED : BalsaCommand.OK;
           });
     }
 
-    private void follow(
-        EtcdStore from, EtcdStore to, Extra onExtra, PrintWriter out, ProgressLines lines)
+    private void follow(EtcdStore from, EtcdStore to, Extra onExtra, Report report)
         throws MigrationException {
       CountDownLatch stop = new CountDownLatch(1);
       CountDownLatch ended = new CountDownLatch(1);
@@ -148,10 +165,9 @@ final class MigrationCommands {
                     }
                   }));
       try {
-        long last =
-            Follower.run(
-                from, to, ByteString.copyFromUtf8(prefix), onExtra, report(out, lines), stop);
-        say(out, "stopped at revision " + last);
+        long last = Follower.run(from, to, ByteString.copyFromUtf8(prefix), onExtra, report, stop);
+        report.result("stopped at revision " + last);
+        say(spec.commandLine().getErr(), SWITCH_ADVICE);
       } finally {
         ended.countDown();
       }
@@ -161,7 +177,7 @@ final class MigrationCommands {
   /** {@code balsa compare}. */
   @Command(
       name = "compare",
-      description = "Check whether two stores hold the same keys, values and leases.",
+      description = "Check whether two stores hold the same keys, values, leases and lock queues.",
       sortOptions = false)
   static final class Compare implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -198,7 +214,7 @@ final class MigrationCommands {
           spec,
           (from, to) -> {
             Summary found =
-                new Reconciliation(from, to, ByteString.copyFromUtf8(prefix), report(out, lines))
+                new Reconciliation(from, to, ByteString.copyFromUtf8(prefix), report(spec, lines))
                     .compare(fromRevision, toRevision);
             say(
                 out,
@@ -216,11 +232,16 @@ final class MigrationCommands {
     }
   }
 
-  private static Report report(PrintWriter out, ProgressLines lines) {
+  private static Report report(CommandSpec spec, ProgressLines lines) {
     return new Report() {
       @Override
       public void result(String line) {
-        say(out, line);
+        say(spec.commandLine().getOut(), line);
+      }
+
+      @Override
+      public void warning(String line) {
+        say(spec.commandLine().getErr(), "warning: " + line);
       }
 
       @Override

@@ -2,7 +2,9 @@ package io.balsa.migration;
 
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class Changes {
   private static final int RESPONSES_MAX = 10_000;
   private static final long BYTES_MAX = 64 << 20;
+  private static final int EVENTS_PER_POLL = 1_000;
 
   private final Deque<WatchResponse> responses = new ArrayDeque<>();
   private long bytes;
@@ -46,20 +49,26 @@ final class Changes {
   }
 
   /**
-   * The next response; null if none arrives in this time.
+   * Takes the next responses; the list is empty if none arrives in this time.
    *
    * @throws MigrationException if the watch broke, and all before that is taken
    */
-  synchronized WatchResponse poll(long millis) throws MigrationException, InterruptedException {
+  synchronized List<WatchResponse> poll(long millis)
+      throws MigrationException, InterruptedException {
     if (responses.isEmpty() && !isOver) {
       TimeUnit.MILLISECONDS.timedWait(this, millis);
     }
-    WatchResponse response = responses.poll();
-    if (response != null) {
-      bytes -= response.getSerializedSize();
-    } else if (failure != null) {
+    if (responses.isEmpty() && failure != null) {
       throw failure;
     }
-    return response;
+    List<WatchResponse> taken = new ArrayList<>();
+    int events = 0;
+    while (!responses.isEmpty() && events < EVENTS_PER_POLL) {
+      WatchResponse response = responses.remove();
+      bytes -= response.getSerializedSize();
+      events += response.getEventsCount();
+      taken.add(response);
+    }
+    return taken;
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.migration;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthGrpcClient;
+import io.balsa.api.etcd.proto.etcdserverpb.AuthStatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthenticateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrantRequest;
@@ -32,11 +33,15 @@ import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * A store with etcd's v3 API. Each call tries one endpoint after the other until one answers. All
@@ -53,6 +58,7 @@ public final class EtcdStore implements AutoCloseable {
   private static final long SMALL_ANSWER_SECONDS_MAX = 5;
   private static final long LOGIN_SECONDS_MAX = 10;
   private static final int ROUNDS_MAX = 3;
+  private static final int CALLS_IN_FLIGHT_MAX = 256;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
   private final Vertx vertx;
@@ -64,6 +70,17 @@ public final class EtcdStore implements AutoCloseable {
 
   private record Call<Q, R>(
       ServiceMethod<R, Q> method, Q message, Map<String, String> metadata, long secondsMax) {}
+
+  private interface Attempt<R> {
+    R run() throws MigrationException;
+  }
+
+  /**
+   * A lease to grant.
+   *
+   * @param leftSeconds until it ends unless it is renewed. Only Balsa heeds this
+   */
+  record Grant(long lease, long ttlSeconds, long leftSeconds) {}
 
   private record Watch(
       Changes changes, Future<GrpcClientRequest<WatchRequest, WatchResponse>> request) {}
@@ -143,29 +160,60 @@ public final class EtcdStore implements AutoCloseable {
         .getRevision();
   }
 
-  LeaseTimeToLiveResponse timeToLive(long lease) throws MigrationException {
-    return smallCall(
-        LeaseGrpcClient.LeaseTimeToLive, LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
+  /** Whether the store has authentication enabled. */
+  public boolean requiresLogin() throws MigrationException {
+    if (!options.user().isEmpty()) {
+      return retried(ROUNDS_MAX, () -> !token.equals(NO_TOKEN));
+    }
+    try { // A client certificate may name the user.
+      return call(small(AuthGrpcClient.AuthStatus, AuthStatusRequest.getDefaultInstance()), 1)
+          .getEnabled();
+    } catch (MigrationException e) {
+      if (e.isOfMember()) {
+        throw e;
+      }
+      return !e.is(GrpcStatus.UNIMPLEMENTED.code); // etcd 3.4 lacks the call.
+    }
   }
 
-  /**
-   * Grants a lease.
-   *
-   * @param leftSeconds until it ends unless it is renewed. Only Balsa heeds this
-   */
-  void grant(long lease, long ttlSeconds, long leftSeconds) throws MigrationException {
+  /** Reads the times of leases concurrently. The responses have the order of {@code leases}. */
+  List<LeaseTimeToLiveResponse> timeToLive(List<Long> leases) throws MigrationException {
+    return callForEach(
+        leases,
+        lease ->
+            send(
+                small(
+                    LeaseGrpcClient.LeaseTimeToLive,
+                    LeaseTimeToLiveRequest.newBuilder().setID(lease).build())));
+  }
+
+  /** Grants leases concurrently. The result for a lease is false if the store has it already. */
+  List<Boolean> grant(List<Grant> grants) throws MigrationException {
+    return callForEach(grants, this::sendGrant);
+  }
+
+  private Future<Boolean> sendGrant(Grant grant) {
     LeaseGrantRequest request =
-        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlSeconds).build();
-    Map<String, String> metadata = Map.of(REMAINING_SECONDS, Long.toString(leftSeconds));
-    call(
-        new Call<>(LeaseGrpcClient.LeaseGrant, request, metadata, SMALL_ANSWER_SECONDS_MAX),
-        ROUNDS_MAX);
+        LeaseGrantRequest.newBuilder().setID(grant.lease()).setTTL(grant.ttlSeconds()).build();
+    Map<String, String> metadata = Map.of(REMAINING_SECONDS, Long.toString(grant.leftSeconds()));
+    return send(new Call<>(LeaseGrpcClient.LeaseGrant, request, metadata, SMALL_ANSWER_SECONDS_MAX))
+        .map(true)
+        .recover(
+            failure ->
+                failure instanceof MigrationException refusal && refusal.is(FAILED_PRECONDITION)
+                    ? Future.succeededFuture(false)
+                    : Future.failedFuture(failure));
   }
 
-  /** Renews a lease; false if the store does not have it. */
-  boolean keepAlive(long lease) throws MigrationException {
-    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-    return smallCall(LeaseGrpcClient.LeaseKeepAlive, request).getTTL() > 0;
+  /** Renews leases concurrently. The result for a lease is false if the store does not have it. */
+  List<Boolean> keepAlive(List<Long> leases) throws MigrationException {
+    return callForEach(
+        leases,
+        lease ->
+            send(small(
+                    LeaseGrpcClient.LeaseKeepAlive,
+                    LeaseKeepAliveRequest.newBuilder().setID(lease).build()))
+                .map(response -> response.getTTL() > 0));
   }
 
   /**
@@ -262,17 +310,44 @@ public final class EtcdStore implements AutoCloseable {
     return call(new Call<>(method, message, Map.of(), ANSWER_SECONDS_MAX), ROUNDS_MAX);
   }
 
-  private <Q, R> R smallCall(ServiceMethod<R, Q> method, Q message) throws MigrationException {
-    return call(new Call<>(method, message, Map.of(), SMALL_ANSWER_SECONDS_MAX), ROUNDS_MAX);
+  private static <Q, R> Call<Q, R> small(ServiceMethod<R, Q> method, Q message) {
+    return new Call<>(method, message, Map.of(), SMALL_ANSWER_SECONDS_MAX);
   }
 
   private <Q, R> R call(Call<Q, R> call, int rounds) throws MigrationException {
+    return retried(rounds, () -> ask(call));
+  }
+
+  /** Makes a small call for each item, many at once. A retry begins at the call that failed. */
+  private <T, R> List<R> callForEach(List<T> items, Function<T, Future<R>> send)
+      throws MigrationException {
+    if (items.isEmpty()) {
+      return List.of();
+    }
+    List<R> results = new ArrayList<>();
+    return retried(
+        ROUNDS_MAX,
+        () -> {
+          Deque<Future<R>> inFlight = new ArrayDeque<>();
+          while (results.size() < items.size()) {
+            int next = results.size() + inFlight.size();
+            if (next < items.size() && inFlight.size() < CALLS_IN_FLIGHT_MAX) {
+              inFlight.add(send.apply(items.get(next)));
+            } else {
+              results.add(await(inFlight.remove(), SMALL_ANSWER_SECONDS_MAX));
+            }
+          }
+          return results;
+        });
+  }
+
+  private <R> R retried(int rounds, Attempt<R> attempt) throws MigrationException {
     int attemptsLeft = rounds * options.endpoints().size();
     boolean isRenewed = options.user().isEmpty();
     while (true) {
       try {
         logIn();
-        return ask(call);
+        return attempt.run();
       } catch (MigrationException e) {
         if (e.isOfToken() && !isRenewed) { // It has expired.
           isRenewed = true;
@@ -315,22 +390,25 @@ public final class EtcdStore implements AutoCloseable {
   }
 
   private <Q, R> R ask(Call<Q, R> call) throws MigrationException {
+    return await(send(call), call.secondsMax());
+  }
+
+  private <Q, R> Future<R> send(Call<Q, R> call) {
     String shown = token;
-    Future<R> answer =
-        client()
-            .request(address(), call.method())
-            .compose(
-                request -> {
-                  prepare(request, shown);
-                  request.headers().addAll(call.metadata());
-                  request.end(call.message());
-                  return request.response().compose(this::result);
-                });
+    return client()
+        .request(address(), call.method())
+        .compose(
+            request -> {
+              prepare(request, shown);
+              request.headers().addAll(call.metadata());
+              request.end(call.message());
+              return request.response().compose(this::result);
+            });
+  }
+
+  private <R> R await(Future<R> answer, long secondsMax) throws MigrationException {
     try {
-      return answer
-          .toCompletionStage()
-          .toCompletableFuture()
-          .get(call.secondsMax(), TimeUnit.SECONDS);
+      return answer.toCompletionStage().toCompletableFuture().get(secondsMax, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MigrationException told) {
         throw told;
@@ -342,7 +420,7 @@ public final class EtcdStore implements AutoCloseable {
     } catch (TimeoutException e) {
       throw new MigrationException(
           UNAVAILABLE,
-          Text.format("%s: %s does not respond within %d s", name(), url(), call.secondsMax()));
+          Text.format("%s: %s does not respond within %d s", name(), url(), secondsMax));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MigrationException(name() + ": interrupted");

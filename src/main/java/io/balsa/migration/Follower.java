@@ -1,11 +1,11 @@
 package io.balsa.migration;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
 import io.balsa.data.Text;
 import io.balsa.migration.Reconciliation.Extra;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +14,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Copies changes from one store to another in the order of their revisions. All changes of a
- * revision are one transaction if it is not too large.
+ * revision are one transaction if it is not too large. Revisions that have piled up share a
+ * transaction, as far as the order of the {@linkplain Queues queues} allows.
  */
 public final class Follower {
-  private static final int OPERATIONS_MAX = 100;
-  private static final long POLL_MILLIS = 500;
+  private static final long POLL_MILLIS = 250;
+  private static final long RETRY_MILLIS = 500;
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -53,7 +54,7 @@ public final class Follower {
     this.onExtra = onExtra;
     this.report = report;
     this.stop = stop;
-    this.leases = new LeaseCopy(from, to);
+    this.leases = new LeaseCopy(from, to, report);
   }
 
   /**
@@ -115,7 +116,7 @@ public final class Follower {
     }
     isRetrying = true;
     leases.renewUnchecked();
-    stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    stop.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void compare() throws MigrationException {
@@ -141,30 +142,33 @@ public final class Follower {
     Changes watch = from.watch(span, copied);
     try {
       while (stop.getCount() > 0 && !watch.isOverrun()) {
-        WatchResponse response = watch.poll(POLL_MILLIS);
-        if (response != null && response.getCompactRevision() > 0) {
+        List<WatchResponse> responses = watch.poll(POLL_MILLIS);
+        long compacted =
+            responses.stream().mapToLong(WatchResponse::getCompactRevision).max().orElse(0);
+        if (compacted > 0) {
           report.result(
               Text.format(
-                  "revisions up to %d are compacted: comparing both stores again",
-                  response.getCompactRevision()));
+                  "revisions up to %d are compacted: comparing both stores again", compacted));
           mustCompare = true;
           return;
         }
-        if (response != null) {
-          apply(response, copied);
-        }
+        apply(responses, copied);
         leases.renew();
         if (leases.hasLostCopy()) {
           report.result("the copy of a lease has expired: comparing both stores again");
           return;
         }
-        if (System.nanoTime() - probedNanos >= PROBE_NANOS) {
-          probe();
-          tell();
-        }
+        probeIfDue();
       }
     } finally {
       from.cancelWatch();
+    }
+  }
+
+  private void probeIfDue() throws MigrationException {
+    if (System.nanoTime() - probedNanos >= PROBE_NANOS) {
+      probe();
+      tell();
     }
   }
 
@@ -181,51 +185,52 @@ public final class Follower {
   }
 
   /** Copies the events after revision {@code copied}. A response has whole revisions. */
-  private void apply(WatchResponse response, long copied) throws MigrationException {
-    // If a revision changed a key twice, the last change counts.
-    Map<ByteString, RequestOp> operations = new LinkedHashMap<>();
-    long revision = 0;
-    for (Event event : response.getEventsList()) {
-      if (event.getKv().getModRevision() <= copied) {
-        continue;
+  private void apply(List<WatchResponse> responses, long copied) throws MigrationException {
+    Map<Long, List<Change>> revisions = changesByRevision(responses, copied);
+    leases.copy(revisions.values().stream().flatMap(List::stream).map(Change::lease).toList());
+    Batch batch = new Batch(to, leases, keys);
+    long added = followed;
+    for (Map.Entry<Long, List<Change>> revision : revisions.entrySet()) {
+      List<Change> live =
+          revision.getValue().stream().filter(change -> leases.has(change.lease())).toList();
+      if (!batch.hasRoomFor(live)) {
+        batch.flush();
+        followed = added;
+        if (stop.getCount() == 0) {
+          return;
+        }
+        probeIfDue();
       }
-      if (event.getKv().getModRevision() != revision) {
-        flush(operations);
-        followed = Math.max(followed, revision);
-        revision = event.getKv().getModRevision();
-      }
-      if (operations.size() >= OPERATIONS_MAX) {
-        flush(operations);
-      }
-      ByteString key = event.getKv().getKey();
-      if (MachinePrefix.covers(key)) {
-        throw MachinePrefix.foundIn(from);
-      }
-      if (event.getType() == Event.EventType.DELETE) {
-        operations.put(key, Reconciliation.delete(key));
-      } else if (leases.copy(event.getKv().getLease())) {
-        keys.add(key);
-        operations.put(key, Reconciliation.put(event.getKv()));
-      }
-      changes++;
+      batch.add(live);
+      added = Math.max(added, revision.getKey());
+      changes += revision.getValue().size();
     }
-    flush(operations);
-    followed = Math.max(followed, Math.max(revision, progressOf(response)));
+    batch.flush();
+    followed = responses.stream().mapToLong(Follower::progressOf).reduce(added, Math::max);
+  }
+
+  private Map<Long, List<Change>> changesByRevision(List<WatchResponse> responses, long copied)
+      throws MigrationException {
+    Map<Long, List<Change>> revisions = new LinkedHashMap<>();
+    for (WatchResponse response : responses) {
+      for (Event event : response.getEventsList()) {
+        long revision = event.getKv().getModRevision();
+        if (revision <= copied) {
+          continue;
+        }
+        if (MachinePrefix.covers(event.getKv().getKey())) {
+          throw MachinePrefix.foundIn(from);
+        }
+        revisions.computeIfAbsent(revision, first -> new ArrayList<>()).add(Change.of(event));
+      }
+    }
+    return revisions;
   }
 
   /** The revision of a response without events, up to which nothing changed. */
   private static long progressOf(WatchResponse response) {
     boolean isProgress = response.getEventsCount() == 0 && !response.getCreated();
     return isProgress ? response.getHeader().getRevision() : 0;
-  }
-
-  private void flush(Map<ByteString, RequestOp> operations) throws MigrationException {
-    if (!operations.isEmpty()) {
-      List<RequestOp> batch = List.copyOf(operations.values());
-      to.apply(batch);
-      keys.removeDeleted(batch);
-      operations.clear();
-    }
   }
 
   private void tell() {

@@ -1,40 +1,57 @@
 package io.balsa.migration;
 
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import io.balsa.data.Text;
+import io.balsa.migration.EtcdStore.Grant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Copies leases from one store to another, with the same ids and times, and renews a copy when it
- * would end before its original. One thread.
+ * would end before its original. One thread uses this class, which makes many calls at once.
  */
 final class LeaseCopy {
   private static final int CHECKS_PER_TTL = 3;
   // A copy ends later than its original, which may be renewed at the last moment.
   private static final long LEAD_SECONDS = 5;
   private static final long LEAD_SECONDS_MIN = 3; // Less by what rounding takes.
+  private static final int LEASES_PER_STEP_MAX = 1_000;
+  // Leaves the thread time to copy keys, because some of many leases are always due.
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final class Copy {
+    private final long lease;
     private final long ttlSeconds;
     private long leftSeconds; // As of knownNanos.
     private long knownNanos;
     private long checkNanos;
+    private long lateNanos; // A renewal after this time has used up half of its reserve.
 
-    Copy(long ttlSeconds, long leftSeconds) {
+    Copy(long lease, long ttlSeconds) {
+      this.lease = lease;
       this.ttlSeconds = ttlSeconds;
-      has(leftSeconds);
     }
 
-    void has(long seconds) {
+    void has(long seconds, long asOfNanos) {
       leftSeconds = seconds;
-      knownNanos = System.nanoTime();
+      knownNanos = asOfNanos;
       planCheck();
     }
 
     void planCheck() {
-      checkNanos = System.nanoTime() + leftNanos() / CHECKS_PER_TTL;
+      long intervalNanos = leftNanos() / CHECKS_PER_TTL;
+      checkNanos = System.nanoTime() + intervalNanos;
+      lateNanos = checkNanos + intervalNanos;
+    }
+
+    boolean isLate() {
+      return leftSeconds > 0 && System.nanoTime() - lateNanos > 0;
     }
 
     long leftNanos() {
@@ -49,38 +66,75 @@ final class LeaseCopy {
 
   private final EtcdStore from;
   private final EtcdStore to;
+  private final Report report;
   private final Map<Long, Copy> copies = new HashMap<>();
   private boolean hasLostCopy;
+  private long nextRenewalNanos = System.nanoTime();
+  private long nextWarningNanos = System.nanoTime();
 
-  LeaseCopy(EtcdStore from, EtcdStore to) {
+  LeaseCopy(EtcdStore from, EtcdStore to, Report report) {
     this.from = from;
     this.to = to;
+    this.report = report;
   }
 
-  /** Creates the lease in the other store if it is not there; false if the original has ended. */
-  boolean copy(long lease) throws MigrationException {
-    if (lease == 0 || copies.containsKey(lease)) {
-      return true;
+  /** Whether a key can be written with this lease: it is 0, or it is copied and has not ended. */
+  boolean has(long lease) {
+    return lease == 0 || copies.containsKey(lease);
+  }
+
+  /** Creates the leases that the other store lacks, unless their originals have ended. */
+  void copy(Collection<Long> leases) throws MigrationException {
+    List<Long> unknown = leases.stream().filter(lease -> !has(lease)).distinct().toList();
+    for (List<Long> step : steps(unknown)) {
+      renew();
+      create(step);
     }
-    LeaseTimeToLiveResponse original = from.timeToLive(lease);
-    if (original.getTTL() < 0) {
-      return false;
+  }
+
+  private void create(List<Long> leases) throws MigrationException {
+    List<LeaseTimeToLiveResponse> originals =
+        from.timeToLive(leases).stream().filter(original -> original.getTTL() >= 0).toList();
+    List<Grant> grants = originals.stream().map(LeaseCopy::grantOf).toList();
+    long sentNanos = System.nanoTime();
+    List<Boolean> isGranted = to.grant(grants);
+    List<LeaseTimeToLiveResponse> copiedEarlier = new ArrayList<>();
+    for (int i = 0; i < grants.size(); i++) {
+      if (isGranted.get(i)) {
+        add(originals.get(i), grants.get(i).leftSeconds(), sentNanos);
+      } else {
+        copiedEarlier.add(originals.get(i));
+      }
     }
+    adopt(copiedEarlier);
+  }
+
+  private static Grant grantOf(LeaseTimeToLiveResponse original) {
     long ttlSeconds = original.getGrantedTTL();
-    Copy copy = new Copy(ttlSeconds, Math.min(ttlSeconds, original.getTTL() + LEAD_SECONDS));
-    try {
-      to.grant(lease, ttlSeconds, copy.leftSeconds);
-    } catch (MigrationException e) {
-      if (!e.is(EtcdStore.FAILED_PRECONDITION)) { // It exists.
-        throw e;
-      }
-      copy.has(to.timeToLive(lease).getTTL());
-      if (copy.endsTooEarly(original.getTTL()) && to.keepAlive(lease)) {
-        copy.has(ttlSeconds);
+    return new Grant(
+        original.getID(), ttlSeconds, Math.min(ttlSeconds, original.getTTL() + LEAD_SECONDS));
+  }
+
+  /** Takes over the copies that the other store already has of these leases. */
+  private void adopt(List<LeaseTimeToLiveResponse> originals) throws MigrationException {
+    long sentNanos = System.nanoTime();
+    List<LeaseTimeToLiveResponse> found =
+        to.timeToLive(originals.stream().map(LeaseTimeToLiveResponse::getID).toList());
+    List<Copy> ending = new ArrayList<>();
+    for (int i = 0; i < originals.size(); i++) {
+      Copy copy = add(originals.get(i), found.get(i).getTTL(), sentNanos);
+      if (copy.endsTooEarly(originals.get(i).getTTL())) {
+        ending.add(copy);
       }
     }
-    copies.put(lease, copy);
-    return true;
+    keepAlive(ending);
+  }
+
+  private Copy add(LeaseTimeToLiveResponse original, long leftSeconds, long asOfNanos) {
+    Copy copy = new Copy(original.getID(), original.getGrantedTTL());
+    copy.has(leftSeconds, asOfNanos);
+    copies.put(copy.lease, copy);
+    return copy;
   }
 
   /** The number of copied leases that have not ended. */
@@ -100,11 +154,12 @@ final class LeaseCopy {
 
   /** Some copy has expired: makes all due, so that the next renewal finds it. */
   void findLostCopy() {
-    copies.values().forEach(copy -> copy.has(0));
+    copies.values().forEach(copy -> copy.has(0, System.nanoTime()));
+    nextRenewalNanos = System.nanoTime();
     hasLostCopy = true;
   }
 
-  /** Renews the copies that are due. Call this about every second. */
+  /** Renews the copies that are due. Call this at least once a second. */
   void renew() throws MigrationException {
     renew(true);
   }
@@ -120,24 +175,75 @@ final class LeaseCopy {
 
   private void renew(boolean asksOriginals) throws MigrationException {
     long now = System.nanoTime();
-    for (Iterator<Map.Entry<Long, Copy>> it = copies.entrySet().iterator(); it.hasNext(); ) {
-      Map.Entry<Long, Copy> entry = it.next();
-      Copy copy = entry.getValue();
-      if (now - copy.checkNanos < 0) {
-        continue;
-      }
-      long originalSeconds =
-          asksOriginals ? from.timeToLive(entry.getKey()).getTTL() : copy.ttlSeconds;
+    if (now - nextRenewalNanos < 0) {
+      return;
+    }
+    List<Copy> due =
+        copies.values().stream()
+            .filter(copy -> now - copy.checkNanos >= 0)
+            .sorted(Comparator.comparingLong(copy -> copy.lateNanos - now))
+            .toList();
+    for (List<Copy> step : steps(due)) {
+      keepAlive(asksOriginals ? endingTooEarly(step) : step);
+    }
+    nextRenewalNanos = System.nanoTime() + PAUSE_NANOS;
+  }
+
+  /** Compares copies with their originals, and returns the copies that need a renewal. */
+  private List<Copy> endingTooEarly(List<Copy> due) throws MigrationException {
+    List<LeaseTimeToLiveResponse> originals = from.timeToLive(ids(due));
+    List<Copy> ending = new ArrayList<>();
+    for (int i = 0; i < due.size(); i++) {
+      Copy copy = due.get(i);
+      long originalSeconds = originals.get(i).getTTL();
       if (originalSeconds < 0) {
-        it.remove(); // Its copy expires.
-      } else if (!copy.endsTooEarly(originalSeconds)) {
-        copy.planCheck();
-      } else if (to.keepAlive(entry.getKey())) {
-        copy.has(copy.ttlSeconds);
+        copies.remove(copy.lease); // The copy expires by itself.
+      } else if (copy.endsTooEarly(originalSeconds)) {
+        ending.add(copy);
       } else {
-        it.remove();
+        copy.planCheck();
+      }
+    }
+    return ending;
+  }
+
+  private void keepAlive(List<Copy> ending) throws MigrationException {
+    long sentNanos = System.nanoTime();
+    List<Boolean> isRenewed = to.keepAlive(ids(ending));
+    if (ending.stream().anyMatch(Copy::isLate)) {
+      warnOfDelay();
+    }
+    for (int i = 0; i < ending.size(); i++) {
+      Copy copy = ending.get(i);
+      if (isRenewed.get(i)) {
+        copy.has(copy.ttlSeconds, sentNanos);
+      } else {
+        copies.remove(copy.lease);
         hasLostCopy = true;
       }
     }
+  }
+
+  private void warnOfDelay() {
+    long now = System.nanoTime();
+    if (now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + WARNING_NANOS;
+      report.warning(
+          Text.format(
+              "import has fallen behind with renewing %d leases, so their keys may expire in the destination: run import closer to the stores, divide the keys with --prefix, or migrate offline",
+              copies.size()));
+    }
+  }
+
+  private static List<Long> ids(List<Copy> copies) {
+    return copies.stream().map(copy -> copy.lease).toList();
+  }
+
+  private static <T> List<List<T>> steps(List<T> all) {
+    List<List<T>> steps = new ArrayList<>();
+    for (int first = 0; first < all.size(); first += LEASES_PER_STEP_MAX) {
+      steps.add(all.subList(first, Math.min(all.size(), first + LEASES_PER_STEP_MAX)));
+    }
+    return steps;
   }
 }

@@ -37,6 +37,13 @@ public final class MigrationException extends Exception {
     return is(GrpcStatus.NOT_FOUND.code);
   }
 
+  /** Whether a transaction has more bytes or operations than the store accepts. */
+  boolean isTooLarge() {
+    return getMessage().endsWith(": request is too large")
+        || getMessage().endsWith(": too many operations in txn request")
+        || getMessage().contains("received message larger than max");
+  }
+
   /** Whether the same work may succeed later, without anybody's help. */
   boolean isTemporary() {
     return isOfMember()

@@ -1,22 +1,20 @@
 package io.balsa.migration;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.etcd.proto.etcdserverpb.DeleteRangeRequest;
-import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
-import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.balsa.data.Text;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Compares two stores, each at one revision, and can change the second to match the first. It
- * compares keys, values and leases. Revisions and versions always differ between stores.
+ * compares keys, values, leases and the order of {@linkplain Queues queues}. Revisions and versions
+ * always differ between stores.
  */
 public final class Reconciliation {
-  private static final int OPERATIONS_MAX = 100;
-  private static final long BATCH_BYTES = 512 << 10;
+  private static final int LEASES_TO_ADOPT_MAX = 1_000;
 
   /** What to do with a key that only the second store has. */
   public enum Extra {
@@ -34,6 +32,7 @@ public final class Reconciliation {
    * @param otherRevision of the second store after the last write
    * @param missing keys that only the first store has
    * @param different keys with another value or lease
+   * @param misplaced keys that are too far ahead in their queue in the second store
    * @param extra keys that only the second store has
    * @param kept those of them that were not deleted
    * @param sha256 of the keys, values and leases of the first store
@@ -46,13 +45,14 @@ public final class Reconciliation {
       long bytes,
       long missing,
       long different,
+      long misplaced,
       long extra,
       long kept,
       String sha256,
       String otherSha256) {
     /** Whether both stores had the same data. */
     public boolean isEqual() {
-      return missing == 0 && different == 0 && extra == 0;
+      return missing == 0 && different == 0 && misplaced == 0 && extra == 0;
     }
   }
 
@@ -63,9 +63,9 @@ public final class Reconciliation {
   private final Report report;
   private final LeaseCopy leases;
   private final SourceKeys sourceKeys; // Null unless a follower compares.
-  private final List<RequestOp> batch = new ArrayList<>();
-  private long batchBytes;
-  private long written; // The revision of the last write to the second store.
+  private final Batch batch;
+  private final Queues queues = new Queues();
+  private final Set<Long> leasesToAdopt = new HashSet<>();
   private long missing;
   private long different;
   private long extra;
@@ -77,7 +77,7 @@ public final class Reconciliation {
    * @param report receives each difference of a comparison, and how far it is
    */
   public Reconciliation(EtcdStore from, EtcdStore to, ByteString prefix, Report report) {
-    this(from, to, prefix, report, new LeaseCopy(from, to), null);
+    this(from, to, prefix, report, new LeaseCopy(from, to, report), null);
   }
 
   Reconciliation(
@@ -94,6 +94,7 @@ public final class Reconciliation {
     this.report = report;
     this.leases = leases;
     this.sourceKeys = sourceKeys;
+    this.batch = new Batch(to, leases, sourceKeys);
   }
 
   /**
@@ -114,7 +115,12 @@ public final class Reconciliation {
    */
   public Summary run(Extra onExtra) throws MigrationException {
     MachinePrefix.checkSource(from, prefix);
-    return walk(0, 0, onExtra);
+    Summary summary = walk(0, 0, onExtra);
+    if (sourceKeys == null && leases.hasLostCopy()) { // A follower compares again by itself.
+      throw new MigrationException(
+          to.name() + ": a copied lease has expired, and its keys with it: run import again");
+    }
+    return summary;
   }
 
   private Summary walk(long fromRevision, long toRevision, Extra onExtra)
@@ -125,7 +131,6 @@ public final class Reconciliation {
         toRevision == 0
             ? to.count(span.key(), span.end(), 0).getHeader().getRevision()
             : toRevision;
-    written = otherRevision;
     Walk ours = new Walk(from, span, revision);
     // An import writes only keys that were read before, so it can read the newest revision,
     // which is never compacted.
@@ -139,7 +144,11 @@ public final class Reconciliation {
         KeyValue pair = ours.next();
         missing++;
         differs("missing", pair.getKey(), onExtra);
-        put(pair, onExtra);
+        if (Queues.isQueued(pair)) {
+          queues.add(pair, null);
+        } else {
+          put(pair, onExtra);
+        }
       } else if (order > 0) {
         KeyValue pair = theirs.next();
         if (onExtra == null || !MachinePrefix.covers(pair.getKey())) {
@@ -150,24 +159,34 @@ public final class Reconciliation {
       } else {
         KeyValue pair = ours.next();
         KeyValue other = theirs.next();
+        if (Queues.isQueued(pair)) {
+          queues.add(pair, other);
+        }
         if (!pair.getValue().equals(other.getValue()) || pair.getLease() != other.getLease()) {
           different++;
           differs("different", pair.getKey(), onExtra);
           put(pair, onExtra);
         } else if (sourceKeys != null) {
-          leases.copy(pair.getLease()); // An earlier run has copied it, and nobody renews it.
+          adopt(pair.getLease()); // An earlier run has copied it, and nobody renews it.
         }
       }
       tell(ours, all.getCount());
     }
-    flush();
+    leases.copy(leasesToAdopt);
+    List<ByteString> misplaced = queues.misplaced();
+    misplaced.forEach(key -> differs("misplaced", key, onExtra));
+    if (onExtra != null) {
+      repairQueues(revision);
+    }
+    batch.flush();
     return new Summary(
         revision,
-        written,
+        Math.max(otherRevision, batch.revision()),
         ours.keys(),
         ours.bytes(),
         missing,
         different,
+        misplaced.size(),
         extra,
         kept,
         ours.sha256(),
@@ -188,65 +207,72 @@ public final class Reconciliation {
   }
 
   private void put(KeyValue pair, Extra onExtra) throws MigrationException {
-    if (onExtra != null && leases.copy(pair.getLease())) {
-      add(put(pair), pair.getSerializedSize());
+    if (onExtra != null) {
+      batch.add(Change.put(pair));
     }
   }
 
   private void delete(KeyValue pair, Extra onExtra) throws MigrationException {
     if (onExtra == Extra.DELETE || sourceKeys != null && sourceKeys.contains(pair.getKey())) {
-      add(delete(pair.getKey()), pair.getKey().size());
+      batch.add(Change.delete(pair.getKey()));
     } else {
       kept++;
     }
   }
 
-  /** The operation that writes a pair unchanged. */
-  static RequestOp put(KeyValue pair) {
-    return RequestOp.newBuilder()
-        .setRequestPut(
-            PutRequest.newBuilder()
-                .setKey(pair.getKey())
-                .setValue(pair.getValue())
-                .setLease(pair.getLease()))
-        .build();
-  }
-
-  static RequestOp delete(ByteString key) {
-    return RequestOp.newBuilder()
-        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-        .build();
-  }
-
-  private void add(RequestOp operation, long bytes) throws MigrationException {
-    if (batch.size() >= OPERATIONS_MAX || (!batch.isEmpty() && batchBytes + bytes > BATCH_BYTES)) {
-      flush();
+  private void adopt(long lease) throws MigrationException {
+    leasesToAdopt.add(lease);
+    if (leasesToAdopt.size() >= LEASES_TO_ADOPT_MAX) {
+      leases.copy(leasesToAdopt);
+      leasesToAdopt.clear();
     }
-    batch.add(operation);
-    batchBytes += bytes;
   }
 
-  private void flush() throws MigrationException {
-    if (!batch.isEmpty()) {
-      written = to.apply(batch);
-      if (sourceKeys != null) {
-        sourceKeys.removeDeleted(batch);
+  /** Creates the missing and the misplaced keys of all queues, in the source's order. */
+  private void repairQueues(long revision) throws MigrationException {
+    leases.copy(queues.leasesOfMissingKeys());
+    List<List<Queues.Entry>> rounds = queues.repair(leases::has);
+    long all = rounds.stream().mapToLong(List::size).sum();
+    long done = 0;
+    for (List<Queues.Entry> round : rounds) {
+      for (Queues.Entry entry : round) {
+        if (!entry.isMissing()) {
+          batch.add(Change.delete(entry.pair().getKey()));
+        }
       }
-      batch.clear();
-      batchBytes = 0;
+      for (Queues.Entry entry : round) {
+        batch.add(new Change(Change.Kind.ENQUEUE, withValue(entry, revision)));
+        done++;
+        if (isProgressDue()) {
+          report.progress(Text.format("%d of %d leased keys put in order so far", done, all));
+        }
+      }
     }
+  }
+
+  private KeyValue withValue(Queues.Entry entry, long revision) throws MigrationException {
+    return entry.hasValue()
+        ? entry.pair()
+        : from.range(entry.pair().getKey(), ByteString.EMPTY, revision, 1).getKvs(0);
   }
 
   private void tell(Walk ours, long all) throws MigrationException {
-    long now = System.nanoTime();
-    if (now - toldNanos >= 1_000_000_000L) {
-      toldNanos = now;
-      leases.renew();
+    leases.renew();
+    if (isProgressDue()) {
       report.progress(
           Text.format(
               "%d of %d keys, %d MB; %d missing, %d different, %d extra so far",
               ours.keys(), all, ours.bytes() / 1_000_000, missing, different, extra));
     }
+  }
+
+  private boolean isProgressDue() {
+    long now = System.nanoTime();
+    if (now - toldNanos < 1_000_000_000L) {
+      return false;
+    }
+    toldNanos = now;
+    return true;
   }
 
   /** A readable form of a key, on one line. */

@@ -6,6 +6,11 @@ public interface Report {
   /** A result, such as a key that differs. */
   void result(String line);
 
+  /** A danger that does not stop the work. */
+  default void warning(String line) {
+    result(line);
+  }
+
   /** How far the work is; called every second. */
   default void progress(String line) {
     result(line);

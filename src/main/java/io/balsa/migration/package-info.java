@@ -5,7 +5,9 @@
  * <p>Nothing is stored between runs. {@link io.balsa.migration.Reconciliation} reads both stores in
  * the order of their keys and writes only the differences, so a second run is fast. {@link
  * io.balsa.migration.Follower} then copies each change. {@link io.balsa.migration.LeaseCopy} copies
- * the leases of the keys, with the same ids.
+ * the leases of the keys, with the same ids. All writes go through a {@link
+ * io.balsa.migration.Batch}, which keeps the order of the {@link io.balsa.migration.Queues} of
+ * locks and elections.
  *
  * <p>All calls block. An {@link io.balsa.migration.EtcdStore} is for one thread at a time, and not
  * for an event loop.

@@ -17,14 +17,18 @@ import io.balsa.kit.TestUsers;
 import io.balsa.machine.Machine;
 import io.balsa.migration.Reconciliation.Extra;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -68,11 +72,11 @@ class FollowerTest {
     long put(String key, long lease) throws MigrationException {
       KeyValue pair =
           KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build();
-      return api.apply(List.of(Reconciliation.put(pair)));
+      return api.apply(List.of(Change.put(pair).operation()));
     }
 
     long delete(String key) throws MigrationException {
-      return api.apply(List.of(Reconciliation.delete(ByteString.copyFromUtf8(key))));
+      return api.apply(List.of(Change.delete(ByteString.copyFromUtf8(key)).operation()));
     }
 
     void post(String path, String body) throws Exception {
@@ -88,6 +92,34 @@ class FollowerTest {
       } catch (MigrationException e) {
         throw new AssertionError(e);
       }
+    }
+
+    void grant(long lease, long ttlSeconds) throws MigrationException {
+      api.grant(List.of(new EtcdStore.Grant(lease, ttlSeconds, ttlSeconds)));
+    }
+
+    void enqueue(String... keys) throws MigrationException {
+      grant(LEASE, 600);
+      for (String key : keys) {
+        put(key, LEASE);
+      }
+    }
+
+    long created(String key) throws MigrationException {
+      return api.range(ByteString.copyFromUtf8(key), ByteString.EMPTY, 0, 1)
+          .getKvs(0)
+          .getCreateRevision();
+    }
+
+    /** The keys with the prefix q/, oldest first. */
+    List<String> queue() throws MigrationException {
+      KeySpan span = KeySpan.of(ByteString.copyFromUtf8("q/"));
+      List<KeyValue> pairs = api.range(span.key(), span.end(), 0, 0).getKvsList();
+      assertThat(pairs).extracting(KeyValue::getCreateRevision).doesNotHaveDuplicates();
+      return pairs.stream()
+          .sorted(Comparator.comparingLong(KeyValue::getCreateRevision))
+          .map(pair -> pair.getKey().toStringUtf8())
+          .toList();
     }
 
     void awaitKeys(String... keys) {
@@ -210,20 +242,149 @@ class FollowerTest {
 
   @Test
   void aLeaseKeepsItsRemainingTimeAndALostCopyOfItIsMadeAgain() throws Exception {
-    source.api.grant(LEASE, 600, 100);
+    source.api.grant(List.of(new EtcdStore.Grant(LEASE, 600, 100)));
     source.put("a", LEASE);
     mayRetry.complete(null);
     follow();
-    assertThat(copy.api.timeToLive(LEASE).getGrantedTTL()).isEqualTo(600);
-    assertThat(copy.api.timeToLive(LEASE).getTTL())
-        .isBetween(source.api.timeToLive(LEASE).getTTL(), 105L);
+    assertThat(copy.api.timeToLive(List.of(LEASE)).get(0).getGrantedTTL()).isEqualTo(600);
+    assertThat(copy.api.timeToLive(List.of(LEASE)).get(0).getTTL())
+        .isBetween(source.api.timeToLive(List.of(LEASE)).get(0).getTTL(), 105L);
 
     copy.post("lease/revoke", "{'ID':" + LEASE + "}");
     source.put("b", LEASE);
 
     copy.awaitKeys("a", "b", "watched");
-    assertThat(copy.api.keepAlive(LEASE)).isTrue();
-    assertThat(copy.api.timeToLive(LEASE).getTTL()).isGreaterThan(500);
+    assertThat(copy.api.keepAlive(List.of(LEASE))).containsExactly(true);
+    assertThat(copy.api.timeToLive(List.of(LEASE)).get(0).getTTL()).isGreaterThan(500);
+  }
+
+  @Test
+  void mergesABacklogButKeepsTheOrderOfAQueue() throws Exception {
+    source.enqueue("q/9");
+    follow();
+    proxy.cut();
+    awaitLine("retrying: from: ");
+    long before = copy.created("watched");
+    for (int i = 0; i < 50; i++) {
+      source.put("plain/" + i, 0);
+    }
+    source.enqueue("q/5", "q/3");
+    source.delete("q/9");
+    source.enqueue("q/9", "q/1", "q/5");
+    source.put("last", 0);
+    mayRetry.complete(null);
+
+    until("the last key", () -> copy.keys().contains("last"));
+    assertThat(copy.queue()).containsExactly("q/5", "q/3", "q/9", "q/1");
+    assertThat(copy.created("last") - before).as("transactions for 57 revisions").isLessThan(10);
+  }
+
+  @Test
+  void aRepairRecreatesNeitherTheOldestKeyNorAKeyThatTheSourceLacks() throws Exception {
+    source.enqueue("q/c", "q/b", "q/a");
+    copy.enqueue("q/a", "q/own", "q/b", "q/c");
+    long oldest = copy.created("q/c");
+    long own = copy.created("q/own");
+
+    assertThat(compare().misplaced()).isEqualTo(2);
+    assertThat(told).contains("misplaced key=q/b", "misplaced key=q/a");
+    copy("");
+
+    assertThat(copy.queue()).containsExactly("q/own", "q/c", "q/b", "q/a");
+    assertThat(copy.created("q/c")).isEqualTo(oldest);
+    assertThat(copy.created("q/own")).isEqualTo(own);
+    assertThat(compare().misplaced()).isZero();
+  }
+
+  @Test
+  void aRepairKeepsTheKeysAheadOfAMissingKey() throws Exception {
+    source.enqueue("q/d", "q/c", "q/b", "q/a");
+    copy.enqueue("q/d", "q/c", "q/a");
+    long ahead = copy.created("q/c");
+    assertThat(compare().misplaced()).isZero();
+
+    copy("");
+
+    assertThat(copy.queue()).containsExactly("q/d", "q/c", "q/b", "q/a");
+    assertThat(copy.created("q/c")).isEqualTo(ahead);
+  }
+
+  @Test
+  void keysThatShareACreateRevisionOnlyInTheCopyDiffer() throws Exception {
+    source.enqueue("q/b", "q/a");
+    copy.grant(LEASE, 600);
+    copy.api.apply(List.of(leased("q/a", 0).operation(), leased("q/b", 0).operation()));
+    assertThat(compare().isEqual()).isFalse();
+
+    copy("");
+
+    assertThat(copy.queue()).containsExactly("q/b", "q/a");
+    assertThat(compare().isEqual()).isTrue();
+  }
+
+  @Test
+  void copiesAQueueWhoseValuesItDoesNotKeepInMemory() throws Exception {
+    source.grant(LEASE, 600);
+    for (int i = 18; i > 0; i--) {
+      source.api.apply(List.of(leased("q/" + i, 1 << 20).operation()));
+    }
+
+    copy("");
+
+    assertThat(compare().isEqual()).isTrue();
+  }
+
+  @Test
+  void warnsOfALateRenewal() throws Exception {
+    LeaseCopy leases = new LeaseCopy(source.api, copy.api, told::add);
+    source.grant(LEASE, 3);
+    leases.copy(List.of(LEASE));
+    assertThat(told).isEmpty();
+
+    until(
+        "the end of the copied lease",
+        () -> {
+          try {
+            source.api.keepAlive(List.of(LEASE));
+            return copy.api.timeToLive(List.of(LEASE)).get(0).getTTL() < 0;
+          } catch (MigrationException e) {
+            throw new AssertionError(e);
+          }
+        });
+    leases.renew();
+
+    assertThat(told).singleElement().asString().contains("fallen behind", "may expire");
+    assertThat(leases.hasLostCopy()).isTrue();
+  }
+
+  @Test
+  void sendsRenewalsWithoutWaitingForTheirResponses() {
+    AtomicInteger calls = new AtomicInteger();
+    HttpServer silent =
+        vertx
+            .createHttpServer()
+            .requestHandler(request -> calls.incrementAndGet())
+            .listen(0, "127.0.0.1")
+            .await();
+    EtcdStore store = connect("to", "http://127.0.0.1:" + silent.actualPort());
+    List<Long> leases = LongStream.rangeClosed(1, 50).boxed().toList();
+    following = new FutureTask<>(() -> (long) store.keepAlive(leases).size());
+    new Thread(following, "renewals").start();
+
+    until("50 open calls", () -> calls.get() >= 50);
+  }
+
+  private static Change leased(String key, int valueBytes) {
+    return Change.put(
+        KeyValue.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFrom(new byte[valueBytes]))
+            .setLease(LEASE)
+            .build());
+  }
+
+  private Reconciliation.Summary compare() throws MigrationException {
+    return new Reconciliation(source.api, copy.api, ByteString.EMPTY, told::add).compare(0, 0);
   }
 
   @Test

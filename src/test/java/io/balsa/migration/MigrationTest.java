@@ -66,12 +66,13 @@ class MigrationTest {
   }
 
   private static RequestOp put(ByteString key, byte[] value, long lease) {
-    return Reconciliation.put(
-        KeyValue.newBuilder()
-            .setKey(key)
-            .setValue(ByteString.copyFrom(value))
-            .setLease(lease)
-            .build());
+    return Change.put(
+            KeyValue.newBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFrom(value))
+                .setLease(lease)
+                .build())
+        .operation();
   }
 
   private static RequestOp nested(RequestOp operation) {
@@ -97,7 +98,7 @@ class MigrationTest {
     from.apply(List.of(put(ByteString.copyFromUtf8("large"), value(1_000_000), 0)));
     from.apply(
         List.of(put(ByteString.copyFrom(new byte[] {0, (byte) 0xff}), "bytes".getBytes(), 0)));
-    from.grant(LEASE, 600, 600);
+    from.grant(List.of(new EtcdStore.Grant(LEASE, 600, 600)));
     from.apply(List.of(put(ByteString.copyFromUtf8("leased"), value(10), LEASE)));
   }
 
@@ -112,7 +113,7 @@ class MigrationTest {
     Summary compared = reconciliation().compare(first.revision(), first.otherRevision());
     assertThat(compared.isEqual()).isTrue();
     assertThat(compared.otherSha256()).isEqualTo(compared.sha256());
-    assertThat(to.timeToLive(LEASE).getGrantedTTL()).isEqualTo(600);
+    assertThat(to.timeToLive(List.of(LEASE)).get(0).getGrantedTTL()).isEqualTo(600);
   }
 
   @Test
@@ -124,7 +125,7 @@ class MigrationTest {
     assertThat(again.isEqual()).isTrue();
     assertThat(again.otherRevision()).as("nothing was written").isEqualTo(first.otherRevision());
 
-    from.apply(List.of(put(key(3), "other".getBytes(), 0), Reconciliation.delete(key(7))));
+    from.apply(List.of(put(key(3), "other".getBytes(), 0), Change.delete(key(7)).operation()));
     Summary compared = reconciliation().compare(0, 0);
     assertThat(compared.different()).isEqualTo(1);
     assertThat(compared.extra()).isEqualTo(1);
@@ -156,12 +157,12 @@ class MigrationTest {
       for (int key = start; key < start + 3; key++) {
         changes.add(
             random.nextInt(3) == 0
-                ? Reconciliation.delete(key(key))
+                ? Change.delete(key(key)).operation()
                 : put(key(key), value(100), random.nextInt(4) == 0 ? LEASE : 0));
       }
       if (i % 4 == 0) { // Etcd lets a transaction write a key twice in this way.
         changes.add(nested(put(key(start + 3), value(100), 0)));
-        changes.add(nested(Reconciliation.delete(key(start + 3))));
+        changes.add(nested(Change.delete(key(start + 3)).operation()));
       }
       last = writer.apply(changes);
     }
