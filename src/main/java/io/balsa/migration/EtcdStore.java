@@ -8,6 +8,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrantRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseKeepAliveRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.LeaseKeepAliveResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
@@ -59,6 +60,8 @@ public final class EtcdStore implements AutoCloseable {
   private static final long LOGIN_SECONDS_MAX = 10;
   private static final int ROUNDS_MAX = 3;
   private static final int CALLS_IN_FLIGHT_MAX = 256;
+  // A stream costs far more than a message, but older members answer its messages one by one.
+  private static final int RENEWALS_PER_STREAM = 50;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
   private final Vertx vertx;
@@ -207,13 +210,53 @@ public final class EtcdStore implements AutoCloseable {
 
   /** Renews leases concurrently. The result for a lease is false if the store does not have it. */
   List<Boolean> keepAlive(List<Long> leases) throws MigrationException {
-    return callForEach(
-        leases,
-        lease ->
-            send(small(
-                    LeaseGrpcClient.LeaseKeepAlive,
-                    LeaseKeepAliveRequest.newBuilder().setID(lease).build()))
-                .map(response -> response.getTTL() > 0));
+    return callForEach(parts(leases, RENEWALS_PER_STREAM), this::sendRenewals).stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private Future<List<Boolean>> sendRenewals(List<Long> leases) {
+    String shown = token;
+    return client()
+        .request(address(), LeaseGrpcClient.LeaseKeepAlive)
+        .compose(
+            request -> {
+              prepare(request, shown);
+              for (long lease : leases) {
+                request.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+              }
+              request.end();
+              return request.response().compose(response -> renewals(response, leases.size()));
+            });
+  }
+
+  private Future<List<Boolean>> renewals(
+      GrpcClientResponse<?, LeaseKeepAliveResponse> response, int count) {
+    if (isRefused(response)) {
+      return failed(response);
+    }
+    List<Boolean> isRenewed = new ArrayList<>();
+    response.handler(each -> isRenewed.add(each.getTTL() > 0));
+    return response
+        .end()
+        .transform(
+            ended -> {
+              if (isRenewed.size() == count) {
+                return Future.succeededFuture(isRenewed);
+              }
+              return isRefused(response)
+                  ? failed(response)
+                  : Future.failedFuture(
+                      new MigrationException(
+                          UNAVAILABLE,
+                          Text.format(
+                              "%s: %s answered only %d of %d renewals",
+                              name(), url(), isRenewed.size(), count)));
+            });
+  }
+
+  private static boolean isRefused(GrpcClientResponse<?, ?> response) {
+    return response.status() != null && response.status() != GrpcStatus.OK;
   }
 
   /**
@@ -341,6 +384,15 @@ public final class EtcdStore implements AutoCloseable {
         });
   }
 
+  /** Divides a list into consecutive parts. */
+  static <T> List<List<T>> parts(List<T> all, int sizeMax) {
+    List<List<T>> parts = new ArrayList<>();
+    for (int first = 0; first < all.size(); first += sizeMax) {
+      parts.add(all.subList(first, Math.min(all.size(), first + sizeMax)));
+    }
+    return parts;
+  }
+
   private <R> R retried(int rounds, Attempt<R> attempt) throws MigrationException {
     int attemptsLeft = rounds * options.endpoints().size();
     boolean isRenewed = options.user().isEmpty();
@@ -428,7 +480,7 @@ public final class EtcdStore implements AutoCloseable {
   }
 
   private <R> Future<R> result(GrpcClientResponse<?, R> response) {
-    if (response.status() != null && response.status() != GrpcStatus.OK) {
+    if (isRefused(response)) {
       return failed(response);
     }
     return response

@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Copies leases from one store to another, with the same ids and times, and renews a copy when it
@@ -20,7 +22,11 @@ final class LeaseCopy {
   // A copy ends later than its original, which may be renewed at the last moment.
   private static final long LEAD_SECONDS = 5;
   private static final long LEAD_SECONDS_MIN = 3; // Less by what rounding takes.
-  private static final int LEASES_PER_STEP_MAX = 1_000;
+  private static final int GRANTS_PER_STEP_MAX = 250; // Renewals wait for a step.
+  private static final int RENEWALS_PER_STEP_MAX = 2_000;
+  private static final long SHORT_TTL_SECONDS_MAX = 30;
+  private static final int SHORT_CHECKS_MIN = 100;
+  private static final int SHORT_CHECKS_DIVISOR = 10;
   // Leaves the thread time to copy keys, because some of many leases are always due.
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,6 +37,7 @@ final class LeaseCopy {
     private long leftSeconds; // As of knownNanos.
     private long knownNanos;
     private long checkNanos;
+    private long comparedNanos = System.nanoTime(); // When the original was last read.
     private long lateNanos; // A renewal after this time has used up half of its reserve.
 
     Copy(long lease, long ttlSeconds) {
@@ -86,7 +93,7 @@ final class LeaseCopy {
   /** Creates the leases that the other store lacks, unless their originals have ended. */
   void copy(Collection<Long> leases) throws MigrationException {
     List<Long> unknown = leases.stream().filter(lease -> !has(lease)).distinct().toList();
-    for (List<Long> step : steps(unknown)) {
+    for (List<Long> step : EtcdStore.parts(unknown, GRANTS_PER_STEP_MAX)) {
       renew();
       create(step);
     }
@@ -183,10 +190,26 @@ final class LeaseCopy {
             .filter(copy -> now - copy.checkNanos >= 0)
             .sorted(Comparator.comparingLong(copy -> copy.lateNanos - now))
             .toList();
-    for (List<Copy> step : steps(due)) {
-      keepAlive(asksOriginals ? endingTooEarly(step) : step);
+    for (List<Copy> step : EtcdStore.parts(due, RENEWALS_PER_STEP_MAX)) {
+      Set<Copy> unchecked = asksOriginals ? uncheckedAmong(step) : Set.copyOf(step);
+      keepAlive(step.stream().filter(unchecked::contains).toList());
+      keepAlive(endingTooEarly(step.stream().filter(copy -> !unchecked.contains(copy)).toList()));
     }
     nextRenewalNanos = System.nanoTime() + PAUSE_NANOS;
+  }
+
+  /**
+   * Selects the copies to renew without reading their originals, which takes one call per lease.
+   * Many short leases take turns at being read. A copy may thus outlive its original by several
+   * TTLs, but a follower deletes its keys on time.
+   */
+  private static Set<Copy> uncheckedAmong(List<Copy> due) {
+    long now = System.nanoTime();
+    return due.stream()
+        .filter(copy -> copy.ttlSeconds <= SHORT_TTL_SECONDS_MAX)
+        .sorted(Comparator.comparingLong(copy -> copy.comparedNanos - now))
+        .skip(Math.max(SHORT_CHECKS_MIN, due.size() / SHORT_CHECKS_DIVISOR))
+        .collect(Collectors.toSet());
   }
 
   /** Compares copies with their originals, and returns the copies that need a renewal. */
@@ -195,6 +218,7 @@ final class LeaseCopy {
     List<Copy> ending = new ArrayList<>();
     for (int i = 0; i < due.size(); i++) {
       Copy copy = due.get(i);
+      copy.comparedNanos = System.nanoTime();
       long originalSeconds = originals.get(i).getTTL();
       if (originalSeconds < 0) {
         copies.remove(copy.lease); // The copy expires by itself.
@@ -237,13 +261,5 @@ final class LeaseCopy {
 
   private static List<Long> ids(List<Copy> copies) {
     return copies.stream().map(copy -> copy.lease).toList();
-  }
-
-  private static <T> List<List<T>> steps(List<T> all) {
-    List<List<T>> steps = new ArrayList<>();
-    for (int first = 0; first < all.size(); first += LEASES_PER_STEP_MAX) {
-      steps.add(all.subList(first, Math.min(all.size(), first + LEASES_PER_STEP_MAX)));
-    }
-    return steps;
   }
 }

@@ -358,7 +358,44 @@ class FollowerTest {
   }
 
   @Test
-  void sendsRenewalsWithoutWaitingForTheirResponses() {
+  void reportsTheOutcomeOfEachOfManyRenewals() throws Exception {
+    List<Long> leases = LongStream.rangeClosed(1, 120).boxed().toList();
+    copy.api.grant(
+        leases.stream()
+            .filter(lease -> lease % 7 != 0)
+            .map(lease -> new EtcdStore.Grant(lease, 600, 600))
+            .toList());
+
+    assertThat(copy.api.keepAlive(leases))
+        .isEqualTo(leases.stream().map(lease -> lease % 7 != 0).toList());
+  }
+
+  @Test
+  void forgetsManyShortLeasesThatHaveEndedAndRenewsTheOthers() throws Exception {
+    List<Long> ids = LongStream.rangeClosed(1, 250).boxed().toList();
+    List<Long> running = ids.subList(0, 120);
+    source.api.grant(ids.stream().map(lease -> new EtcdStore.Grant(lease, 5, 5)).toList());
+    LeaseCopy leases = new LeaseCopy(source.api, copy.api, told::add);
+    leases.copy(ids);
+
+    until(
+        "the end of the other leases",
+        () -> {
+          try {
+            source.api.keepAlive(running);
+            leases.renew();
+            return leases.count() <= running.size();
+          } catch (MigrationException e) {
+            throw new AssertionError(e);
+          }
+        });
+
+    assertThat(running).allMatch(leases::has);
+    assertThat(copy.api.keepAlive(running)).containsOnly(true);
+  }
+
+  @Test
+  void sendsLeaseCallsWithoutWaitingForTheirResponses() {
     AtomicInteger calls = new AtomicInteger();
     HttpServer silent =
         vertx
@@ -368,8 +405,8 @@ class FollowerTest {
             .await();
     EtcdStore store = connect("to", "http://127.0.0.1:" + silent.actualPort());
     List<Long> leases = LongStream.rangeClosed(1, 50).boxed().toList();
-    following = new FutureTask<>(() -> (long) store.keepAlive(leases).size());
-    new Thread(following, "renewals").start();
+    following = new FutureTask<>(() -> (long) store.timeToLive(leases).size());
+    new Thread(following, "lease-calls").start();
 
     until("50 open calls", () -> calls.get() >= 50);
   }
