@@ -34,7 +34,16 @@ final class BulkLoad {
   enum Route {
     LEADER,
     FOLLOWER,
-    ALL
+    ALL;
+
+    List<SimMember> members(Simulation world) {
+      SimMember leader = world.leader();
+      return switch (this) {
+        case LEADER -> List.of(leader);
+        case FOLLOWER -> world.members().stream().filter(each -> each != leader).limit(1).toList();
+        case ALL -> List.copyOf(world.members());
+      };
+    }
   }
 
   /**
@@ -104,7 +113,7 @@ final class BulkLoad {
     Simulation world = cluster.cluster;
     List<BalsaClient> bystanders = world.members().stream().map(this::lockHolder).toList();
     List<BalsaClient> importers = new ArrayList<>();
-    for (SimMember member : route(world)) {
+    for (SimMember member : scenario.route().members(world)) {
       for (int i = 0; i < scenario.connections(); i++) {
         importers.add(lockHolder(member));
       }
@@ -122,15 +131,6 @@ final class BulkLoad {
     cluster.advance(LOAD_MILLIS);
 
     return judge(world.leader() != null && world.leader().view().term() == term);
-  }
-
-  private List<SimMember> route(Simulation world) {
-    SimMember leader = world.leader();
-    return switch (scenario.route()) {
-      case LEADER -> List.of(leader);
-      case FOLLOWER -> world.members().stream().filter(each -> each != leader).limit(1).toList();
-      case ALL -> List.copyOf(world.members());
-    };
   }
 
   private BalsaClient lockHolder(SimMember member) {

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  * of any other key. The shortest time to live that the members grant is 2 s.
  */
 public final class ClientCluster {
+  static final long DEFAULT_TIMEOUT_MILLIS = BalsaClientOptions.REQUEST_TIMEOUT_MILLIS;
+
   private static final long WAIT_SECONDS_MAX = 300;
 
   private final Random random;

@@ -55,7 +55,7 @@ final class Flight {
 
     /** Whether the request is so large that the client's own uploads may have made it time out. */
     boolean isLarge() {
-      return bytes >= LARGE_BYTES_MIN;
+      return Flight.isLarge(bytes);
     }
   }
 
@@ -78,6 +78,11 @@ final class Flight {
     this.neededNanosMax = TimeUnit.MILLISECONDS.toNanos(timeoutMillis / 3);
     long queueMillis = Math.min(timeoutMillis / QUEUES_PER_TIMEOUT, QUEUE_MILLIS_MAX);
     this.inFlightWindow = new InFlightWindow(flyingMax, TimeUnit.MILLISECONDS.toNanos(queueMillis));
+  }
+
+  /** Returns whether a request of this size counts as large. */
+  static boolean isLarge(long bytes) {
+    return bytes >= LARGE_BYTES_MIN;
   }
 
   /** How long an answer takes now; 0 if that is not known. */

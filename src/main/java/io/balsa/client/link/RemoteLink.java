@@ -12,10 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A link whose requests can get lost: it repeats them by one rule, see {@link Repetition}, and
- * bounds how many are in flight. Reads, writes and the calls of each machine have their own {@link
- * Flight}s: a slow disk or a slow machine must not look like a queue in front of the others. Calls
- * that grant or revoke a lease or free a lock have one too, so that a bulk load cannot starve them.
+ * A link whose requests can get lost. It retries them as {@link Repetition} decides, and limits how
+ * many are in flight.
+ *
+ * <p>Calls are divided into lanes, and each lane has its own {@link Flight}, so that a queue in one
+ * lane delays no other. Reads, writes, the calls of each state machine, and the grants and
+ * revocations of leases have separate lanes. So do large requests: a small write, such as taking or
+ * releasing a lock, does not wait for the client's bulk load.
  */
 public abstract class RemoteLink implements Link {
   // An attempt keeps a part of its time for the round trip, see memberMillis.
@@ -32,7 +35,7 @@ public abstract class RemoteLink implements Link {
 
   private record Call(RepeatedCall<?> repeated, Flight flight, Flight.Place place) {}
 
-  private record Lane(boolean isRead, boolean isOfLease, String machine) {}
+  private record Lane(boolean isRead, boolean isOfLease, boolean isLarge, String machine) {}
 
   /**
    * Without calls.
@@ -70,7 +73,8 @@ public abstract class RemoteLink implements Link {
       RepeatedCall.Gate gate,
       RepeatedCall.Starter<T> starter) {
     Scheduler scheduler = callers.get();
-    Lane lane = new Lane(effect == Effect.READ, effect == Effect.LEASE, machine);
+    Lane lane =
+        new Lane(effect == Effect.READ, effect == Effect.LEASE, Flight.isLarge(bytes), machine);
     Flight flight = flight(lane);
     long millis = Math.min(requestTimeoutMillis, deadline.remainingMillis());
     long deadlineNanos = scheduler.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);

@@ -309,9 +309,11 @@ final class Applier implements StateMachine.Listener {
 
   /** Marks a proposal as applied; returns null unless a client of this member waits for it. */
   private Proposals.Pending waitingFor(Envelope proposal) {
-    return proposal.origin() == self
-        ? proposals.applied(proposal.number(), current.data(), state.nowNanos())
-        : null;
+    if (proposal.origin() != self) {
+      proposals.appliedOfOthers(current.data().length());
+      return null;
+    }
+    return proposals.applied(proposal.number(), current.data(), state.nowNanos());
   }
 
   /** Keeps the clocks of leases in step with the state. */

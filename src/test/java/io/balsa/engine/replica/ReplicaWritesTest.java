@@ -375,20 +375,18 @@ class ReplicaWritesTest {
   }
 
   @Test
-  void aClientWithFewWritesMayAddSmallOnesToAFullQueue() {
+  void aClientMustLeaveAsManyBytesFreeAsItHolds() {
     SoloReplica.Settings settings = new SoloReplica.Settings();
     settings.budget = new MemoryBudget(16L << 30, 20_000);
     settings.pendingBytesMax = 1_000;
     SoloReplica full = settings.start();
     full.leader(1, 1);
-    full.ask(write("a", "x".repeat(2_000)));
 
-    full.assertRefused(full.ask(write("b", "x".repeat(5_000))), Refusal.TOO_MANY_REQUESTS, false);
-    for (int i = 0; i < 3; i++) {
-      full.ask(write("c", "1"));
-    }
-    full.assertRefused(full.ask(write("d", "1")), Refusal.TOO_MANY_REQUESTS, false);
-    assertThat(full.proposed()).hasSize(4);
+    full.ask(write("a", "x".repeat(5_000)));
+    full.ask(write("b", "x".repeat(5_000)));
+
+    full.assertRefused(full.ask(write("c", "x".repeat(2_000))), Refusal.TOO_MANY_REQUESTS, false);
+    assertThat(full.proposed()).hasSize(2);
   }
 
   @Test

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A backlog is timed from when its oldest proposal was sent until its newest is applied. The
  * newest proposal's own latency would overstate the rate, because earlier proposals may already be
- * on disk. In a steady stream a backlog takes two latencies, so it gets twice the least latency on
- * top, which allows for the distance between the members.
+ * on disk. In a steady stream a backlog takes two latencies, so it gets twice the {@link
+ * BaseLatency} on top. If the base latency is long, the backlog gets a larger multiple of it,
+ * because a write to a busy disk also waits for the fsync that is under way.
  *
  * <p>Each new limit also gets {@link #BYTES_MIN} added. Members that share a bottleneck thereby
  * converge on equal limits, and a delay that a smaller backlog cannot reduce does not stop writes.
@@ -22,18 +23,21 @@ final class DrainRate {
   /** The limit of a member that has been idle, because the capacity may have changed meanwhile. */
   static final long BYTES_MIN = 128 << 10;
 
-  private static final long TARGET_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
-  // A member that starts during an overload measures the others' backlog as its least latency.
-  private static final long DISTANCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(700);
+  /** How long a backlog may take in addition to the base latency. */
+  static final long TARGET_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+  // A longer backlog would endanger leases, however slow a commit is.
+  private static final long ALLOWED_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+  private static final int BASE_LATENCIES_PER_BACKLOG = 6;
   private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
   // Caches and traffic shapers pass a short burst much faster than a long one.
   private static final int GROWTH_MAX = 4;
 
+  private final BaseLatency base = new BaseLatency();
   private long bytesMax = BYTES_MIN;
   private long measuredNanos; // When bytesMax was set.
   private long appliedNanos; // When the last proposal was applied.
-  private long lastLatencyNanos; // 0 until a proposal is applied, like the next field.
-  private long leastLatencyNanos;
+  private long lastLatencyNanos; // It is 0 until a proposal is applied.
   // A round lasts until a proposal that was sent in it is applied. A stall affects only one round.
   private long roundStartNanos;
   private long roundLatencyNanos;
@@ -41,12 +45,11 @@ final class DrainRate {
 
   /** Returns the limit. One more proposal may be sent while fewer bytes are in flight. */
   long bytesMax() {
-    return bytesMax;
+    return base.isProbing() ? BYTES_MIN : bytesMax;
   }
 
-  /** Returns the least latency so far, or 0 if it is unknown. */
-  long leastLatencyNanos() {
-    return leastLatencyNanos;
+  BaseLatency base() {
+    return base;
   }
 
   /** Returns how long a proposal will probably take if it is sent now, or 0 if that is unknown. */
@@ -64,16 +67,11 @@ final class DrainRate {
     return lastLatencyNanos != 0 && nowNanos - appliedNanos <= patienceNanos();
   }
 
-  /**
-   * Records that a proposal was applied.
-   *
-   * @param backlogBytes the bytes in flight when the proposal was sent, including its own
-   * @param backlogSinceNanos when the oldest proposal of that backlog was sent
-   */
-  void applied(long backlogBytes, long backlogSinceNanos, long sentNanos, long nowNanos) {
+  /** Records that a proposal of this member was applied. */
+  void applied(Proposals.Pending proposal, long nowNanos) {
+    long sentNanos = proposal.sentNanos();
     long latencyNanos = Math.max(1, nowNanos - sentNanos);
     boolean isFirst = lastLatencyNanos == 0;
-    leastLatencyNanos = isFirst ? latencyNanos : Math.min(leastLatencyNanos, latencyNanos);
     lastLatencyNanos = latencyNanos;
     appliedNanos = nowNanos;
     if (isFirst || sentNanos - roundStartNanos >= 0) {
@@ -82,14 +80,33 @@ final class DrainRate {
       roundStartNanos = nowNanos;
     }
 
-    long allowedNanos = TARGET_NANOS + 2 * Math.min(leastLatencyNanos, DISTANCE_NANOS_MAX);
-    long backlogNanos = Math.max(1, nowNanos - backlogSinceNanos);
-    double factor = Math.min(GROWTH_MAX, (double) allowedNanos / backlogNanos);
+    boolean wasProbing = base.isProbing();
+    base.applied(proposal, nowNanos);
+    if (wasProbing) {
+      measuredNanos = nowNanos; // The limit outlasts a probe.
+    } else {
+      adjustLimit(
+          proposal.backlogBytes, Math.max(1, nowNanos - proposal.backlogSinceNanos), nowNanos);
+    }
+  }
+
+  /** Returns how long a backlog may take. */
+  private long allowedNanos() {
+    long nanos =
+        Math.max(TARGET_NANOS + 2 * base.nanos(), BASE_LATENCIES_PER_BACKLOG * base.nanos());
+    return Math.min(nanos, ALLOWED_NANOS_MAX);
+  }
+
+  private void adjustLimit(long backlogBytes, long backlogNanos, long nowNanos) {
+    double factor = Math.min(GROWTH_MAX, (double) allowedNanos() / backlogNanos);
     long fitting = BYTES_MIN + (long) (backlogBytes * factor);
     // A small backlog that drained quickly does not refute a higher limit that is still fresh.
-    if (fitting >= bytesMax || factor < 1 || nowNanos - measuredNanos > TARGET_NANOS) {
+    if (fitting >= bytesMax || factor < 1 || nowNanos - measuredNanos > allowedNanos()) {
       bytesMax = fitting;
       measuredNanos = nowNanos;
+    }
+    if (factor < 1 && backlogBytes >= BYTES_MIN) {
+      base.probeIfDue(nowNanos);
     }
   }
 

@@ -9,18 +9,19 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * A queue in which clients take turns. A turn takes some items of one client, in the order in which
- * they came, and is limited in items and in bytes. An item is open from {@link #add} until {@link
- * #close}, and so still after it was taken.
+ * A queue in which clients take turns. A turn takes the oldest items of one client, and is limited
+ * in items and in bytes. If a large item exceeds the limit in bytes, its client skips as many turns
+ * as the excess would fill, so that busy clients share the bytes equally. An item is <i>open</i>
+ * from {@link #add} until {@link #close}, which is also after it was taken from the queue.
  *
  * <p>Clients that have few items open come first, if those items would fit into one turn. Every
- * fourth turn is one of the others, if there are any. If a large item makes such a turn exceed its
- * limit, the clients with few items may take as many bytes in return.
+ * fourth turn goes to a busy client, if there is one. If such a turn exceeds its limit, the clients
+ * with few items may take as many bytes in return.
  */
 final class FairQueue<T> {
   private static final int FEW = 16;
   private static final int MANY = 64;
-  private static final int TURNS_OF_FEW = 3; // Before one of the others.
+  private static final int TURNS_OF_FEW = 3; // In a row, before a busy client gets a turn.
   private static final int TURN_ITEMS = 32; // The answers of one client are sent together.
   private static final int TURN_BYTES = 64 << 10; // One more item is taken while a turn has less.
 
@@ -28,20 +29,23 @@ final class FairQueue<T> {
   private static final class Line<T> {
     private final ArrayDeque<T> items = new ArrayDeque<>(4); // Not taken yet.
     private int open;
-    // Since the last look. A busy client has few open too, for a moment after many answers.
+    private long openBytes;
+    private long excessBytes; // Taken beyond the limit of a turn, and not yet repaid by skipping.
+    // The most open items since wasUneven() was called. The current number would mislead, because
+    // a busy client also has few open items for a moment after many answers.
     private int peak;
     private boolean hasAdded;
   }
 
   private final ToIntFunction<T> bytesOf;
   private final Map<Client, Line<T>> lines = new HashMap<>();
-  // Those with items, by what was open when they were put there.
+  // The clients with waiting items, classified by their open items when they were queued.
   private final ArrayDeque<Line<T>> few = new ArrayDeque<>();
   private final ArrayDeque<Line<T>> others = new ArrayDeque<>();
-  private int turnsOfFew; // Since one of the others.
-  private long owedBytes; // To those with few, by the last turn of the others.
+  private int turnsOfFew; // Since the last turn of a busy client.
+  private long owedBytes; // What the last turn of a busy client owes the clients with few items.
   private Line<T> turn; // Null between turns.
-  private int turnItems; // Taken in it, like the next field.
+  private int turnItems; // Taken in the current turn, like the next field.
   private long turnBytes;
   private int open;
 
@@ -64,6 +68,12 @@ final class FairQueue<T> {
     return line == null ? 0 : line.open;
   }
 
+  /** Returns the bytes of the client's open items. */
+  long openBytesOf(Client client) {
+    Line<T> line = lines.get(client);
+    return line == null ? 0 : line.openBytes;
+  }
+
   /**
    * Whether, since this was asked last, clients with many open items had most of them, and a client
    * that had few all the time has added one. Must be asked regularly: clients are remembered until
@@ -83,14 +93,15 @@ final class FairQueue<T> {
   }
 
   void add(Client client, T item) {
-    open(client);
+    open(client, bytesOf.applyAsInt(item));
     enqueue(client, item);
   }
 
   /** Counts an item as open ahead of its {@link #enqueue}. */
-  void open(Client client) {
+  void open(Client client, int bytes) {
     Line<T> line = lines.computeIfAbsent(client, none -> new Line<>());
     line.open++;
+    line.openBytes += bytes;
     open++;
     line.peak = Math.max(line.peak, line.open);
     line.hasAdded = true;
@@ -99,7 +110,7 @@ final class FairQueue<T> {
   void enqueue(Client client, T item) {
     Line<T> line = lines.get(client);
     line.items.add(item);
-    if (line.items.size() == 1) { // It is not the one whose turn it is: that has more.
+    if (line.items.size() == 1) { // The client whose turn it is has further items.
       giveTurn(line);
     }
   }
@@ -122,7 +133,7 @@ final class FairQueue<T> {
       boolean isOfFew =
           !few.isEmpty() && (others.isEmpty() || turnsOfFew < TURNS_OF_FEW || owedBytes > 0);
       turnsOfFew = isOfFew ? Math.min(turnsOfFew + 1, TURNS_OF_FEW) : 0;
-      turn = (isOfFew ? few : others).poll();
+      turn = isOfFew ? few.poll() : nextBusyClient();
       turnItems = 0;
       turnBytes = 0;
     }
@@ -135,6 +146,7 @@ final class FairQueue<T> {
     turnItems++;
     turnBytes += bytes;
     owedBytes = turnsOfFew == 0 ? turnBytes - TURN_BYTES : owedBytes - bytes;
+    line.excessBytes += Math.max(0, turnBytes - TURN_BYTES);
     if (line.items.isEmpty()) {
       turn = null;
     } else if (turnItems == TURN_ITEMS || turnBytes >= TURN_BYTES) {
@@ -142,6 +154,22 @@ final class FairQueue<T> {
       giveTurn(line);
     }
     return item;
+  }
+
+  private Line<T> nextBusyClient() {
+    while (!others.isEmpty() && others.peek().excessBytes >= TURN_BYTES) {
+      others.peek().excessBytes -= TURN_BYTES;
+      others.add(others.remove());
+    }
+    return others.poll();
+  }
+
+  /** Returns whether the client has waiting items, and all of them have at least this size. */
+  boolean hasOnlyItemsOf(Client client, int bytesMin) {
+    Line<T> line = lines.get(client);
+    return line != null
+        && !line.items.isEmpty()
+        && line.items.stream().allMatch(item -> bytesOf.applyAsInt(item) >= bytesMin);
   }
 
   /** Takes the items that meet the condition. */
@@ -156,9 +184,11 @@ final class FairQueue<T> {
     return taken;
   }
 
-  /** An item of the client is done with, which was taken. */
-  void close(Client client) {
+  /** Closes an item of the client, which must have been taken from the queue. */
+  void close(Client client, int bytes) {
     open--;
-    lines.get(client).open--;
+    Line<T> line = lines.get(client);
+    line.open--;
+    line.openBytes -= bytes;
   }
 }

@@ -47,6 +47,8 @@ public final class Proposals {
     private final Trace trace;
     private final long sinceNanos;
     private final long deadlineNanos;
+    private final int admittedBytes; // The payload's size before any retiming.
+    private Client client; // The client in whose turns the proposal is sent.
     private Bytes payload; // Null once it is abandoned.
     private int bytes; // Of the payload.
     private long number; // 0 while it waits.
@@ -55,6 +57,8 @@ public final class Proposals {
     private Bytes sealed; // As it was sent.
     private boolean isRenewal;
     boolean overtakes; // Whether it is sent without waiting for room.
+    long logBytesWhenSent; // See BaseLatency.logBytes().
+    long behindBytes; // The bytes of the later proposals in the batch in which it was sent.
     long backlogBytes; // In flight when it was sent, with its own.
     long backlogSinceNanos; // When the oldest of those was sent.
 
@@ -76,6 +80,8 @@ public final class Proposals {
         long sinceNanos,
         long deadlineNanos) {
       this.caller = caller;
+      this.client = caller.client();
+      this.admittedBytes = payload.length();
       this.payload = payload;
       this.bytes = payload.length();
       this.cost = cost;
@@ -161,6 +167,10 @@ public final class Proposals {
 
   private record Own(Bytes payload, ConfChange change) {}
 
+  /** Stands for all clients whose releases of locks overtake their large proposals. */
+  public static final Client RELEASES = new Client("releases of locks", 0);
+
+  private static final int LARGE_BYTES_MIN = 16 << 10;
   private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
   private static final long DEFERRED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final long RETIMING_NANOS = TimeUnit.MILLISECONDS.toNanos(50); // Of waiting here.
@@ -247,6 +257,11 @@ public final class Proposals {
     return waiting.openOf(client);
   }
 
+  /** Returns the bytes of a client's proposals. */
+  public long bytesOf(Client client) {
+    return waiting.openBytesOf(client);
+  }
+
   /** As {@link io.balsa.engine.request.Answers#writeShare}. */
   public int writeShare() {
     return sent.writeShare();
@@ -283,7 +298,7 @@ public final class Proposals {
   public void add(Pending pending) {
     if (!isDeferring) {
       count(pending);
-      waiting.add(pending.caller.client(), pending);
+      waiting.add(pending.client, pending);
       return;
     }
     long timeoutNanos = pending.deadlineNanos - pending.sinceNanos;
@@ -292,8 +307,22 @@ public final class Proposals {
       deferredUntilNanos = until;
     }
     count(pending);
-    waiting.open(pending.caller.client());
+    waiting.open(pending.client, pending.admittedBytes);
     deferred.add(pending);
+  }
+
+  /**
+   * Returns whether the release of a lock may overtake the client's waiting proposals. It may if
+   * all of them are large. A small write may be one that the lock protects, so it keeps its order.
+   */
+  public boolean mayReleaseOvertake(Client client) {
+    return !isDeferring && deferred.isEmpty() && waiting.hasOnlyItemsOf(client, LARGE_BYTES_MIN);
+  }
+
+  /** Adds the release of a lock that {@linkplain #mayReleaseOvertake overtakes} its client. */
+  public void addRelease(Pending pending) {
+    pending.client = RELEASES;
+    add(pending);
   }
 
   /**
@@ -302,14 +331,14 @@ public final class Proposals {
    */
   public void addRenewal(Pending pending) {
     count(pending);
-    waiting.open(pending.caller.client());
+    waiting.open(pending.client, pending.admittedBytes);
     pending.isRenewal = true;
     pending.overtakes = overtakers < OVERTAKERS_MAX;
     if (pending.overtakes) {
       overtakers++;
       overtaking.add(pending);
     } else {
-      waiting.enqueue(pending.caller.client(), pending);
+      waiting.enqueue(pending.client, pending);
     }
   }
 
@@ -331,7 +360,7 @@ public final class Proposals {
     if (deferred.isEmpty() || (isWanted && nowNanos - deferredUntilNanos < 0)) {
       return false;
     }
-    deferred.forEach(pending -> waiting.enqueue(pending.caller.client(), pending));
+    deferred.forEach(pending -> waiting.enqueue(pending.client, pending));
     deferred.clear();
     return true;
   }
@@ -373,6 +402,7 @@ public final class Proposals {
       }
       sent.add(pending);
     }
+    sent.endBatch(batch.size());
     for (Own each : own) {
       if (each.change() != null) {
         ownChangeNumber = nextNumber;
@@ -439,6 +469,11 @@ public final class Proposals {
       passed(number + 1);
     }
     return applied(number, nowNanos);
+  }
+
+  /** Records that a proposal of another member took effect. */
+  public void appliedOfOthers(int bytes) {
+    sent.drain().base().appliedOfOthers(bytes);
   }
 
   /** The same for a number that this run has certainly given. */
@@ -566,7 +601,7 @@ public final class Proposals {
     indexBytes -= pending.cost.indexBytes();
     keptBytes -= pending.keptBytes();
     overtakers -= pending.overtakes ? 1 : 0;
-    waiting.close(pending.caller.client());
+    waiting.close(pending.client, pending.admittedBytes);
     return pending;
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.engine.replica.replication;
 import io.balsa.engine.request.Answers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -91,9 +92,21 @@ final class SentProposals {
     keptBytes += pending.keptBytes();
     overtakers += pending.overtakes ? 1 : 0;
     queue.add(pending);
+    pending.logBytesWhenSent = drain.base().logBytes();
     pending.backlogBytes = bytes;
     pending.backlogSinceNanos = queue.element().sentNanos();
     isFull |= isShared() && (placesTaken() >= sharedMax || bytes >= SHARED_BYTES_MAX);
+  }
+
+  /** Notes that the newest proposals were sent together, so that a disk writes them together. */
+  void endBatch(int count) {
+    long batchBytes = 0;
+    Iterator<Proposals.Pending> newest = queue.descendingIterator();
+    for (int i = 0; i < count; i++) {
+      Proposals.Pending pending = newest.next();
+      pending.behindBytes = batchBytes;
+      batchBytes += pending.bytes();
+    }
   }
 
   /** Another leader may be farther from this member, or from the others. */
@@ -114,7 +127,7 @@ final class SentProposals {
     competing += competes ? COMPETING_TICK : -1;
     competing = Math.max(0, Math.min(competing, COMPETING_MAX));
     double perNano = (double) applied / Math.max(1, nowNanos - tickNanos);
-    sharedMax = SHARED_MAX + (int) (perNano * drain.leastLatencyNanos());
+    sharedMax = SHARED_MAX + (int) (perNano * drain.base().nanos());
     findRoom();
     applied = 0;
     tickNanos = nowNanos;
@@ -133,7 +146,7 @@ final class SentProposals {
   /** Takes out the oldest, which was applied. */
   Proposals.Pending removeApplied(long nowNanos) {
     Proposals.Pending oldest = remove();
-    drain.applied(oldest.backlogBytes, oldest.backlogSinceNanos, oldest.sentNanos(), nowNanos);
+    drain.applied(oldest, nowNanos);
     applied++;
     mayProbe = false;
     return oldest;

@@ -41,8 +41,7 @@ import java.util.random.RandomGenerator;
  * <p>A method that takes a request returns null if it is among the proposals now, else why not.
  */
 public final class Admission {
-  private static final int RESERVE_WRITES_MAX = 4; // Of one client.
-  private static final int RESERVE_WRITE_BYTES_MAX = 4 << 10;
+  private static final Bytes CLIENT_KEYS = Bytes.utf8("balsa/"); // The prefix of locks' keys.
   private static final long LEASE_BYTES = 320; // As the store counts it.
   // Of puts that keep a value, however short: it may be long by the time they are applied.
   private static final int KEEPING_PUTS_MAX = 32;
@@ -75,22 +74,21 @@ public final class Admission {
   /** Takes the command of a {@link Request.Change}. */
   public Reply command(ClientRequest asked, Command command) {
     if (command instanceof Command.LeaseCheckpoint checkpoint) {
-      return add(asked, withRenewals(checkpoint), Cost.NONE, null);
+      return add(asked, withRenewals(checkpoint), 0, Cost.NONE, null);
     }
     return command instanceof Command.LeaseGrant grant
         ? grant(asked, grant)
-        : add(asked, command, Cost.NONE, null);
+        : add(asked, command, 0, Cost.NONE, null);
   }
 
   public Reply auth(ClientRequest asked, Request.Auth auth) {
     long growth = Auth.growth(auth.command());
     Reply refusal = growth == 0 ? null : index.checkAuth(growth, proposals.indexBytes());
-    refusal = refusal != null ? refusal : overload(asked.caller().client());
-    if (refusal == null) {
-      Bytes payload = Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by()));
-      return enqueue(pending(asked, payload, new Cost(growth, 0), null, null), proposals);
+    if (refusal != null) {
+      return refusal;
     }
-    return refusal;
+    Bytes payload = Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by()));
+    return add(asked, payload, new Cost(growth, 0), null);
   }
 
   public Reply write(ClientRequest asked, Request.Write write) {
@@ -147,7 +145,7 @@ public final class Admission {
     Reply refusal = keptBytes > keptBytesMax && !isRepeated(once) ? checkDisk(op) : null;
     return refusal != null
         ? refusal
-        : add(asked, command, new Cost(indexBytes, keptBytes), WriteKind.of(write));
+        : add(asked, command, growth, new Cost(indexBytes, keptBytes), WriteKind.of(write));
   }
 
   /**
@@ -200,10 +198,14 @@ public final class Admission {
       return new Reply.Refused(Refusal.INVALID, fault);
     }
     Reply refusal = checkSession(kind.once(), into);
-    refusal = refusal != null ? refusal : overload(asked.caller().client(), into, bytesMax);
+    if (refusal != null) {
+      return refusal;
+    }
+    Bytes payload = Envelope.encode(entry);
+    refusal = overload(asked.caller().client(), payload.length(), into, bytesMax);
     return refusal != null
         ? refusal
-        : enqueue(pending(asked, Envelope.encode(entry), Cost.NONE, null, kind), into);
+        : enqueue(pending(asked, payload, Cost.NONE, null, kind), into);
   }
 
   /**
@@ -265,7 +267,7 @@ public final class Admission {
       id = random.nextLong() >>> 1;
     }
     long ttlSeconds = Math.max(grant.ttlSeconds(), state.options().leaseTtlSecondsMin);
-    return add(asked, new Command.LeaseGrant(id, ttlSeconds), new Cost(LEASE_BYTES, 0), null);
+    return add(asked, new Command.LeaseGrant(id, ttlSeconds), 0, new Cost(LEASE_BYTES, 0), null);
   }
 
   /** An API does not know the counts of renewals, and means the leases as they are now. */
@@ -293,31 +295,54 @@ public final class Admission {
                 random,
                 state.clockMillis()));
     return changeDecision instanceof ChangeDecision.Propose proposal
-        ? add(asked, Envelope.encode(proposal.context()), proposal.change())
+        ? add(asked, Envelope.encode(proposal.context()), Cost.NONE, proposal.change())
         : ((ChangeDecision.Refuse) changeDecision).refusal();
   }
 
-  private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
+  /**
+   * Adds a command to the proposals.
+   *
+   * @param bytes roughly the command's size, or 0 if it is small or its size is unknown
+   */
+  private Reply add(ClientRequest asked, Command command, long bytes, Cost cost, WriteKind kind) {
     if (state.view().diskFull() && command.isGrowing()) {
       return diskFull();
     }
     Client client = asked.caller().client();
     boolean isRenewal = command instanceof Command.LeaseKeepAlive;
+    boolean overtakes = isRelease(command) && proposals.mayReleaseOvertake(client);
+    Client payer = overtakes ? Proposals.RELEASES : client;
     // Renewals are tiny, so their number is enough of a bound.
-    Reply refusal = isRenewal ? overload(client, proposals, Long.MAX_VALUE) : overload(client);
-    if (refusal != null && !mayUseReserve(client)) {
-      return refusal; // Under overload, nothing of a busy client is encoded.
+    Reply refusal = isRenewal ? checkCount(client, proposals) : overload(payer, bytes);
+    if (refusal != null) {
+      return refusal; // Under overload, a write that will be refused is not even encoded.
     }
     Bytes payload = Envelope.encode(new Envelope.KeyValueCommand(command, inLog(asked.by())));
-    if (refusal != null && payload.length() > RESERVE_WRITE_BYTES_MAX) {
-      return refusal;
-    }
     Proposals.Pending pending = pending(asked, payload, cost, null, kind);
     if (isRenewal) {
       proposals.addRenewal(pending);
       return null;
     }
-    return enqueue(pending, proposals);
+    refusal = overload(payer, payload.length());
+    if (refusal == null && overtakes) {
+      proposals.addRelease(pending);
+      return null;
+    }
+    return refusal != null ? refusal : enqueue(pending, proposals);
+  }
+
+  /** Returns whether the command only deletes single keys of Balsa's clients, as an unlock does. */
+  private static boolean isRelease(Command command) {
+    return command instanceof Command.Write write && isRelease(write.op());
+  }
+
+  private static boolean isRelease(Op op) {
+    if (op instanceof Op.Txn txn) { // A downgraded lock has two keys.
+      return txn.compares().isEmpty() && txn.then().stream().allMatch(Admission::isRelease);
+    }
+    return op instanceof Op.DeleteRange delete
+        && delete.keys().isSingle()
+        && delete.keys().key().startsWith(CLIENT_KEYS);
   }
 
   private Reply enqueue(Proposals.Pending pending, Proposals into) {
@@ -328,27 +353,16 @@ public final class Admission {
     return null;
   }
 
-  /**
-   * Returns whether a client may add a small write, such as an unlock, although a bulk load has
-   * filled the queue. The memory budget allows the queue to exceed its limit by one request of the
-   * largest size, and small writes may use what is left of that.
-   */
-  private boolean mayUseReserve(Client client) {
-    long bytesMax = state.options().pendingBytesMax + state.options().budget.largestRequestBytes();
-    return proposals.sizeOf(client) < RESERVE_WRITES_MAX
-        && overload(client, proposals, bytesMax) == null;
-  }
-
   /** The user for the log; most clusters have none. */
   public Credentials inLog(Credentials by) {
     return by.isUser() || state.auth().isEnabled() ? by : Credentials.NOBODY;
   }
 
-  private Reply add(ClientRequest asked, Bytes payload, ConfChange change) {
-    Reply refusal = overload(asked.caller().client());
+  private Reply add(ClientRequest asked, Bytes payload, Cost cost, ConfChange change) {
+    Reply refusal = overload(asked.caller().client(), payload.length());
     return refusal != null
         ? refusal
-        : enqueue(pending(asked, payload, Cost.NONE, change, null), proposals);
+        : enqueue(pending(asked, payload, cost, change, null), proposals);
   }
 
   private static Proposals.Pending pending(
@@ -364,28 +378,42 @@ public final class Admission {
         asked.deadlineNanos());
   }
 
-  /**
-   * A client may have as many proposals as there are free places. So one that asks for too much is
-   * refused, and always leaves places for others.
-   */
-  private Reply overload(Client client) {
-    return overload(client, proposals, state.options().pendingBytesMax);
+  private Reply overload(Client client, long bytes) {
+    return overload(client, bytes, proposals, state.options().pendingBytesMax);
   }
 
-  private Reply overload(Client client, Proposals among, long bytesMax) {
-    if (among.sizeOf(client) >= state.options().pendingMax - among.size()) {
-      return new Reply.Refused(
-          Refusal.TOO_MANY_REQUESTS,
-          Text.format(
-              "%d requests are waiting, %d of this client, which may send no more for now",
-              among.size(), among.sizeOf(client)));
+  /**
+   * Refuses a proposal if its client would leave too little room for other clients.
+   *
+   * <p>The memory budget allows the proposals to exceed their limit by one request of the largest
+   * size. A client must leave as many bytes free as it holds, up to half of that reserve. A bulk
+   * load can therefore fill the queue, while the reserve remains for clients that hold little.
+   */
+  private Reply overload(Client client, long bytes, Proposals among, long bytesMax) {
+    long reserveBytes = state.options().budget.largestRequestBytes();
+    long heldBytes = among.bytesOf(client);
+    long freeBytes = bytesMax + reserveBytes - among.bytes() - bytes;
+    boolean leavesRoom = freeBytes >= Math.min(heldBytes + bytes, reserveBytes / 2);
+    // A request of the largest size cannot leave room in a small budget, but must be served.
+    boolean isFirstLarge = heldBytes <= bytes && among.bytes() < bytesMax;
+    if (leavesRoom || isFirstLarge) {
+      return checkCount(client, among);
     }
-    if (among.bytes() >= bytesMax) {
-      return new Reply.Refused(
-          Refusal.TOO_MANY_REQUESTS,
-          Text.format("requests of %d bytes are waiting, which is the limit", among.bytes()));
+    return new Reply.Refused(
+        Refusal.TOO_MANY_REQUESTS,
+        Text.format("requests of %d bytes are waiting, which is the limit", among.bytes()));
+  }
+
+  /** A client may have as many proposals as there are free places, so some remain for others. */
+  private Reply checkCount(Client client, Proposals among) {
+    if (among.sizeOf(client) < state.options().pendingMax - among.size()) {
+      return null;
     }
-    return null;
+    return new Reply.Refused(
+        Refusal.TOO_MANY_REQUESTS,
+        Text.format(
+            "%d requests are waiting, %d of this client, which may send no more for now",
+            among.size(), among.sizeOf(client)));
   }
 
   public static Reply refused(Ops.Violation violation) {

@@ -75,6 +75,14 @@ class FairQueueTest {
   }
 
   @Test
+  void busyClientsShareTheBytesWhateverTheSizeOfTheirItems() {
+    add(client(1), 100, 1_000_000);
+    add(client(2), 5_000, 4_000);
+
+    assertThat(take(1_000)).filteredOn(item -> item.bytes() == 1_000_000).hasSizeBetween(3, 5);
+  }
+
+  @Test
   void aLargeItemLetsManySmallOnesPassBeforeTheNextLargeItem() {
     for (int i = 1; i <= 8; i++) {
       add(client(i), 1, 1_000_000);
@@ -107,7 +115,7 @@ class FairQueueTest {
     assertThat(queue.wasUneven()).isTrue();
     assertThat(queue.wasUneven()).as("since it was asked last").isFalse();
 
-    take(1_001).forEach(item -> queue.close(item.client()));
+    take(1_001).forEach(item -> queue.close(item.client(), item.bytes()));
     queue.wasUneven();
     for (int i = 1; i <= 100; i++) {
       add(client(i), 10);
@@ -122,7 +130,9 @@ class FairQueueTest {
     }
     queue.wasUneven();
 
-    queue.pollIf(item -> item.client().equals(client(1))).forEach(item -> queue.close(client(1)));
+    queue
+        .pollIf(item -> item.client().equals(client(1)))
+        .forEach(item -> queue.close(client(1), item.bytes()));
     add(client(1), 125);
 
     assertThat(queue.wasUneven()).isFalse();
@@ -145,10 +155,10 @@ class FairQueueTest {
       } else if (what == 2) {
         int part = random.nextInt(10);
         List<Item> removed = queue.pollIf(item -> item.number() % 10 == part);
-        removed.forEach(item -> queue.close(item.client()));
+        removed.forEach(item -> queue.close(item.client(), item.bytes()));
         left -= removed.size();
       } else if (what < 60 && !open.isEmpty()) {
-        queue.close(open.remove().client());
+        queue.close(open.remove().client(), 100);
       } else {
         Item item = queue.poll();
         assertThat(item == null).as("seed %d", seed).isEqualTo(left == 0);

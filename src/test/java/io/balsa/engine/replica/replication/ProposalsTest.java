@@ -238,4 +238,27 @@ class ProposalsTest {
 
     assertThat(proposals.isHopeless(add(10, 1_000), nowNanos)).isFalse();
   }
+
+  @Test
+  void aReleaseOvertakesTheLargeWritesOfItsClient() {
+    addLarge(10);
+    send();
+    Pending release = pending(40, TIMEOUT_MILLIS);
+
+    assertThat(proposals.mayReleaseOvertake(CLIENT)).isTrue();
+    proposals.addRelease(release);
+    applyAfter(10);
+    send();
+
+    assertThat(applyAfter(10)).first().isSameAs(release);
+  }
+
+  @Test
+  void aReleaseDoesNotOvertakeASmallWriteOfItsClient() {
+    addLarge(10);
+    add(100, TIMEOUT_MILLIS);
+    send();
+
+    assertThat(proposals.mayReleaseOvertake(CLIENT)).isFalse();
+  }
 }

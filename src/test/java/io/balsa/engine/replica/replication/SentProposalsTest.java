@@ -11,7 +11,14 @@ class SentProposalsTest {
   private void send(int bytes) {
     sent.add(
         new Proposals.Pending(
-            null, Bytes.wrap(new byte[bytes]), Proposals.Cost.NONE, null, null, null, 0, 0));
+            new Caller(new Client("api", 1), 0),
+            Bytes.wrap(new byte[bytes]),
+            Proposals.Cost.NONE,
+            null,
+            null,
+            null,
+            0,
+            0));
   }
 
   @Test
