@@ -7,12 +7,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The calls in flight, as many as the {@link InFlightWindow} allows, and those that wait their
- * turn. A call whose turn comes too late for an answer is refused: sending it would waste the
- * place, and leave its outcome unknown. Has no clock: times are those of a scheduler. Any thread.
+ * Holds one lane's calls in flight, as many as the {@link InFlightWindow} allows, and the calls
+ * that wait for their turn. A call whose turn comes too late for a response is refused, because
+ * sending it would waste the place and leave its outcome unknown.
+ *
+ * <p>This class has no clock, so callers pass the time of their scheduler. It is thread-safe.
  */
 final class Flight {
-  private static final long QUEUE_MILLIS_MAX = 1_000; // A renewal may wait behind so much.
+  // A renewal may have to wait this long behind the calls in flight.
+  private static final long QUEUE_MILLIS_MAX = 1_000;
   private static final int QUEUES_PER_TIMEOUT = 7;
   // A member with a queue of its own must have time to refuse the call.
   private static final long OVERLOADED_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
@@ -33,17 +36,22 @@ final class Flight {
   private int flying;
   private long flyingBytes;
   private long idleSinceNanos;
-  private long latencyNanos; // Of the last answer; 0 if it has been idle since.
-  private int latencyFlying = 1; // The calls in flight when that answer's call started.
+  // This is the latency of the last response, or 0 if the lane has been idle since.
+  private long latencyNanos;
+  // This many calls were in flight when that response's call started.
+  private int latencyFlying = 1;
   private boolean isOverloaded; // A call was refused since the queue was last empty.
 
-  /** One call. */
+  /** Represents one call, which is either waiting or in flight. */
   static final class Place {
     private final long deadlineNanos;
-    private final long bytes; // Of the request; 0 if it is small or its size is unknown.
+    // This is the request's size, or 0 if it is small or its size is unknown.
+    private final long bytes;
     private final Runnable start;
     private final Runnable refuse;
-    private int flying; // When it started, with itself; 0 while it is not in flight.
+    // This many calls were in flight when this call started, including itself. It is 0 at other
+    // times.
+    private int flying;
     private long startNanos;
 
     Place(long deadlineNanos, long bytes, Runnable start, Runnable refuse) {
@@ -53,13 +61,16 @@ final class Flight {
       this.refuse = refuse;
     }
 
-    /** Whether the request is so large that the client's own uploads may have made it time out. */
+    /**
+     * Returns whether the request is so large that the client's own uploads may have made it time
+     * out.
+     */
     boolean isLarge() {
       return Flight.isLarge(bytes);
     }
   }
 
-  /** What has become of a call that enters. */
+  /** Tells what has become of a call that enters. */
   enum Admission {
     STARTED,
     WAITING,
@@ -67,9 +78,9 @@ final class Flight {
   }
 
   /**
-   * Without calls.
+   * Creates a lane without calls.
    *
-   * @param neededMillisMin the time that a queued call must have left, however quick answers are
+   * @param neededMillisMin the time that a queued call must have left, however quick responses are
    */
   Flight(int flyingMax, int waitingMax, long timeoutMillis, long neededMillisMin) {
     this.waitingMax = waitingMax;
@@ -85,7 +96,7 @@ final class Flight {
     return bytes >= LARGE_BYTES_MIN;
   }
 
-  /** How long an answer takes now; 0 if that is not known. */
+  /** Returns how long a response takes now, or 0 if that is unknown. */
   synchronized long latencyMillis() {
     return TimeUnit.NANOSECONDS.toMillis(expectedNanos(flying));
   }
@@ -193,8 +204,8 @@ final class Flight {
   }
 
   /**
-   * The time that a call must have left. The margin is small for a burst that may just fit. Under
-   * overload it is wide, because every call is then sent at its last moment.
+   * Returns the time that a call must have left to be sent. The margin is small for a burst that
+   * may just fit. Under overload it is wide, because every call is then sent at its last moment.
    */
   private long neededNanos() {
     long expected = expectedNanos(flying + 1);

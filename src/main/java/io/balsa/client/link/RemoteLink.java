@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * releasing a lock, does not wait for the client's bulk load.
  */
 public abstract class RemoteLink implements Link {
-  // An attempt keeps a part of its time for the round trip, see memberMillis.
+  // An attempt reserves a part of its time for the round trip; see memberMillis.
   private static final long MARGIN_MILLIS_MAX = 250;
   private static final int MARGINS_PER_ATTEMPT = 10;
 
@@ -38,9 +38,9 @@ public abstract class RemoteLink implements Link {
   private record Lane(boolean isRead, boolean isOfLease, boolean isLarge, String machine) {}
 
   /**
-   * Without calls.
+   * Creates a link without calls.
    *
-   * @param callers gives the scheduler of the present caller, on which its call then runs
+   * @param callers returns the current caller's scheduler, on which its call then runs
    */
   protected RemoteLink(
       Supplier<Scheduler> callers, long requestTimeoutMillis, ClientLimits limits) {
@@ -55,13 +55,13 @@ public abstract class RemoteLink implements Link {
   }
 
   /**
-   * Makes attempts at a request until one succeeds or {@link Repetition} ends it.
+   * Makes attempts at a request until one succeeds or {@link Repetition} gives up.
    *
-   * @param machine null unless it is a machine's command or query
-   * @param bytes the size of the request; 0 if it is small or unknown
-   * @param deadline of the caller; the request timeout applies too
-   * @param endpoints how many members can be asked
-   * @param renewsToken whether another token can be had for one that is refused
+   * @param machine the state machine of a command or query, and otherwise null
+   * @param bytes the size of the request, or 0 if it is small or unknown
+   * @param deadline the caller's deadline; the request timeout applies too
+   * @param endpoints the number of members that can be tried
+   * @param renewsToken whether the client can log in again if its token is refused
    */
   protected final <T> Future<T> repeat(
       Effect effect,
@@ -98,7 +98,8 @@ public abstract class RemoteLink implements Link {
     } else {
       begin(call);
     }
-    if (closed) { // Whether close() saw it or not.
+    // A concurrent close() may have missed this call.
+    if (closed) {
       call.close();
     }
     return call.outcome()
@@ -124,9 +125,9 @@ public abstract class RemoteLink implements Link {
   }
 
   /**
-   * The time that an attempt needs even if answers are quick. A busy leader refuses a command
-   * shortly before the attempt ends. Without the full margin that refusal comes too late for a
-   * distant client, and the outcome is unknown.
+   * Returns the time that an attempt needs even if responses are quick. A busy leader refuses a
+   * command shortly before the attempt ends. Without the full margin, that refusal comes too late
+   * for a distant client, and the outcome is unknown.
    */
   private long neededMillis(Lane lane) {
     boolean isCommand = lane.machine() != null && !lane.isRead();
@@ -147,7 +148,9 @@ public abstract class RemoteLink implements Link {
     }
   }
 
-  /** A call whose turn comes because others were ended by closing is ended next, and not sent. */
+  /**
+   * Begins a call, unless its turn has come only because closing the link has ended other calls.
+   */
   private void begin(RepeatedCall<?> call) {
     if (!closed) {
       call.begin();
@@ -166,7 +169,7 @@ public abstract class RemoteLink implements Link {
                     connection, fault, () -> call.flight.leave(call.place, false, nanos())));
   }
 
-  /** In the order of their start, so that a simulation repeats exactly. */
+  /** Returns the calls in the order of their start, so that a simulation repeats exactly. */
   private List<Call> calls() {
     return List.copyOf(new TreeMap<>(calls).values());
   }
@@ -191,8 +194,8 @@ public abstract class RemoteLink implements Link {
   }
 
   /**
-   * How long a member may wait within an attempt: its last word must arrive before the attempt
-   * ends.
+   * Returns how long a member may wait within an attempt, so that its response arrives before the
+   * attempt ends.
    */
   public static long memberMillis(long limitMillis) {
     long marginMillis = Math.min(limitMillis / MARGINS_PER_ATTEMPT, MARGIN_MILLIS_MAX);

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
  * converge on equal limits, and a delay that a smaller backlog cannot reduce does not stop writes.
  */
 final class DrainRate {
-  /** The limit of a member that has been idle, because the capacity may have changed meanwhile. */
+  /** An idle member returns to this limit, because the capacity may have changed meanwhile. */
   static final long BYTES_MIN = 128 << 10;
 
-  /** How long a backlog may take in addition to the base latency. */
+  /** A backlog may take this long, in addition to its allowance for the base latency. */
   static final long TARGET_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
   // A longer backlog would endanger leases, however slow a commit is.
@@ -35,8 +35,10 @@ final class DrainRate {
 
   private final BaseLatency base = new BaseLatency();
   private long bytesMax = BYTES_MIN;
-  private long measuredNanos; // When bytesMax was set.
-  private long appliedNanos; // When the last proposal was applied.
+  // The limit was set at this time.
+  private long measuredNanos;
+  // The last proposal was applied at this time.
+  private long appliedNanos;
   private long lastLatencyNanos; // It is 0 until a proposal is applied.
   // A round lasts until a proposal that was sent in it is applied. A stall affects only one round.
   private long roundStartNanos;

@@ -21,17 +21,23 @@ import java.util.function.ToIntFunction;
 final class FairQueue<T> {
   private static final int FEW = 16;
   private static final int MANY = 64;
-  private static final int TURNS_OF_FEW = 3; // In a row, before a busy client gets a turn.
-  private static final int TURN_ITEMS = 32; // The answers of one client are sent together.
-  private static final int TURN_BYTES = 64 << 10; // One more item is taken while a turn has less.
+  // Clients with few items get this many turns in a row, before a busy client gets one.
+  private static final int TURNS_OF_FEW = 3;
+  // A turn has several items, so that the responses to one client can be sent together.
+  private static final int TURN_ITEMS = 32;
+  // A turn takes one more item until it has reached this size.
+  private static final int TURN_BYTES = 64 << 10;
 
-  /** What one client has open. */
+  /** Holds one client's waiting items, and counts its open items. */
   private static final class Line<T> {
-    private final ArrayDeque<T> items = new ArrayDeque<>(4); // Not taken yet.
+    private final ArrayDeque<T> items = new ArrayDeque<>(4);
     private int open;
     private long openBytes;
-    private long excessBytes; // Taken beyond the limit of a turn, and not yet repaid by skipping.
-    // The most open items since wasUneven() was called. The current number would mislead, because
+    // The client has taken these bytes beyond its turns' limit, and must repay them by skipping
+    // turns.
+    private long excessBytes;
+    // This is the most open items since wasUneven() was called. The current number would mislead,
+    // because
     // a busy client also has few open items for a moment after many answers.
     private int peak;
     private boolean hasAdded;
@@ -39,13 +45,17 @@ final class FairQueue<T> {
 
   private final ToIntFunction<T> bytesOf;
   private final Map<Client, Line<T>> lines = new HashMap<>();
-  // The clients with waiting items, classified by their open items when they were queued.
+  // These queues have the clients with waiting items, classified when each client was queued.
   private final ArrayDeque<Line<T>> few = new ArrayDeque<>();
   private final ArrayDeque<Line<T>> others = new ArrayDeque<>();
-  private int turnsOfFew; // Since the last turn of a busy client.
-  private long owedBytes; // What the last turn of a busy client owes the clients with few items.
-  private Line<T> turn; // Null between turns.
-  private int turnItems; // Taken in the current turn, like the next field.
+  // This counts the turns since the last turn of a busy client.
+  private int turnsOfFew;
+  // The clients with few items may take these bytes in return for a busy client's excess.
+  private long owedBytes;
+  // This client has the current turn. The field is null between turns.
+  private Line<T> turn;
+  // This field and the next count what the current turn has taken.
+  private int turnItems;
   private long turnBytes;
   private int open;
 
@@ -57,12 +67,12 @@ final class FairQueue<T> {
     return turn == null && few.isEmpty() && others.isEmpty();
   }
 
-  /** How many items are open. */
+  /** Returns the number of open items. */
   int open() {
     return open;
   }
 
-  /** How many items of the client are open. */
+  /** Returns the number of the client's open items. */
   int openOf(Client client) {
     Line<T> line = lines.get(client);
     return line == null ? 0 : line.open;
@@ -75,9 +85,9 @@ final class FairQueue<T> {
   }
 
   /**
-   * Whether, since this was asked last, clients with many open items had most of them, and a client
-   * that had few all the time has added one. Must be asked regularly: clients are remembered until
-   * then.
+   * Returns whether busy and light clients have competed since the last call: busy clients had most
+   * of the open items, and a client that always had few has added one. Call this method regularly,
+   * because idle clients are remembered until then.
    */
   boolean wasUneven() {
     boolean hasFew = false;
@@ -124,7 +134,7 @@ final class FairQueue<T> {
         && (long) line.open * bytesOf.applyAsInt(line.items.element()) <= TURN_BYTES;
   }
 
-  /** Takes the next item of the client whose turn it is; null if there is none. */
+  /** Takes the next item of the client whose turn it is. Returns null if no item is waiting. */
   T poll() {
     if (turn == null) {
       while (!few.isEmpty() && !hasFew(few.peek())) { // Every burst begins with a single item.

@@ -18,21 +18,21 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The proposals of one member that are not applied yet. Each either waits for a leader or for the
- * turn of its client, and is certainly in no log, or was sent, and may be in one.
+ * Holds a member's proposals until they are applied. A <i>waiting</i> proposal needs a leader or
+ * its client's turn, and is certainly in no log. A <i>sent</i> proposal may be in a log.
  *
- * <p>A proposal is sent under a number, to the leader of one term. The numbers grow with each
- * sending, and the state machine skips what arrives behind a larger one. So a proposal that was
- * sent is known to be dead, and may be sent again under a new number, as soon as a larger number of
- * this member is applied, or an entry of a later term than that of its leader: an entry of an older
- * term can then no longer be committed.
+ * <p>A proposal is sent with a number, to the leader of one term. Each send uses a higher number,
+ * and the state machine skips a proposal that arrives after a higher number. A sent proposal can
+ * therefore no longer take effect once a higher number of this member is applied. The same holds
+ * once an entry of a later term is applied, because an older term's entry can then no longer be
+ * committed. Such a proposal is <i>dead</i>, and may be sent again with a new number.
  */
 public final class Proposals {
   /**
-   * What a proposal takes beside its place in the log.
+   * Describes what a proposal needs besides its place in the log.
    *
-   * @param indexBytes by which it can enlarge the index
-   * @param keptBytes of values that it writes again
+   * @param indexBytes the most by which the proposal can enlarge the index
+   * @param keptBytes the size of the existing values that the proposal writes again
    */
   public record Cost(long indexBytes, long keptBytes) {
     public static final Cost NONE = new Cost(0, 0);
@@ -47,28 +47,40 @@ public final class Proposals {
     private final Trace trace;
     private final long sinceNanos;
     private final long deadlineNanos;
-    private final int admittedBytes; // The payload's size before any retiming.
-    private Client client; // The client in whose turns the proposal is sent.
-    private Bytes payload; // Null once it is abandoned.
-    private int bytes; // Of the payload.
-    private long number; // 0 while it waits.
-    private long term; // Of the leader it was sent to.
+    // This is the payload's size before any retiming.
+    private final int admittedBytes;
+    // The proposal is sent in this client's turns.
+    private Client client;
+    // The payload is null once the proposal is abandoned.
+    private Bytes payload;
+    // This is the payload's size, which an abandoned proposal keeps.
+    private int bytes;
+    // The number is 0 while the proposal waits.
+    private long number;
+    // The proposal was sent to the leader of this term.
+    private long term;
     private long sentNanos;
-    private Bytes sealed; // As it was sent.
+    // This is the entry's data as it was sent.
+    private Bytes sealed;
     private boolean isRenewal;
-    boolean overtakes; // Whether it is sent without waiting for room.
-    long logBytesWhenSent; // See BaseLatency.logBytes().
-    long behindBytes; // The bytes of the later proposals in the batch in which it was sent.
-    long backlogBytes; // In flight when it was sent, with its own.
-    long backlogSinceNanos; // When the oldest of those was sent.
+    // An overtaking proposal is sent without waiting for room.
+    boolean overtakes;
+    // The next four fields describe the moment of sending, for DrainRate and BaseLatency.
+    long logBytesWhenSent;
+    // These bytes followed the proposal in the same batch.
+    long behindBytes;
+    // These bytes were in flight, including the proposal's own.
+    long backlogBytes;
+    // The oldest proposal in flight had been sent at this time.
+    long backlogSinceNanos;
 
     /**
-     * A proposal.
+     * Creates a waiting proposal.
      *
-     * @param payload as {@link Envelope#encode} gives it
-     * @param change null for a normal entry
-     * @param kind null for what is not a write of keys
-     * @param trace null if it is not traced
+     * @param payload the result of {@link Envelope#encode}
+     * @param change the configuration change, or null for a normal entry
+     * @param kind the kind of write, or null if the proposal writes no keys
+     * @param trace the request's trace, or null if it is not traced
      */
     public Pending(
         Caller caller,
@@ -96,7 +108,7 @@ public final class Proposals {
       return caller;
     }
 
-    /** Null for what is not a write of keys. */
+    /** Returns the kind of write, or null if the proposal writes no keys. */
     public WriteKind kind() {
       return kind;
     }
@@ -105,17 +117,17 @@ public final class Proposals {
       return deadlineNanos;
     }
 
-    /** When the caller asked. */
+    /** Returns when the request arrived. */
     public long sinceNanos() {
       return sinceNanos;
     }
 
-    /** When it was sent to the leader the last time. */
+    /** Returns when the proposal was last sent to a leader. */
     public long sentNanos() {
       return sentNanos;
     }
 
-    /** Whether it may be in a log. */
+    /** Returns whether the proposal may be in a log. */
     public boolean isSent() {
       return number != 0;
     }
@@ -148,7 +160,8 @@ public final class Proposals {
       sentNanos = nowNanos;
       Entry entry = entry(Envelope.seal(self, number, payload), change);
       sealed = entry.data();
-      if (change == null) { // The end of the envelope, so that the heap holds one copy.
+      // The payload is the end of the envelope, so the heap needs only one copy.
+      if (change == null) {
         payload = sealed.slice(sealed.length() - payload.length(), payload.length());
       }
       return entry;
@@ -173,38 +186,52 @@ public final class Proposals {
   private static final int LARGE_BYTES_MIN = 16 << 10;
   private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
   private static final long DEFERRED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-  private static final long RETIMING_NANOS = TimeUnit.MILLISECONDS.toNanos(50); // Of waiting here.
-  private static final int DEFERRED_SHARE = 4; // At most this part of a proposal's timeout.
-  private static final int OVERTAKERS_MAX = 1_024; // So that a flood of renewals starves nobody.
-  // The time allowed for the next tick, and for a refusal or a result to reach the caller.
+  // A proposal that has waited longer than this gets a corrected timeout.
+  private static final long RETIMING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  // A proposal is deferred for at most its timeout divided by this number.
+  private static final int DEFERRED_SHARE = 4;
+  // This limit keeps a flood of renewals from starving other proposals.
+  private static final int OVERTAKERS_MAX = 1_024;
+  // This margin leaves time for the next tick, and for a response to reach the caller.
   private static final long MARGIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final int MARGIN_SHARE = 4; // At most this part of a proposal's timeout.
+  // The margin is at most the proposal's timeout divided by this number.
+  private static final int MARGIN_SHARE = 4;
 
   private final long self;
   private final RandomGenerator random;
   private final FairQueue<Pending> waiting = new FairQueue<>(Pending::bytes);
-  private final ArrayDeque<Pending> again = new ArrayDeque<>(); // Sent in vain: they are next.
-  private final ArrayDeque<Pending> overtaking = new ArrayDeque<>(); // They need no room.
+  // These proposals are dead or were refused, and are sent before the waiting ones.
+  private final ArrayDeque<Pending> again = new ArrayDeque<>();
+  // These proposals are sent first, even if there is no room.
+  private final ArrayDeque<Pending> overtaking = new ArrayDeque<>();
   private final SentProposals sent;
-  // Refused by the present leader, which would refuse them again.
+  // The current leader has refused these proposals, and would refuse them again.
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
-  private final ArrayDeque<Pending> deferred = new ArrayDeque<>(); // Open, but not yet waiting.
+  // These proposals count as open, but have not joined their clients' queues yet.
+  private final ArrayDeque<Pending> deferred = new ArrayDeque<>();
   private final List<Own> own = new ArrayList<>();
-  private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
+  // This map has the traces of the last batch, by proposal number.
+  private Map<Long, Trace> traces = Map.of();
 
-  private Retiming retiming; // Null if the payloads have no timeout.
+  // This field is null if the payloads have no timeout.
+  private Retiming retiming;
   private long bytes;
   private long indexBytes;
   private long keptBytes;
-  private int overtakers; // Waiting or sent.
+  // This count includes both waiting and sent proposals.
+  private int overtakers;
   private boolean isDeferring;
-  private long deferredUntilNanos; // The earliest limit of those that are deferred.
+  // The deferred proposals must be released by this time.
+  private long deferredUntilNanos;
   private long nextNumber;
-  private long ownChangeNumber; // Of the last own configuration change that was sent.
+  // This member's last own configuration change was sent with this number.
+  private long ownChangeNumber;
 
   /**
-   * @param sentBytesMax while so much is sent and not applied, further proposals wait
-   * @param keptBytesMax the same of the values that they write again
+   * Creates an empty collection.
+   *
+   * @param sentBytesMax further proposals wait while this many bytes are sent and not applied
+   * @param keptBytesMax the same limit for the existing values that sent proposals write again
    */
   public Proposals(
       long self, long firstNumber, long sentBytesMax, long keptBytesMax, RandomGenerator random) {
@@ -215,20 +242,20 @@ public final class Proposals {
   }
 
   /**
-   * A number from {@code least} on, by chance one of a trillion: where earlier runs of the member
-   * may have given more numbers than are known, it is none of those.
+   * Returns one of about a trillion numbers from {@code least} on, at random. Earlier starts of the
+   * member may have used unknown numbers, and a random number almost certainly avoids those.
    */
   public static long somewhereFrom(long least, RandomGenerator random) {
     return least + random.nextLong(NUMBERS_SKIPPED_MAX);
   }
 
-  /** Returns this, whose payloads have a timeout that is corrected when they are sent late. */
+  /** Corrects the timeout in each payload that is sent late from now on. Returns this object. */
   public Proposals retimedBy(Retiming correction) {
     retiming = correction;
     return this;
   }
 
-  /** Since the oldest was sent that is not applied; 0 if there is none. */
+  /** Returns how long ago the oldest proposal in flight was sent, or 0 if there is none. */
   public long oldestWaitNanos(long nowNanos) {
     Pending oldest = sent.peek();
     return oldest == null ? 0 : nowNanos - oldest.sentNanos;
@@ -242,17 +269,17 @@ public final class Proposals {
     return bytes;
   }
 
-  /** By how much all of them can enlarge the index. */
+  /** Returns the most by which all proposals together can enlarge the index. */
   public long indexBytes() {
     return indexBytes;
   }
 
-  /** Of the values that all of them write again. */
+  /** Returns the size of the existing values that all proposals together write again. */
   public long keptBytes() {
     return keptBytes;
   }
 
-  /** How many there are of a client. */
+  /** Returns the number of a client's proposals. */
   public int sizeOf(Client client) {
     return waiting.openOf(client);
   }
@@ -262,12 +289,12 @@ public final class Proposals {
     return waiting.openBytesOf(client);
   }
 
-  /** As {@link io.balsa.engine.request.Answers#writeShare}. */
+  /** Returns the value for {@link io.balsa.engine.request.Answers#writeShare}. */
   public int writeShare() {
     return sent.writeShare();
   }
 
-  /** Whether {@link #send} has something to send. */
+  /** Returns whether {@link #send} has something to send. */
   public boolean canSend(boolean ofClients) {
     boolean hasWaiting = !again.isEmpty() || !waiting.isEmpty();
     return !own.isEmpty()
@@ -349,11 +376,11 @@ public final class Proposals {
   }
 
   /**
-   * Sets whether new proposals are deferred, which slows down their clients. They are released
-   * together and in order: when that is no longer wanted, or one has waited for a second or a
-   * quarter of its timeout.
+   * Sets whether new proposals are deferred, which slows down their clients. Deferred proposals are
+   * released together and in order. That happens when deferring is no longer wanted, or when a
+   * proposal has waited for a second or a quarter of its timeout.
    *
-   * @return whether some were released, and should be sent
+   * @return whether proposals were released, and should be sent
    */
   public boolean defer(boolean isWanted, long nowNanos) {
     isDeferring = isWanted;
@@ -366,24 +393,26 @@ public final class Proposals {
   }
 
   /**
-   * Adds one of this member's own that nobody waits for. It is sent once, and forgotten: what it is
-   * about is judged anew after a change of leaders.
+   * Adds a proposal of the member itself, for which nobody waits. It is sent once and then
+   * forgotten, because the member decides again after a change of leader.
    *
-   * @param change null for a normal entry
+   * @param change the configuration change, or null for a normal entry
    */
   public void addOwn(Bytes payload, ConfChange change) {
     own.add(new Own(payload, change));
   }
 
-  /** Whether the last configuration change of {@link #addOwn} has one of these numbers. */
+  /**
+   * Returns whether the last configuration change from {@link #addOwn} has one of these numbers.
+   */
   public boolean hasOwnChange(List<Long> numbers) {
     return numbers.contains(ownChangeNumber);
   }
 
   /**
-   * Numbers the next proposals and sends them to the leader of {@code term}.
+   * Numbers the next proposals, and returns them as a batch for the leader of {@code term}.
    *
-   * @param ofClients false sends only this member's own
+   * @param ofClients false to send only the proposals of the member itself
    */
   public List<Entry> send(long term, boolean ofClients, long nowNanos) {
     List<Entry> batch = new ArrayList<>();
@@ -440,23 +469,24 @@ public final class Proposals {
             new ConfChange(change.transition(), change.operations(), envelope).encode());
   }
 
-  /** The traces of what {@link #send} has just sent, by the number of the proposal. */
+  /** Returns the traces of the batch that {@link #send} has just returned, by proposal number. */
   public Map<Long, Trace> takeTraces() {
     Map<Long, Trace> taken = traces;
     traces = Map.of();
     return taken;
   }
 
-  /** Drops this member's own proposals: there is no leader. */
+  /** Drops the proposals of the member itself, because there is no leader. */
   public void dropOwn() {
     own.clear();
   }
 
   /**
-   * An entry of this number took effect. It may be one of an earlier run, if the clock that gave
-   * the first number was set back since: then the present proposal of that number never will.
+   * Records that an entry with this number took effect. The entry may come from an earlier start of
+   * the member, if the clock that gave the first number was set back since. The current proposal
+   * with that number is then dead.
    *
-   * @return null if nobody waits for it
+   * @return the proposal, or null if nobody waits for it
    */
   public Pending applied(long number, Bytes data, long nowNanos) {
     keepAwayFrom(number);
@@ -476,7 +506,9 @@ public final class Proposals {
     sent.drain().base().appliedOfOthers(bytes);
   }
 
-  /** The same for a number that this run has certainly given. */
+  /**
+   * Records that a proposal took effect, whose number is certainly from this start of the member.
+   */
   public Pending applied(long number, long nowNanos) {
     passed(number);
     Pending oldest = sent.peek();
@@ -487,9 +519,9 @@ public final class Proposals {
   }
 
   /**
-   * An entry was skipped, because it came behind a larger number.
+   * Records that an entry was skipped, because it arrived after a higher number.
    *
-   * @param lastNumber the largest that was applied; it may be of an earlier run
+   * @param lastNumber the highest applied number, which may be from an earlier start of the member
    */
   public void skipped(long lastNumber) {
     keepAwayFrom(lastNumber);
@@ -497,9 +529,10 @@ public final class Proposals {
   }
 
   /**
-   * A number that this run has not given is of an earlier one, which was ahead because the clock
-   * was set back; more of them may come. This run goes on where by chance none of those is, or one
-   * of the same content would pass for its own.
+   * Jumps to a random higher number if the log has a number that this start of the member has not
+   * used. An earlier start was then ahead, because the clock was set back, and more of its
+   * proposals may follow. Such a proposal could pass for a current one with the same number and
+   * content.
    */
   private void keepAwayFrom(long number) {
     if (number >= nextNumber) {
@@ -507,12 +540,12 @@ public final class Proposals {
     }
   }
 
-  /** No smaller number will take effect any more. */
+  /** Queues the sent proposals with lower numbers again, because they are dead. */
   private void passed(long number) {
     waitAgain(sent.removeWhile(pending -> pending.number < number));
   }
 
-  /** An entry of this term was applied: what was sent to leaders of earlier ones is dead. */
+  /** Records that an entry of this term was applied. Proposals to earlier leaders are then dead. */
   public void termApplied(long term) {
     waitAgain(sent.removeWhile(pending -> pending.term < term));
   }
@@ -529,8 +562,8 @@ public final class Proposals {
   }
 
   /**
-   * These proposals will never be in any log, so they wait again. If the leader of the present
-   * {@code term} refused them, they wait for another, or for the next {@link #tick}.
+   * Queues proposals again that will never be in any log. If the leader of the current {@code term}
+   * refused them, they wait for another leader, or for the next {@link #tick}.
    */
   public void refusedForNow(List<Long> numbers, long term) {
     for (Pending pending : takeSent(numbers)) {
@@ -543,7 +576,7 @@ public final class Proposals {
     }
   }
 
-  /** The leader has changed, or what it can do: what was refused may be sent again. */
+  /** Allows refused proposals to be sent again, because the leader or its state has changed. */
   public void leaderChanged() {
     release();
     sent.leaderChanged();
@@ -554,18 +587,20 @@ public final class Proposals {
     held.clear();
   }
 
-  /** Time has passed. */
+  /** Retries the refused proposals, and updates the limits. Must be called regularly. */
   public void tick(long nowNanos) {
     release();
     sent.tick(waiting.wasUneven(), nowNanos);
   }
 
-  /** Whether a {@link #tick} without further proposals would change nothing. */
+  /** Returns whether a {@link #tick} would change nothing until the next proposal arrives. */
   public boolean isIdle() {
     return size() == 0 && !sent.wasContended();
   }
 
-  /** These proposals will never be in any log. Returns those that have a caller. */
+  /**
+   * Removes proposals that will never be in any log, and returns those that still have a caller.
+   */
   public List<Pending> refused(List<Long> numbers) {
     List<Pending> refused = takeSent(numbers);
     refused.forEach(this::finished);
@@ -577,7 +612,7 @@ public final class Proposals {
     return sent.removeIf(pending -> wanted.contains(pending.number));
   }
 
-  /** Takes out those that meet the condition. A proposal that was sent may yet be applied. */
+  /** Removes the proposals that meet the condition. A sent proposal may still be applied. */
   public List<Pending> takeIf(Predicate<Pending> condition) {
     List<Pending> taken = sent.abandonIf(condition);
     for (ArrayDeque<Pending> queue : List.of(held, overtaking, again, deferred)) {

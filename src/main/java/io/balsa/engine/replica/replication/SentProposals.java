@@ -12,45 +12,53 @@ import java.util.function.Predicate;
  * Holds the proposals that were sent to a leader and are not applied yet, and decides whether more
  * may be sent. They are ordered by number, and so by term. There are three limits.
  *
- * <p><b>Memory.</b> Every member's log holds the proposals in memory. The values that they keep are
- * limited too: a put with {@code ignore_value} is short in the log and writes its whole value
- * again, so a backlog of them could exceed the reserve of a disk before that is seen to be full.
+ * <p><b>Memory.</b> Every member's log holds the proposals in memory. Kept values are limited too.
+ * A put with {@code ignore_value} is short in the log, but writes its whole value again, so a
+ * backlog of such puts could use up a disk's reserve before the disk is seen to be full.
  *
  * <p><b>Time.</b> A later entry waits until links and disks have carried the earlier ones, so
  * {@link DrainRate} keeps the backlog short.
  *
- * <p><b>Fairness.</b> Clients cannot take turns in a log, but large batches cost the members less.
- * So the number of proposals is limited only while clients with few requests compete with others
- * that have many. That limit is higher by as many as are applied in the least time that a proposal
- * has taken: so many are always in flight between members that are far from each other.
+ * <p><b>Fairness.</b> Clients cannot take turns once their proposals are in a log, but large
+ * batches are cheaper for the members. So the number of proposals is limited only while clients
+ * with few requests compete with clients that have many. That limit is raised by the number of
+ * proposals that are applied within one base latency, because so many are always in flight between
+ * distant members.
  *
  * <p>A proposal whose caller has given up is <i>abandoned</i>. It still occupies links, disks and
  * logs, so it counts towards the limits until it is applied or known to be dead.
  */
 final class SentProposals {
   private static final int SHARED_MAX = 128;
-  private static final long SHARED_BYTES_MAX = 4 << 20; // One more is sent while they hold less.
-  // It is shared if clients competed in some ticks at once, or in one of ten again and again.
+  // Like the other limits in bytes, this limit allows one more proposal until it is reached.
+  private static final long SHARED_BYTES_MAX = 4 << 20;
+  // The limit for fairness applies if clients compete in several ticks in a row, or keep competing
+  // in every tenth tick.
   private static final int COMPETING_TICK = 10;
   private static final int COMPETING_MIN = 50;
   private static final int COMPETING_MAX = 150;
-  // Bounds the abandoned proposals of a member that hears its leader but cannot reach it.
+  // This age limit bounds the abandoned proposals of a member that hears its leader but cannot
+  // reach it.
   private static final long ABANDONED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
   private final ArrayDeque<Proposals.Pending> queue = new ArrayDeque<>();
-  private final long bytesMax; // One more is sent while they hold less.
-  private final long keptBytesMax; // The same.
+  private final long bytesMax;
+  private final long keptBytesMax;
   private DrainRate drain = new DrainRate();
   private long bytes;
   private long keptBytes;
-  private int overtakers; // They did not wait for room, and so take no client's place.
-  private boolean isFull; // Until half is free: to fill each gap at once would make small batches.
+  // Overtaking proposals did not wait for room, and so take no client's place.
+  private int overtakers;
+  // This stays true until half of the places are free, because filling each gap at once would make
+  // the batches small.
+  private boolean isFull;
   private boolean mayProbe;
   private long lastSentNanos;
 
   private int competing;
   private int sharedMax;
-  private int applied; // Since the last tick.
+  // This many proposals were applied since the last tick.
+  private int applied;
   private long tickNanos;
 
   SentProposals(long bytesMax, long keptBytesMax) {
@@ -58,7 +66,7 @@ final class SentProposals {
     this.bytesMax = bytesMax;
   }
 
-  /** Whether another proposal may be sent now. */
+  /** Returns whether another proposal may be sent now. */
   boolean hasRoom() {
     return mayProbe || !isAtLimit();
   }
@@ -72,7 +80,9 @@ final class SentProposals {
     return drain;
   }
 
-  /** So many of one client fill all places, and those that become free next. */
+  /**
+   * Returns how many writes one client needs to fill all places, and those that become free next.
+   */
   int writeShare() {
     return isShared() ? sharedMax + sharedMax / 2 : Answers.ANY_NUMBER;
   }
@@ -109,16 +119,18 @@ final class SentProposals {
     }
   }
 
-  /** Another leader may be farther from this member, or from the others. */
+  /**
+   * Forgets the measurements, because a new leader may be farther from this member or the others.
+   */
   void leaderChanged() {
     drain = new DrainRate();
   }
 
   /**
-   * Time has passed. If nothing was sent or applied for unusually long, what was sent may be lost.
-   * Only a later proposal can show that, so one more may be sent as a probe.
+   * Updates the limits. If nothing was sent or applied for unusually long, the sent proposals may
+   * be lost. Only a later proposal can show that, so one more may be sent.
    *
-   * @param competes whether a client with few requests has come before others with many
+   * @param competes whether a client with few requests has competed with clients that have many
    */
   void tick(boolean competes, long nowNanos) {
     removeWhile(each -> each.isAbandoned() && nowNanos - each.sentNanos() > ABANDONED_NANOS_MAX);
@@ -133,17 +145,19 @@ final class SentProposals {
     tickNanos = nowNanos;
   }
 
-  /** Whether clients have competed lately. Only ticks let that fade. */
+  /**
+   * Returns whether clients have competed lately. Only further ticks make the result false again.
+   */
   boolean wasContended() {
     return competing > 0;
   }
 
-  /** The oldest, which may be abandoned; null if there is none. */
+  /** Returns the oldest proposal, which may be abandoned, or null if there is none. */
   Proposals.Pending peek() {
     return queue.peek();
   }
 
-  /** Takes out the oldest, which was applied. */
+  /** Removes the oldest proposal, because it was applied. */
   Proposals.Pending removeApplied(long nowNanos) {
     Proposals.Pending oldest = remove();
     drain.applied(oldest, nowNanos);
@@ -170,8 +184,8 @@ final class SentProposals {
   }
 
   /**
-   * Takes out the oldest for as long as they meet the condition. Returns those that are not
-   * abandoned.
+   * Removes the oldest proposal for as long as it meets the condition. Returns the removed
+   * proposals that are not abandoned.
    */
   List<Proposals.Pending> removeWhile(Predicate<Proposals.Pending> condition) {
     List<Proposals.Pending> removed = List.of();
@@ -185,7 +199,7 @@ final class SentProposals {
     return removed;
   }
 
-  /** Takes out all that meet the condition. Returns those that are not abandoned. */
+  /** Removes all proposals that meet the condition, and returns those that are not abandoned. */
   List<Proposals.Pending> removeIf(Predicate<Proposals.Pending> condition) {
     List<Proposals.Pending> removed = new ArrayList<>();
     queue.removeIf(pending -> condition.test(pending) && removed.add(pending));

@@ -36,14 +36,18 @@ import java.util.random.RandomGenerator;
 
 /**
  * Turns requests into proposals, or refuses them. Rules that depend on the order of the log are
- * checked when the entry is applied, not here, and so are the user's permissions on keys.
+ * checked when the entry is applied, and so are the user's permissions on keys.
  *
- * <p>A method that takes a request returns null if it is among the proposals now, else why not.
+ * <p>Each method that takes a request returns null if it has added a proposal, and otherwise the
+ * refusal.
  */
 public final class Admission {
-  private static final Bytes CLIENT_KEYS = Bytes.utf8("balsa/"); // The prefix of locks' keys.
-  private static final long LEASE_BYTES = 320; // As the store counts it.
-  // Of puts that keep a value, however short: it may be long by the time they are applied.
+  // The keys of locks, semaphores and elections have this prefix.
+  private static final Bytes CLIENT_KEYS = Bytes.utf8("balsa/");
+  // The store counts this size for a lease.
+  private static final long LEASE_BYTES = 320;
+  // This limits the puts that keep a value. Even a short value may be long by the time they are
+  // applied.
   private static final int KEEPING_PUTS_MAX = 32;
 
   private final ReplicaState state;
@@ -149,8 +153,8 @@ public final class Admission {
   }
 
   /**
-   * Judges a write that keeps more than a full disk's reserve is meant for. Each member may fill
-   * its part of half the free space with them.
+   * Checks a write whose kept values exceed what a full disk's reserve is meant for. Each member
+   * may fill its share of half the free space with such values.
    */
   private Reply checkDisk(Op op) {
     long bytes = Growth.ofKeptValues(op, state.store(), 0);
@@ -169,7 +173,7 @@ public final class Admission {
             bytes, freeBytes));
   }
 
-  /** Why the index has no room for a write's answer; null also if it has no session. */
+  /** Returns a refusal if the index has no room to remember the result of a session's write. */
   private Reply checkSession(Once once, Proposals among) {
     Reply refusal = once == null ? null : index.checkSession(among.size());
     return refusal == null || isRepeated(once) ? null : refusal;
@@ -186,10 +190,10 @@ public final class Admission {
   }
 
   /**
-   * Takes a request whose entry is for a machine.
+   * Takes a request whose entry is for a state machine.
    *
    * @param into this member's proposals, or its submissions for that machine
-   * @param bytesMax of the requests that wait there
+   * @param bytesMax the limit on the bytes of the requests that wait there
    */
   public Reply propose(
       ClientRequest asked, MachineEntry entry, WriteKind kind, Proposals into, long bytesMax) {
@@ -209,11 +213,11 @@ public final class Admission {
   }
 
   /**
-   * Judges the writes of a machine's outcome like those of a transaction.
+   * Checks the writes of a state machine's outcome against the quotas, like those of a transaction.
    *
-   * @param growth of the live keys
-   * @param indexBytes by which they can enlarge the index with its history
-   * @return null if there is room
+   * @param growth the growth of the live keys
+   * @param indexBytes the most by which the writes can enlarge the index, including its history
+   * @return the refusal, or null if there is room
    */
   public Reply.Refused checkRoom(Footprint growth, long indexBytes) {
     if (growth.bytes() > 0 && !quota.hasRoom(growth.bytes(), proposals.bytes())) {
@@ -224,7 +228,7 @@ public final class Admission {
         : index.check(Math.max(0, growth.indexBytes()), indexBytes, proposals.indexBytes());
   }
 
-  /** The size up to which the quotas let the live keys grow. */
+  /** Returns the size up to which the quotas let the live keys grow. */
   public Footprint ceiling() {
     Footprint now = state.store().footprint();
     long freeBytes = state.options().quotaBytes - state.store().liveBytes();
@@ -239,7 +243,7 @@ public final class Admission {
         "this member's disk is full: delete keys and compact, or enlarge the disk");
   }
 
-  /** Whether the write was applied before, so that it takes no more space. */
+  /** Returns whether the write was applied before, so that it takes no more space. */
   private boolean isRepeated(Once once) {
     return once != null && state.store().remembers(once);
   }
@@ -270,7 +274,10 @@ public final class Admission {
     return add(asked, new Command.LeaseGrant(id, ttlSeconds), 0, new Cost(LEASE_BYTES, 0), null);
   }
 
-  /** An API does not know the counts of renewals, and means the leases as they are now. */
+  /**
+   * Adds each lease's current count of renewals, which the API that sent the checkpoint does not
+   * know.
+   */
   private Command withRenewals(Command.LeaseCheckpoint checkpoint) {
     List<Command.Remaining> leases = new ArrayList<>();
     for (Command.Remaining left : checkpoint.leases()) {
@@ -353,7 +360,7 @@ public final class Admission {
     return null;
   }
 
-  /** The user for the log; most clusters have none. */
+  /** Returns the credentials to store in the log. They are empty unless the cluster has users. */
   public Credentials inLog(Credentials by) {
     return by.isUser() || state.auth().isEnabled() ? by : Credentials.NOBODY;
   }
