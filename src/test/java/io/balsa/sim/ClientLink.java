@@ -492,7 +492,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
     void take(WatchEvent event) {
       if (event instanceof WatchEvent.Ended ended) {
-        end(ended.reason());
+        end(ended.reason(), Fault.unavailable(ended.reason()));
       } else if (!isClosed) {
         attempt.outcome.tryComplete(this);
         if (!isClosed) {
@@ -503,9 +503,13 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     }
 
     void end(String reason) {
+      end(reason, Fault.lost(reason));
+    }
+
+    private void end(String reason, Fault ifNotOpen) {
       if (!isClosed) {
         close();
-        if (!attempt.fail(Fault.lost(reason))) {
+        if (!attempt.fail(ifNotOpen)) {
           sink.ended(reason);
         }
       }

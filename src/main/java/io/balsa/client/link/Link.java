@@ -50,8 +50,8 @@ public interface Link extends Sender {
    * Opens a watch once: it ends with the connection or the member, and is not resumed here. Must be
    * called on a context, on which the sink is called and the watch must be used.
    *
-   * @return completes when the watch is in place; only {@link WatchSink#noMemberReached} may come
-   *     before
+   * @return completes when the watch is in place; only {@link WatchSink#noMemberReached} and {@link
+   *     WatchSink#stillRefused} may come before
    */
   Future<OpenWatch> watch(WatchOptions options, WatchSink sink);
 
@@ -72,6 +72,9 @@ public interface Link extends Sender {
   interface WatchSink {
     /** No member has answered the attempts to open the watch so far. The attempts continue. */
     default void noMemberReached() {}
+
+    /** Reports that the members keep refusing to open the watch. The link goes on trying. */
+    default void stillRefused(RefusedException refusal) {}
 
     /**
      * All changes of one revision.

@@ -184,6 +184,9 @@ public final class Repetition {
     if (fault.isUncertain()) {
       return effect.isRepeatable() && !ClientErrors.isResultGone(fault.kind());
     }
+    if (effect == Effect.WAIT && fault.isOverload()) {
+      return false; // The lock may become free meanwhile, so the waiter reads the queue instead.
+    }
     return fault.isTransient() || isOpen() && fault.status() == SPACE_EXCEEDED;
   }
 

@@ -307,17 +307,24 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
               })
           .onFailure(
               failure -> {
-                if (current != this) {
+                if (current != this || yieldsToPolling(failure)) {
                   return;
                 }
-                if (polling != null && polling.takesOver(options, failure)) {
-                  fail(new WatchRefusedException());
-                } else if (ready.future().isComplete() && ClientErrors.isTemporary(failure)) {
+                if (ready.future().isComplete() && ClientErrors.isTemporary(failure)) {
                   notReopened(failure);
                 } else {
                   fail(failure);
                 }
               });
+    }
+
+    /** Ends the watch and returns true if its reader must poll because of this failure. */
+    private boolean yieldsToPolling(Throwable failure) {
+      boolean yields = polling != null && polling.takesOver(options, failure);
+      if (yields) {
+        fail(new WatchRefusedException());
+      }
+      return yields;
     }
 
     private void resumed() {
@@ -372,6 +379,13 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     @Override
     public void noMemberReached() {
       isHistoryUncertain = true;
+    }
+
+    @Override
+    public void stillRefused(RefusedException refusal) {
+      if (current == this) {
+        yieldsToPolling(refusal);
+      }
     }
 
     @Override
