@@ -12,8 +12,8 @@ import io.vertx.core.Future;
  * #held} as a condition to each transaction. An external store should reject a {@link
  * #fencingToken} that is lower than one it has seen.
  *
- * <p>Work under the lock should check {@link #ended} between its steps, and let the current step
- * finish before the lock is released; see {@link Scope}.
+ * <p>Work under the lock should check {@link #isCancelled} between its steps, and let the current
+ * step finish before the lock is released; see {@link Scope}.
  *
  * <p>A client's locks and leaderships with the same TTL share a lease, up to 128 at a time, so they
  * are lost together if it expires or is revoked. To detect a loss, the client watches the key of a
@@ -52,6 +52,18 @@ public interface BalsaLock {
    * #fencingToken}.
    */
   Future<Void> ended();
+
+  /**
+   * Returns whether work under this lock should stop, because the lock is lost or released, or its
+   * {@code withLock} call is cancelled, for example at a shutdown. Sends no request.
+   *
+   * <p>Once this method has returned true after a loss or cancellation, the work of {@code
+   * withLock} does not count as completed. Unlike a call of {@link #ended}, a call that returns
+   * false has no effect on the outcome.
+   */
+  default boolean isCancelled() {
+    return ended().isComplete();
+  }
 
   /**
    * Turns a write lock into a read lock, without letting another writer in between. Readers that

@@ -55,6 +55,11 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
   }
 
   @Override
+  public boolean isCancelled() {
+    return key.ended().isComplete();
+  }
+
+  @Override
   public long remainingMillis() {
     return key.lease().remainingMillis();
   }

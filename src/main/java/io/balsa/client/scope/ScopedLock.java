@@ -56,6 +56,15 @@ final class ScopedLock implements BalsaLock, Expiring {
   }
 
   @Override
+  public boolean isCancelled() {
+    boolean hasEnded = ended.future().isComplete();
+    if (hasEnded && ended.future().failed()) {
+      scope.markCancellationObserved();
+    }
+    return hasEnded;
+  }
+
+  @Override
   public String key() {
     return lock.key();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.Job;
 import io.balsa.client.JobOptions;
 import io.balsa.client.JobRun;
@@ -91,6 +92,19 @@ class ScopesTest {
     assertThat(cluster.failure(client.withLock("a", lock -> other.delete(lock.key()))))
         .isInstanceOfSatisfying(
             OutcomeUnknownException.class, lost -> assertThat(lost.kind()).isEqualTo("lock-lost"));
+  }
+
+  @Test
+  void aLockIsCancelledOnceItIsLostOrReleased() {
+    BalsaLock lost = cluster.await(client.lock("a"));
+    BalsaLock released = cluster.await(client.lock("b"));
+
+    cluster.await(other.delete(lost.key()));
+    cluster.until("the loss is noticed", lost::isCancelled);
+    assertThat(released.isCancelled()).isFalse();
+
+    cluster.await(released.unlock());
+    assertThat(released.isCancelled()).isTrue();
   }
 
   @Test

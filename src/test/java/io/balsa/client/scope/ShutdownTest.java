@@ -275,6 +275,20 @@ class ShutdownTest {
   }
 
   @Test
+  void aLockCallCountsUnlessIsCancelledHasReturnedTrue() {
+    Future<Boolean> askedEarly =
+        client.withLock("a", lock -> cluster.delay(2_000).map(lock.isCancelled()));
+    Future<Boolean> askedLate =
+        client.withLock("b", lock -> cluster.delay(2_000).map(none -> lock.isCancelled()));
+    cluster.advance(1_000);
+
+    cluster.await(client.close());
+
+    assertThat(cluster.await(askedEarly)).isFalse();
+    assertThat(cluster.failure(askedLate)).isInstanceOf(OutcomeUnknownException.class);
+  }
+
+  @Test
   void aCallCountsUnlessItsWorkKnewOfTheCancellation() {
     Future<String> unaware = client.withLock("a", lock -> cluster.delay(2_000).map("all"));
     Future<String> told = client.withLock("b", lock -> lock.ended().map("all").otherwise("half"));

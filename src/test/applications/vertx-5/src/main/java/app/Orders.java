@@ -14,7 +14,6 @@ import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Scheduler;
 import io.reactivex.rxjava3.core.Single;
-import io.vertx.core.Future;
 import io.vertx.rxjava3.core.RxHelper;
 import io.vertx.rxjava3.core.Vertx;
 import java.util.concurrent.CancellationException;
@@ -61,10 +60,8 @@ final class Orders {
    * runs at a time in the whole cluster.
    */
   Single<Long> export(Function<KeyValue, Completable> target) {
-    return balsa.rxWithLock("export", new LockOptions().setWaitMillis(5_000), lock -> {
-      Future<Void> ended = lock.getDelegate().ended();
-      return forEachOrder(ended::isComplete, target);
-    });
+    return balsa.rxWithLock("export", new LockOptions().setWaitMillis(5_000),
+        lock -> forEachOrder(lock::isCancelled, target));
   }
 
   /**

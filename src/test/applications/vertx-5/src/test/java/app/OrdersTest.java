@@ -15,8 +15,10 @@ import io.balsa.rxjava3.client.BalsaClient;
 import io.balsa.rxjava3.client.BalsaLock;
 import io.balsa.rxjava3.client.JobRun;
 import io.reactivex.rxjava3.core.Completable;
+import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Single;
 import io.reactivex.rxjava3.observers.TestObserver;
+import io.reactivex.rxjava3.processors.PublishProcessor;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpResponseExpectation;
 import io.vertx.ext.web.client.WebClient;
@@ -91,6 +93,26 @@ class OrdersTest {
 
     export.await().assertError(CancellationException.class);
     assertEquals(List.of("orders/1"), steps);
+  }
+
+  @Test
+  void anExportKeepsItsLockUntilItsStepEndsIfTheScanFails() throws Exception {
+    PublishProcessor<KeyValue> scan = PublishProcessor.create();
+    BalsaClient withFailingScan = new BalsaClient(balsa.getDelegate()) {
+      @Override
+      public Flowable<KeyValue> rxScan(String prefix) {
+        return super.rxScan(prefix).take(1).concatWith(scan);
+      }
+    };
+    TestObserver<Long> export = new Orders(vertx, withFailingScan).export(this::blockingStep).test();
+    stepHasBegun.get();
+
+    scan.onError(new IllegalStateException("the next page is unavailable"));
+    assertIsHeld("export");
+    stepMayEnd.complete(null);
+
+    export.await().assertError(IllegalStateException.class);
+    assertIsFree("export");
   }
 
   @Test
