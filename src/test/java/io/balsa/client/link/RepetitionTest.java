@@ -40,9 +40,15 @@ class RepetitionTest {
 
     assertThat(repetition.after(NOT_SENT, START, random).failure()).isNull();
     assertThat(repetition.after(NO_LEADER, START, random).failure()).isNull();
-    assertThat(repetition.after(refused(429, "too-many-requests"), START, random).failure())
-        .isNull();
     assertThat(repetition.after(refused(503, "stopping"), START, random).failure()).isNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyALockWaitEndsAtItsFirstRefusalForOverload(Effect effect) {
+    Repetition.Step step = of(effect, 2).after(refused(429, "too-many-requests"), START, random);
+
+    assertThat(step.failure() != null).isEqualTo(effect == Effect.WAIT);
   }
 
   @Test
