@@ -17,6 +17,7 @@ import io.balsa.net.TlsMaterial;
 import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.Http2Channel;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2NoMoreStreamIdsException;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -318,13 +319,30 @@ final class Connections {
               address ->
                   connect(traffic, endpoint, request.setServer(address))
                       .onFailure(unreachable -> addresses.avoid(address)))
-          .map(connected -> connected.exceptionHandler(Connections::logFailure))
+          .map(this::observeFailures)
           .map(connected -> endpoint.tls() && proofs != null ? proofs.addTo(connected) : connected)
           .recover(failure -> Future.failedFuture(explained(endpoint, failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure));
     } catch (IllegalStateException e) { // The client is closed.
       return Future.failedFuture(e);
     }
+  }
+
+  /**
+   * Replaces the request's connection if it turns out to have no stream ID left, which happens
+   * after 2^30 requests (RFC 9113 §5.1.1). Vert.x would keep the connection, and fail every later
+   * request.
+   */
+  private HttpClientRequest observeFailures(HttpClientRequest request) {
+    request
+        .response()
+        .onFailure(
+            failure -> {
+              if (failure instanceof Http2NoMoreStreamIdsException) {
+                replace(request.connection());
+              }
+            });
+    return request.exceptionHandler(Connections::logFailure);
   }
 
   /** Returns all IP addresses of a seed's host, IPv6 in brackets. */
@@ -428,6 +446,10 @@ final class Connections {
    */
   void retire(HttpConnection connection) {
     addresses.avoid(connection.remoteAddress());
+    replace(connection);
+  }
+
+  private void replace(HttpConnection connection) {
     pools.values().forEach(pool -> pool.retire(connection));
     connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
   }
