@@ -39,11 +39,17 @@ final class Changes {
     }
   }
 
+  /** Ends the watch without a failure. Its reader takes what has arrived, and watches again. */
+  synchronized void end() {
+    isOver = true;
+    notifyAll();
+  }
+
   synchronized boolean isBroken() {
     return failure != null;
   }
 
-  /** Whether all is taken of a watch that got too far ahead of its reader. */
+  /** Whether all is taken of a watch that was ended, or got too far ahead of its reader. */
   synchronized boolean isOverrun() {
     return isOver && failure == null && responses.isEmpty();
   }

@@ -63,11 +63,15 @@ public final class EtcdStore implements AutoCloseable {
   // A stream costs far more than a message, but older members answer its messages one by one.
   private static final int RENEWALS_PER_STREAM = 50;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
+  // Half of a connection's stream IDs (RFC 9113 §5.1.1). The other half lets a call finish.
+  private static final long STREAMS_PER_CONNECTION = 1 << 29;
 
   private final Vertx vertx;
   private final StoreOptions options;
+  private final long streamsPerConnection;
   private int endpoint;
   private GrpcClient client; // For the current endpoint; null before its first call.
+  private long streams; // How many the client has opened.
   private String token;
   private Watch watch; // Null unless one is open.
 
@@ -90,8 +94,32 @@ public final class EtcdStore implements AutoCloseable {
 
   /** A store; connects at the first call. */
   public EtcdStore(Vertx vertx, StoreOptions options) {
+    this(vertx, options, STREAMS_PER_CONNECTION);
+  }
+
+  EtcdStore(Vertx vertx, StoreOptions options, long streamsPerConnection) {
     this.vertx = vertx;
     this.options = options;
+    this.streamsPerConnection = streamsPerConnection;
+  }
+
+  private <Q, R> Future<GrpcClientRequest<Q, R>> openStream(ServiceMethod<R, Q> method) {
+    streams++;
+    return client().request(address(), method);
+  }
+
+  /**
+   * Closes the connection before its stream IDs run out. The watch ends with it, because only calls
+   * on the same connection can tell a quiet watch from a dead one.
+   */
+  private void closeIfWornOut() {
+    if (streams >= streamsPerConnection) {
+      if (watch != null) {
+        watch.changes().end();
+        watch = null;
+      }
+      close();
+    }
   }
 
   private GrpcClient client() {
@@ -217,8 +245,7 @@ public final class EtcdStore implements AutoCloseable {
 
   private Future<List<Boolean>> sendRenewals(List<Long> leases) {
     String shown = token;
-    return client()
-        .request(address(), LeaseGrpcClient.LeaseKeepAlive)
+    return openStream(LeaseGrpcClient.LeaseKeepAlive)
         .compose(
             request -> {
               prepare(request, shown);
@@ -278,7 +305,7 @@ public final class EtcdStore implements AutoCloseable {
     Endpoint member = url();
     String shown = token;
     Changes changes = new Changes();
-    watch = new Watch(changes, client().request(address(), WatchGrpcClient.Watch));
+    watch = new Watch(changes, openStream(WatchGrpcClient.Watch));
     watch
         .request()
         .compose(
@@ -346,6 +373,7 @@ public final class EtcdStore implements AutoCloseable {
     if (client != null) {
       client.close();
       client = null;
+      streams = 0;
     }
   }
 
@@ -394,6 +422,7 @@ public final class EtcdStore implements AutoCloseable {
   }
 
   private <R> R retried(int rounds, Attempt<R> attempt) throws MigrationException {
+    closeIfWornOut();
     int attemptsLeft = rounds * options.endpoints().size();
     boolean isRenewed = options.user().isEmpty();
     while (true) {
@@ -447,8 +476,7 @@ public final class EtcdStore implements AutoCloseable {
 
   private <Q, R> Future<R> send(Call<Q, R> call) {
     String shown = token;
-    return client()
-        .request(address(), call.method())
+    return openStream(call.method())
         .compose(
             request -> {
               prepare(request, shown);
