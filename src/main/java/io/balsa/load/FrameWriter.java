@@ -36,7 +36,7 @@ final class FrameWriter {
   private int initialWindow = DEFAULT_WINDOW_SIZE; // Of each stream.
   private long streamsMax = Long.MAX_VALUE;
   private int streams; // Open ones.
-  private int nextStream = 1;
+  private int nextStream; // Negative once the last id is used.
 
   private static final class Request {
     final int stream;
@@ -55,7 +55,8 @@ final class FrameWriter {
   }
 
   /** Begins a connection on which the server may send so much, in all and on each stream. */
-  FrameWriter(int windowBytes) {
+  FrameWriter(int windowBytes, int firstStream) {
+    nextStream = firstStream;
     out.writeCharSequence(PREFACE, StandardCharsets.US_ASCII);
     frame(12, Http2FrameTypes.SETTINGS, 0, 0)
         .writeChar(Http2CodecUtil.SETTINGS_ENABLE_PUSH)
@@ -65,8 +66,13 @@ final class FrameWriter {
     allow(0, windowBytes - DEFAULT_WINDOW_SIZE);
   }
 
+  /** Whether another request can have an id. A connection has 2^30 (RFC 9113 §5.1.1). */
+  boolean hasStreamId() {
+    return nextStream > 0;
+  }
+
   /**
-   * Queues a request.
+   * Queues a request, for which the caller has checked {@link #hasStreamId}.
    *
    * @param headers must fit into one frame
    * @param body not empty
@@ -74,7 +80,7 @@ final class FrameWriter {
    */
   int request(Http2Headers headers, byte[] body, boolean endsStream) {
     int stream = nextStream;
-    nextStream = Math.addExact(stream, 2); // The ids last for a billion calls.
+    nextStream += 2;
     waiting.add(new Request(stream, headers, body, endsStream));
     return stream;
   }

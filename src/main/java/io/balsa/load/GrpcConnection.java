@@ -28,6 +28,9 @@ import java.util.List;
  * One HTTP/2 connection for gRPC calls, without a client library: a general gRPC or HTTP client
  * would use more CPU than the store does. Each call is a stream of its own; the calls of one turn
  * of the event loop share a flush. Confined to the context that opened it.
+ *
+ * <p>When its stream ids have run out, it passes new calls to a successor, and closes after its own
+ * last call.
  */
 final class GrpcConnection {
   private static final int WINDOW_BYTES = 16 << 20; // So that flow control does not limit reads.
@@ -35,14 +38,23 @@ final class GrpcConnection {
   private final ContextInternal context = ContextInternal.current();
   private final Promise<GrpcConnection> opened = context.promise();
   private final IntObjectMap<GrpcCall> calls = new IntObjectHashMap<>(); // By stream id.
+  private final NetClient client;
   private final Endpoint endpoint;
   private final String token;
-  private final FrameWriter writer = new FrameWriter(WINDOW_BYTES);
+  private final FrameWriter writer;
   private final ChannelHandlerContext channel;
   private int received; // Bytes of data since the last window update.
   private boolean isFlushDue;
+  private Future<GrpcConnection> successor; // Null until a call finds no stream id.
 
-  private GrpcConnection(NetSocketInternal socket, Endpoint endpoint, String token) {
+  private GrpcConnection(
+      NetClient client,
+      NetSocketInternal socket,
+      Endpoint endpoint,
+      String token,
+      int firstStream) {
+    this.client = client;
+    this.writer = new FrameWriter(WINDOW_BYTES, firstStream);
     this.endpoint = endpoint;
     this.token = token;
     this.channel = socket.channelHandlerContext();
@@ -57,6 +69,12 @@ final class GrpcConnection {
    * @param token of the user; null for none
    */
   static Future<GrpcConnection> open(NetClient client, Endpoint endpoint, String token) {
+    return open(client, endpoint, token, 1);
+  }
+
+  /** Connects, and skips the stream ids below {@code firstStream}, which must be odd. */
+  static Future<GrpcConnection> open(
+      NetClient client, Endpoint endpoint, String token, int firstStream) {
     return client
         .connect(
             new ConnectOptions()
@@ -65,7 +83,8 @@ final class GrpcConnection {
                 .setSsl(endpoint.tls()))
         .compose(
             socket ->
-                new GrpcConnection((NetSocketInternal) socket, endpoint, token).opened.future());
+                new GrpcConnection(client, (NetSocketInternal) socket, endpoint, token, firstStream)
+                    .opened.future());
   }
 
   /** What all calls of a method have in common. */
@@ -92,6 +111,12 @@ final class GrpcConnection {
   }
 
   private Future<byte[]> send(Http2Headers method, byte[] message, Handler<byte[]> messages) {
+    if (!writer.hasStreamId()) {
+      if (successor == null) {
+        successor = open(client, endpoint, token);
+      }
+      return successor.compose(next -> next.send(method, message, messages));
+    }
     if (!channel.channel().isActive()) {
       return Future.failedFuture(closedReason());
     }
@@ -260,6 +285,9 @@ final class GrpcConnection {
       if (call != null) {
         writer.closed(stream);
         call.fail(reason);
+        if (calls.isEmpty() && !writer.hasStreamId()) {
+          channel.close();
+        }
       }
     }
   }

@@ -2,6 +2,7 @@ package io.balsa.load;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Endpoint;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GrpcConnectionTest {
   @TempVertx private static Vertx vertx;
 
+  private final AtomicInteger closedConnections = new AtomicInteger();
   private HttpServer server;
   private NetClient client;
   private Context context;
@@ -44,17 +47,25 @@ class GrpcConnectionTest {
                 .createHttpServer(
                     new HttpServerOptions()
                         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(2)))
+                .connectionHandler(
+                    each -> each.closeHandler(none -> closedConnections.incrementAndGet()))
                 .requestHandler(GrpcConnectionTest::take)
                 .listen(0, "127.0.0.1"));
-    Endpoint endpoint = new Endpoint(false, "127.0.0.1", server.actualPort());
     client = vertx.createNetClient(Http2Client.socketOptions(null, null));
     context = vertx.getOrCreateContext();
+    open(1);
+  }
+
+  private void open(int firstStream) {
+    Endpoint endpoint = new Endpoint(false, "127.0.0.1", server.actualPort());
     connection =
         await(
             Future.future(
                 opened ->
                     context.runOnContext(
-                        none -> GrpcConnection.open(client, endpoint, null).onComplete(opened))));
+                        none ->
+                            GrpcConnection.open(client, endpoint, null, firstStream)
+                                .onComplete(opened))));
   }
 
   @AfterEach
@@ -125,6 +136,20 @@ class GrpcConnectionTest {
   })
   void aBadResponseFailsItsCallAndNoOther(String path, String reason) {
     assertThat(failure(call(path, new byte[3]))).hasMessage(reason);
+    assertThat(await(call("/echo", new byte[3]))).hasSize(3);
+  }
+
+  @Test
+  void callsAfterTheLastStreamIdUseANewConnection() {
+    open(Integer.MAX_VALUE - 4);
+
+    List<Future<byte[]>> answers = new ArrayList<>();
+    for (int length = 0; length < 8; length++) {
+      answers.add(call("/echo", new byte[length]));
+    }
+
+    assertThat(answers).map(answer -> await(answer).length).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+    until("the old connection is closed", () -> closedConnections.get() == 1);
     assertThat(await(call("/echo", new byte[3]))).hasSize(3);
   }
 
