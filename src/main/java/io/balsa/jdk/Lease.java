@@ -44,7 +44,8 @@ public class Lease implements AutoCloseable {
    * <p>This method does not block. Another call replaces the delay, and {@link #close} still
    * revokes the lease at once, unless its client is closed.
    *
-   * @param delay zero or negative to revoke it now
+   * @param delay zero or negative to revoke it now. A delay above the {@link #ttl} is cut to the
+   *     TTL, and the client logs a warning the first time
    */
   public void expireAfter(Duration delay) {
     long nanos = TimeUnit.NANOSECONDS.convert(delay);

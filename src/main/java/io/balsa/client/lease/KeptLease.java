@@ -8,7 +8,6 @@ import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Expiring;
-import io.balsa.client.core.Retry;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LeaseStatus;
@@ -20,6 +19,7 @@ import io.vertx.core.Promise;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Keeps a lease alive by renewing it after every third of its time to live (TTL), and reports when
@@ -71,6 +71,7 @@ public final class KeptLease implements Lease, Expiring {
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
   private Consumer<LeaseInfo> onRenewal = renewed -> {};
+  private ObjLongConsumer<KeptLease> onDelayCut = (lease, millis) -> {};
   private String clusterId; // Null until a member has reported it.
   private Future<Void> revoked; // Null until the revocation is requested.
   private volatile long requestedNanos; // When the last successful renewal was sent.
@@ -128,6 +129,11 @@ public final class KeptLease implements Lease, Expiring {
   /** Sets the listener for successful renewals, replacing any earlier listener. */
   public void onRenewal(Consumer<LeaseInfo> listener) {
     onRenewal = listener;
+  }
+
+  /** Sets the listener for a delay of {@link #expireAfter}, in ms, that exceeds the TTL. */
+  void onDelayCut(ObjLongConsumer<KeptLease> listener) {
+    onDelayCut = listener;
   }
 
   private long marginMillis() {
@@ -319,7 +325,7 @@ public final class KeptLease implements Lease, Expiring {
   public Future<Void> end() {
     if (isDetached) {
       expiry.cancel();
-      return requestEnd();
+      return revocation().send();
     }
     expireIfOverdue();
     if (revoked == null && isOver()) {
@@ -329,14 +335,15 @@ public final class KeptLease implements Lease, Expiring {
       stop();
       givenUp.complete();
       usable.tryFail(clientContext.closedError());
-      requestEnd().onComplete(ended);
+      revocation().send().onComplete(ended);
     }
     return revoked;
   }
 
   /**
    * Stops renewing the lease, and revokes it after the given delay, which replaces any earlier
-   * delay. Closing the client no longer revokes the lease. May be called from any thread.
+   * delay, and is cut to the TTL. Closing the client no longer revokes the lease. May be called
+   * from any thread.
    */
   public void expireAfter(long millis) {
     scheduler.run(
@@ -348,23 +355,18 @@ public final class KeptLease implements Lease, Expiring {
           }
           if (isDetached) {
             stop();
-            expiry = scheduler.after(Math.min(millis, ttlNanos / NANOS_PER_MILLI), this::end);
+            long ttlMillis = ttlNanos / NANOS_PER_MILLI;
+            expiry = scheduler.after(Math.min(millis, ttlMillis), revocation());
+            if (millis > ttlMillis) {
+              onDelayCut.accept(this, millis);
+            }
           }
         });
   }
 
-  private Future<Void> requestEnd() {
-    Deadline deadline = Deadline.in(link.timeoutMillis(), scheduler);
-    return Retry.until(
-            scheduler,
-            deadline,
-            failure -> !clientContext.isClosed() && !isOverdue(),
-            () -> link.send(LinkCalls.revokeLease(info.id()).until(deadline)))
-        .recover(
-            failure ->
-                ClientErrors.isLeaseNotFound(failure)
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(failure));
+  private Revocation revocation() {
+    long expiryNanos = requestedNanos + ttlNanos - marginMillis() * NANOS_PER_MILLI;
+    return new Revocation(clientContext, link, info.id(), expiryNanos);
   }
 
   @Override
