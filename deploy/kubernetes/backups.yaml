@@ -11,5 +11,5 @@ spec:
     - ReadWriteMany
   resources:
     requests:
-      # About 30 times the quota.
+      # 32 times the quota, enough for a store that is 70% full. A full store may need 45 times.
       storage: 16Gi

@@ -1,10 +1,14 @@
 package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
+import io.balsa.mvcc.command.View;
 
 /**
  * All that a store has at one revision, present and past, in the order of revisions; read in steps
  * while commands and compactions go on, and as often as is wanted.
+ *
+ * <p>Without history, it reads the store as if it were compacted at that revision: the live keys,
+ * and the deletions of the revision itself, which a watch from that revision must still report.
  *
  * <p>On the store's own thread. The caller calls {@link #prepare} until that has no more to do, and
  * then {@link #next}. Must be closed: it keeps what is compacted from being freed, and holds a copy
@@ -12,6 +16,7 @@ import io.balsa.data.Bytes;
  */
 public final class RevisionReader implements AutoCloseable {
   private final Store store;
+  private final boolean withHistory;
   private final long revision;
   private final long compactRevision;
   private final Chunk firstChunk;
@@ -30,10 +35,11 @@ public final class RevisionReader implements AutoCloseable {
   private long lastRevision;
   private long lastNumber;
 
-  RevisionReader(Store store) {
+  RevisionReader(Store store, boolean withHistory) {
     this.store = store;
+    this.withHistory = withHistory;
     revision = store.revision();
-    compactRevision = store.compactRevision();
+    compactRevision = withHistory ? store.compactRevision() : revision;
     firstChunk = store.history().chunk(compactRevision);
     store.sweep().hold(compactRevision);
   }
@@ -120,7 +126,10 @@ public final class RevisionReader implements AutoCloseable {
         Chunk.Write write = chunk.read(changeRevision, changePosition);
         changeAt++;
         changePosition = write.next();
-        return write.made();
+        if (withHistory || !isDeletedAgain(write.made())) {
+          return write.made();
+        }
+        continue;
       }
       changeRevision++;
       changeAt = 0;
@@ -130,6 +139,13 @@ public final class RevisionReader implements AutoCloseable {
       }
     }
     return null;
+  }
+
+  /** Whether a change of the last revision is a put that its own transaction deleted again. */
+  private boolean isDeletedAgain(Version change) {
+    return !change.isDeletion()
+        && store.history().at(store.tree().locate(change.key), View.after(revision), Effort.step())
+            == null;
   }
 
   /** Gives everything up. May be called more than once. */

@@ -437,9 +437,9 @@ public final class Store {
     return new StoreSnapshot(this, false);
   }
 
-  /** Reads keys and history as they are now in the order of revisions; must be closed. */
-  public RevisionReader revisionReader() {
-    return new RevisionReader(this);
+  /** Reads the keys as they are now, in the order of revisions; must be closed. */
+  public RevisionReader revisionReader(boolean withHistory) {
+    return new RevisionReader(this, withHistory);
   }
 
   /**

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +83,23 @@ class BackupTest {
     }
 
     assertThat(Restoration.inspect(file).revision()).isEqualTo(revision);
+  }
+
+  @ParameterizedTest(autoCloseArguments = false)
+  @MethodSource("stores")
+  void aBackupHasNoOverwrittenOrDeletedValue(BalsaStore store) throws Exception {
+    store.put("password", "an overwritten secret");
+    store.put("password", "a deleted secret");
+    store.put("note", "a live value");
+    store.delete("password");
+
+    try (InputStream backup = store.backup()) {
+      String file = new String(backup.readAllBytes(), StandardCharsets.ISO_8859_1);
+
+      assertThat(Stream.of("an overwritten secret", "a deleted secret", "a live value"))
+          .filteredOn(file::contains)
+          .containsExactly("a live value");
+    }
   }
 
   /**

@@ -54,6 +54,7 @@ public final class EtcdBackupWriter implements AutoCloseable {
   private final AuthState users;
   private final StoreSnapshot leases;
   private final RevisionReader changes;
+  private final long estimatedBytes;
   private BoltWriter writer = new BoltWriter(); // At first it only lays out.
   private BoltWriter.Layout layout; // Null before it is known.
   private Section section = Section.SETTINGS;
@@ -64,13 +65,19 @@ public final class EtcdBackupWriter implements AutoCloseable {
   private List<StoredChange> batch = List.of(); // Whose values were not at hand.
   private long written;
 
-  /** Begins with the present state. */
-  public EtcdBackupWriter(Origin origin, Store store, AuthState users) {
+  /**
+   * Begins with the present state.
+   *
+   * @param withHistory whether to write the old revisions too, which only a restore into etcd uses.
+   *     Without them, the database is marked as compacted at its own revision.
+   */
+  public EtcdBackupWriter(Origin origin, Store store, AuthState users, boolean withHistory) {
     this.origin = origin;
     this.store = store;
     this.users = users;
     this.leases = store.leaseSnapshot();
-    this.changes = store.revisionReader();
+    this.changes = store.revisionReader(withHistory);
+    this.estimatedBytes = Math.max(1, store.liveBytes() + (withHistory ? store.historyBytes() : 0));
     this.leaseOrder = new ArrayList<>(leases.leases());
     leaseOrder.sort((one, other) -> Long.compareUnsigned(one.id(), other.id()));
   }
@@ -106,9 +113,7 @@ public final class EtcdBackupWriter implements AutoCloseable {
 
   /** What is left to be written; an estimate before the first part that is not empty. */
   public long remainingBytes() {
-    return layout == null
-        ? Math.max(1, store.liveBytes() + store.historyBytes())
-        : layout.bytes() - written;
+    return layout == null ? estimatedBytes : layout.bytes() - written;
   }
 
   /** Whether it keeps parts of the history that are compacted. */

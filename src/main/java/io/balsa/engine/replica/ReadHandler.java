@@ -88,7 +88,7 @@ final class ReadHandler implements ReplicaPart {
   }
 
   /** Begins or defers a backup. Returns null, or a refusal. */
-  Reply openBackup(ClientRequest clientRequest) {
+  Reply openBackup(ClientRequest clientRequest, boolean withHistory) {
     if (isFull()) {
       return tooMany();
     }
@@ -96,7 +96,7 @@ final class ReadHandler implements ReplicaPart {
       return null;
     }
     String address = clientRequest.caller().address();
-    Reply refusal = backups.open(address, state.machine(), state.nowNanos());
+    Reply refusal = backups.open(address, state.machine(), withHistory, state.nowNanos());
     if (refusal == null) {
       long now = state.nowNanos();
       long waitNanos =

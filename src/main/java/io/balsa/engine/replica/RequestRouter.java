@@ -193,7 +193,7 @@ final class RequestRouter implements Request.Handler<ClientRequest, Reply> {
 
   @Override
   public Reply onBackupOpen(Request.BackupOpen request, ClientRequest call) {
-    return parts.reads.openBackup(call);
+    return parts.reads.openBackup(call, request.withHistory());
   }
 
   @Override

@@ -485,8 +485,15 @@ public sealed interface Request {
    * Begins to read this member's own state as it is now, as a file to be kept; answered by the
    * first {@link Reply.BackupPart}. It ends with its last part, by {@link BackupClose}, or when no
    * part was asked for in a minute.
+   *
+   * @param withHistory whether the file also contains the old revisions since the last compaction
    */
-  record BackupOpen() implements Request {
+  record BackupOpen(boolean withHistory) implements Request {
+    /** Opens a backup of only the live data. */
+    public BackupOpen() {
+      this(false);
+    }
+
     @Override
     public <C, R> R deliverTo(Handler<C, R> handler, C context) {
       return handler.onBackupOpen(this, context);

@@ -404,6 +404,17 @@ class MaintenanceTest {
     assertThat(overJson).hasSameBinaryContentAs(overGrpc);
   }
 
+  @Test
+  void anUnknownKindOfSnapshotIsRefused() {
+    String url = "http://127.0.0.1:" + port + "/v3/maintenance/snapshot";
+
+    HttpResponse<String> answer =
+        Http.send("POST", url, "{}", "Grpc-Metadata-balsa-snapshot", "lean");
+
+    assertThat(answer.statusCode()).isEqualTo(400);
+    assertThat(answer.body()).contains("balsa-snapshot must be live or absent: lean");
+  }
+
   private byte[] snapshotOverJson() {
     ByteArrayOutputStream asJson = new ByteArrayOutputStream();
     for (String line : send("/v3/maintenance/snapshot", "{}").body().split("\n")) {

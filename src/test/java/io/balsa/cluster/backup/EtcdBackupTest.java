@@ -37,7 +37,7 @@ class EtcdBackupTest {
   private final Random random = Seed.random(EtcdBackupTest.class);
 
   /** A store behind its JSON gateway, as root. */
-  private record Gateway(ClientPort port, String token) {
+  record Gateway(ClientPort port, String token) {
     static Gateway of(ClientPort port) {
       JsonObject root = new JsonObject().put("name", "root").put("password", "rootpw");
       Answer answer = port.post("/v3/auth/authenticate", root.encode());
@@ -93,7 +93,7 @@ class EtcdBackupTest {
     }
   }
 
-  private static String base64(String text) {
+  static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -116,7 +116,7 @@ class EtcdBackupTest {
     }
   }
 
-  private void addUsers(Gateway store) {
+  static void addUsers(Gateway store) {
     store.call("auth/role/add", "name", "reader");
     JsonObject read = new JsonObject().put("permType", "READ").put("key", base64("key/"));
     store.call(
@@ -141,7 +141,7 @@ class EtcdBackupTest {
         .ok();
   }
 
-  private void assertUsersCount(ClientPort store) {
+  static void assertUsersCount(ClientPort store) {
     JsonObject ann = new JsonObject().put("name", "ann").put("password", "annpw");
     String token = store.post("/v3/auth/authenticate", ann.encode()).json().getString("token");
     byte[] allowed = ("{\"key\":\"" + base64("key/1") + "\"}").getBytes(StandardCharsets.UTF_8);
@@ -183,6 +183,12 @@ class EtcdBackupTest {
 
     change(moved, 200);
     content = moved.content();
+    JsonObject past =
+        new JsonObject()
+            .put("key", base64("key/"))
+            .put("range_end", base64("key0"))
+            .put("revision", moved.revision() - 50);
+    JsonArray oldKeys = moved.call("kv/range", past).getJsonArray("kvs");
     long revision = moved.revision();
     save(member.endpoint(), "balsa.db");
     JsonObject status =
@@ -201,6 +207,7 @@ class EtcdBackupTest {
       Gateway store = Gateway.of(etcd);
       assertThat(store.content()).isEqualTo(content);
       assertThat(store.revision()).isEqualTo(revision);
+      assertThat(store.call("kv/range", past).getJsonArray("kvs")).isEqualTo(oldKeys);
       assertUsersCount(etcd);
       change(store, 10);
       assertThat(store.revision()).isGreaterThan(revision);

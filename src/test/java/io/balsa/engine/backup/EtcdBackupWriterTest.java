@@ -11,6 +11,7 @@ import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreLoader;
+import io.balsa.mvcc.StoreSnapshot;
 import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthCommand;
@@ -35,6 +36,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is written while a store goes on changing is read again as it was at the beginning. */
 class EtcdBackupWriterTest {
@@ -80,10 +83,15 @@ class EtcdBackupWriterTest {
   }
 
   private Bytes write(Auth users, boolean isChanging) {
+    return write(users, isChanging, false);
+  }
+
+  private Bytes write(Auth users, boolean isChanging, boolean withHistory) {
     EtcdBackupWriter.Origin origin =
         new EtcdBackupWriter.Origin(7, APPLIED, ConfState.ofVoters(List.of(5L)), BackupLabel.NONE);
     Bytes file = Bytes.EMPTY;
-    try (EtcdBackupWriter writer = new EtcdBackupWriter(origin, store, users.state())) {
+    try (EtcdBackupWriter writer =
+        new EtcdBackupWriter(origin, store, users.state(), withHistory)) {
       while (!writer.isAtEnd()) {
         file = file.append(writer.next());
         for (int i = 0; isChanging && i < 50; i++) {
@@ -109,8 +117,9 @@ class EtcdBackupWriterTest {
     return ((OpResult.Ranged) ((Result.Written) all).result()).items();
   }
 
-  @Test
-  void readsWhatItWroteWhileTheStoreGoesOn() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readsWhatItWroteWhileTheStoreGoesOn(boolean withHistory) throws Exception {
     for (long seed : Seed.rounds(EtcdBackupWriterTest.class, 60)) {
       begin(seed);
       for (int i = random.nextInt(3_000); i > 0; i--) {
@@ -121,7 +130,7 @@ class EtcdBackupWriterTest {
       List<KeyValue> items = items(store, revision);
       List<Bytes> leased = store.leaseKeys(SESSION);
 
-      Bytes file = write(new Auth(), true);
+      Bytes file = write(new Auth(), true, withHistory);
       EtcdBackupReader.Contents found = read(file);
 
       assertThat(check(file))
@@ -150,6 +159,92 @@ class EtcdBackupWriterTest {
         .hasMessageContaining("modified at 2 stands at revision 3");
   }
 
+  @Test
+  void theHistoryMakesNoDifferenceToTheRestoredStore() throws Exception {
+    for (long seed : Seed.rounds(EtcdBackupWriterTest.class, 20)) {
+      begin(seed);
+      for (int i = random.nextInt(1_000); i > 0; i--) {
+        change();
+      }
+
+      Store fromHistory = read(write(new Auth(), false, true)).keys();
+      Store fromLiveData = read(write(new Auth(), true, false)).keys();
+
+      assertThat(snapshot(fromLiveData)).as("seed %d", seed).isEqualTo(snapshot(fromHistory));
+    }
+  }
+
+  private static Bytes snapshot(Store store) {
+    Bytes all = Bytes.EMPTY;
+    try (StoreSnapshot snapshot = store.snapshot()) {
+      for (Bytes slice = snapshot.next(1 << 20); slice != null; slice = snapshot.next(1 << 20)) {
+        all = all.append(slice);
+      }
+    }
+    return all;
+  }
+
+  private static Op put(String key, String value) {
+    return Op.Put.of(Bytes.utf8(key), Bytes.utf8(value), 0);
+  }
+
+  private static Op delete(String key) {
+    return new Op.DeleteRange(KeyRange.of(Bytes.utf8(key)), false);
+  }
+
+  @Test
+  void withoutHistoryItHasTheLiveValuesAndTheDeletionsOfItsOwnRevision() throws Exception {
+    // As in etcd, only a deletion without an upper end may cover a put of its own transaction.
+    Op deleteRest = new Op.DeleteRange(new KeyRange(Bytes.utf8("l"), KeyRange.UNBOUNDED), false);
+    Op last =
+        new Op.Txn(
+            List.of(), List.of(put("short", "old"), deleteRest, put("added", "live")), List.of());
+    for (Op op :
+        List.of(
+            put("kept", "old"),
+            put("early", "old"),
+            put("late", "old"),
+            delete("early"),
+            put("kept", "live"),
+            last)) {
+      store.apply(new Command.Write(op));
+    }
+
+    Bytes file = write(new Auth(), true);
+
+    BoltReader database = new BoltReader(new MemoryFile(file), file.length());
+    List<String> changes = new ArrayList<>();
+    database.read(
+        "key",
+        (key, value) -> {
+          KeyValue item = EtcdRecords.keyValue(value);
+          String effect = EtcdSchema.isDeletion(key) ? "deleted" : item.value().toString();
+          changes.add(EtcdSchema.revision(key) + " " + item.key() + " " + effect);
+        });
+    assertThat(changes)
+        .containsExactly("6 kept live", "7 late deleted", "7 short deleted", "7 added live");
+    Map<Bytes, Bytes> meta = new TreeMap<>();
+    database.read("meta", meta::put);
+    assertThat(meta)
+        .containsEntry(EtcdSchema.COMPACTION_BEGUN, EtcdSchema.revisionKey(7, 0, false))
+        .containsEntry(EtcdSchema.COMPACTION_ENDED, EtcdSchema.revisionKey(7, 0, false));
+  }
+
+  /** The manual gives this bound. Values of just over 8 KiB leave the most of a page unused. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100, 2_100, 4_100, 5_500, 8_140, 8_200, 12_300, 16_400})
+  void aBackupIsAtMostHalfAgainAsLargeAsTheLiveData(int valueBytes) {
+    Bytes value = Bytes.wrap(new byte[valueBytes]);
+    int keys = 2_000_000 / (valueBytes + 1_000);
+    for (int i = 0; i < 3 * keys; i++) {
+      store.apply(new Command.Write(Op.Put.of(Bytes.utf8("key/" + i % keys), value, 0)));
+    }
+
+    long bytes = write(new Auth(), false).length();
+
+    assertThat(bytes).isLessThan(store.liveBytes() * 3 / 2 + (64 << 10));
+  }
+
   /** An etcd that begins with it can show the past, and tell watches of it. */
   @Test
   void theChangesSinceTheCompactionAreInItInTheirOrder() throws Exception {
@@ -166,7 +261,7 @@ class EtcdBackupWriterTest {
       }
     }
 
-    Bytes file = write(new Auth(), false);
+    Bytes file = write(new Auth(), false, true);
     List<KeyValue> found = new ArrayList<>();
     new BoltReader(new MemoryFile(file), file.length())
         .read(
@@ -242,7 +337,7 @@ class EtcdBackupWriterTest {
     Store restored = StoreLoader.goOnAt(1_000, store);
     EtcdBackupWriter.Origin origin =
         new EtcdBackupWriter.Origin(7, APPLIED, ConfState.ofVoters(List.of(5L)), BackupLabel.NONE);
-    EtcdBackupWriter writer = new EtcdBackupWriter(origin, restored, new Auth().state());
+    EtcdBackupWriter writer = new EtcdBackupWriter(origin, restored, new Auth().state(), false);
     Bytes file = Bytes.EMPTY;
     while (!writer.isAtEnd()) {
       file = file.append(writer.next());

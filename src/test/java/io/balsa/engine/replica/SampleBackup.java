@@ -32,7 +32,7 @@ public final class SampleBackup {
   private SampleBackup(Store keys, Auth users, long cluster, BackupLabel label) {
     Origin origin =
         new Origin(cluster, new EntryId(3, 400), ConfState.ofVoters(List.of(5L)), label);
-    writer = new EtcdBackupWriter(origin, keys, users.state());
+    writer = new EtcdBackupWriter(origin, keys, users.state(), false);
   }
 
   /** The next part, null behind the last. */

@@ -6,17 +6,19 @@ import io.balsa.api.etcd.transport.UnaryCall;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Sha256;
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.SnapshotHeader;
 import io.vertx.core.Future;
 import java.security.MessageDigest;
 
 /**
  * A call of {@code Maintenance.Snapshot}: streams a database that etcd's tools take, then its
- * SHA-256.
+ * SHA-256. The database has the history, unless the call has the {@link SnapshotHeader}.
  *
  * <p>Two parts are in memory at most: one that the client is taking, and the next.
  */
@@ -35,8 +37,19 @@ public final class Snapshots {
   }
 
   static void serve(UnaryCall call, byte[] request) {
+    Request open = new Request.BackupOpen(wantsHistory(call));
     call.whenOver(() -> {}); // Notices a client that disconnects.
-    call.askRootEvenWithoutLeader(() -> new Snapshots(call).ask(new Request.BackupOpen()));
+    call.askRootEvenWithoutLeader(() -> new Snapshots(call).ask(open));
+  }
+
+  private static boolean wantsHistory(UnaryCall call) {
+    String value = call.metadata(SnapshotHeader.NAME);
+    if (value != null && !value.equals(SnapshotHeader.LIVE)) {
+      throw Errors.invalid(
+          Text.format(
+              "%s must be %s or absent: %s", SnapshotHeader.NAME, SnapshotHeader.LIVE, value));
+    }
+    return value == null;
   }
 
   /** Asks for a part, and takes it even if the call has ended: the backup must be closed then. */

@@ -25,7 +25,7 @@
  * a key in a lock's queue, a new call rewrites that key even if its value is the same.
  *
  * <p>A snapshot ({@code Snapshots}) is a database that etcd opens, with its history since the last
- * compaction.
+ * compaction. Balsa's own clients ask for only the live data.
  *
  * <p>Start with {@link io.balsa.api.etcd.service.KvService}.
  */

@@ -24,6 +24,7 @@ import io.balsa.net.Http2Client;
 import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
+import io.balsa.protocol.SnapshotHeader;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
@@ -310,7 +311,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   private Future<Backup> openBackup(Endpoint member, boolean needsLeader, long idleMillis) {
     Ask ask =
         EtcdGateway.ask("maintenance/snapshot", new JsonObject())
-            .header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader));
+            .header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader))
+            .header("Grpc-Metadata-" + SnapshotHeader.NAME, SnapshotHeader.LIVE);
     return request(Traffic.BACKUP, member, ask, ask.target(), requestTimeoutMillis)
         .recover(cause -> Future.failedFuture(Attempt.unreachable(member, cause).asRefused()))
         .map(request -> new HttpBackup(vertx, member, request, ask, idleMillis));

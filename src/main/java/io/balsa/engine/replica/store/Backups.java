@@ -56,7 +56,7 @@ public final class Backups implements ReplicaPart {
   }
 
   /** Begins a backup of the present state, the {@link #newest}. Returns null, or a refusal. */
-  public Reply open(String address, StateMachine state, long nowNanos) {
+  public Reply open(String address, StateMachine state, boolean withHistory, long nowNanos) {
     if (open.size() >= OPEN_MAX || (!open.isEmpty() && !index.hasRoomForCopies(open.size() + 1))) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, which is the limit");
@@ -71,7 +71,8 @@ public final class Backups implements ReplicaPart {
                     replica.options().managed.map(ManagedSettings::token).orElse(""),
                     state.cluster().lineage())),
             state.store(),
-            state.auth().state());
+            state.auth().state(),
+            withHistory);
     Open opened = new Open(address, writer, state.store().revision());
     opened.usedNanos = nowNanos;
     open.put(++last, opened);
