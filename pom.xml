@@ -1566,6 +1566,10 @@
                 <replaceregexp flags="g" match="AsyncResult(Single|Completable)\.to" replace="io.balsa.client.rx.RxCalls.to">
                   <fileset refid="rx"/>
                 </replaceregexp>
+                <!-- The generated getters subscribe at once, which would keep a listener for each call. -->
+                <replaceregexp flags="g" match="(Completable (ended|cancelled|synced)\(\) \{)[^}]*\}" replace="\1 return io.balsa.client.rx.RxCalls.toCompletable(delegate.\2()); }">
+                  <fileset refid="rx"/>
+                </replaceregexp>
                 <replaceregexp flags="g" match="io\.vertx\.rxjava3\.core\.streams\.ReadStream\.newInstance\((.*), TypeArg\.unknown\(\)\)" replace="new io.balsa.client.rx.RxStream(\1)">
                   <fileset refid="rx"/>
                 </replaceregexp>

@@ -70,6 +70,14 @@ public interface Balsa {
   Future<Void> ended();
 
   /**
+   * Returns whether the member has stopped on its own, as {@link #ended} describes. It does no I/O,
+   * so it suits a liveness probe. {@link #stop} does not make it true.
+   */
+  default boolean isEnded() {
+    return ended().isComplete();
+  }
+
+  /**
    * Tells a managed cluster that this member will stop soon, so that it hands over leadership and
    * its vote. Call it when the application begins to shut down. The member serves calls until
    * {@link #stop}. An announcement cannot be withdrawn, and repeating it has no effect. From then

@@ -456,6 +456,7 @@ class LayeringTest {
           "api.http.MethodOverride",
           "port.netty",
           "port.LazyApi",
+          "client.core.LazyFuture",
           "StartedMember",
           "VertxCloseHook",
           "ApplicationVerticles",
@@ -606,6 +607,7 @@ class LayeringTest {
     List<String> exempt =
         List.of(
             "client.core.VertxScheduler",
+            "client.core.LazyFuture", // Overrides Future.timeout, which only applications call.
             "client.link.bus",
             "client.link.http",
             "client.link.local",
@@ -777,8 +779,9 @@ class LayeringTest {
   @Test
   void fewClassesUseTheImplementationOfVertx() {
     // Vert.x generates the classes of rxjava3 itself.
-    assertThat(usesOfVertx("impl", List.of("port.netty", "bus.QuietConsumer", "rxjava3..")))
-        .isEmpty();
+    List<String> users =
+        List.of("port.netty", "bus.QuietConsumer", "client.core.LazyFuture", "rxjava3..");
+    assertThat(usesOfVertx("impl", users)).isEmpty();
   }
 
   @Test

@@ -52,7 +52,8 @@ import java.util.function.Supplier;
  * time out.
  *
  * <p>Applications call only the factories, {@link #isConnected}, {@link #isReady}, {@link
- * #client()} and {@link #ended()}; the other methods are for Vert.x. This class is thread-safe.
+ * #client()}, {@link #ended()} and {@link #isEnded}; the other methods are for Vert.x. This class
+ * is thread-safe.
  */
 public final class BalsaClusterManager implements ClusterManager {
   private final Function<Vertx, Future<Connection>> connect;
@@ -149,6 +150,11 @@ public final class BalsaClusterManager implements ClusterManager {
    */
   public Future<Void> ended() {
     return ended.future();
+  }
+
+  /** Returns whether {@link #ended} has completed. It does no I/O, so it suits a liveness probe. */
+  public boolean isEnded() {
+    return ended.future().isComplete();
   }
 
   // ---- Life cycle

@@ -55,12 +55,14 @@ public final class Libraries {
           new Use("io.vertx.core", "io.vertx.core.http.impl.tcp.TcpHttpServer"),
           new Use("io.vertx.core", "io.vertx.core.net.impl.ConnectionBase"));
 
-  // Balsa runs without these exports, but then lacks features: see port.netty.VertxExports.
+  // Balsa runs without these exports, but then lacks features: see port.netty.VertxExports
+  // and client.core.LazyFutures.
   private static final List<Use> OPTIONAL_FOR_HTTP =
       List.of(
           new Use("io.vertx.core", "io.vertx.core.net.impl.ConnectionBase"),
           new Use("io.vertx.core", "io.vertx.core.http.impl.HttpClientBuilderInternal"),
-          new Use("io.vertx.core", "io.vertx.core.impl.buffer.VertxByteBufAllocator"));
+          new Use("io.vertx.core", "io.vertx.core.impl.buffer.VertxByteBufAllocator"),
+          new Use("io.vertx.core", "io.vertx.core.impl.future.FutureImpl"));
 
   /**
    * A class that stands for an explicit module, or for one of its {@code impl} packages. Balsa is
@@ -145,7 +147,7 @@ public final class Libraries {
     Use missing = firstInaccessible(OPTIONAL_FOR_HTTP);
     if (missing != null) {
       warnOnce(
-          "Balsa may need more direct memory, and clients may detect a frozen member late, because "
+          "Balsa may need more memory, and clients may detect a frozen member late, because "
               + inaccessible(who, missing, uses).getMessage());
     }
   }

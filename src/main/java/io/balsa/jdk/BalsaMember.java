@@ -27,12 +27,14 @@ public class BalsaMember extends BalsaStore {
   private final List<Integer> clientPorts;
   private final Supplier<Future<Void>> announcement;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Notice<Void> notice;
 
   private BalsaMember(Loop loop, Balsa balsa) {
     super(loop, balsa.client(), () -> loop.closeAfterWork(balsa::stop));
     this.loop = loop;
     this.clientPorts = List.copyOf(balsa.clientPorts());
     this.announcement = balsa::announceStop;
+    this.notice = new Notice<>(ended, loop.threads());
   }
 
   /**
@@ -48,6 +50,7 @@ public class BalsaMember extends BalsaStore {
     this.loop = loop;
     this.clientPorts = List.of();
     this.announcement = Future::succeededFuture;
+    this.notice = new Notice<>(ended, loop.threads());
   }
 
   /**
@@ -189,6 +192,14 @@ public class BalsaMember extends BalsaStore {
    * does not complete this stage.
    */
   public CompletionStage<Void> ended() {
-    return loop.threads().stage(ended);
+    return notice.stage();
+  }
+
+  /**
+   * Returns whether the member has stopped on its own, as {@link #ended} describes. It does no I/O,
+   * so it suits a liveness probe. {@link #close} does not make it true.
+   */
+  public boolean isEnded() {
+    return ended.isDone();
   }
 }

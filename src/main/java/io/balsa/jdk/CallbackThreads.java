@@ -19,7 +19,7 @@ final class CallbackThreads {
 
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-  // At most one thread for each subscription and hold, so a slow listener delays no loss notice.
+  // A thread for each busy subscription and callback, so a slow listener delays no loss notice.
   private final ExecutorService listeners =
       new ThreadPoolExecutor(
           0,
@@ -44,21 +44,32 @@ final class CallbackThreads {
     execute(stages, task);
   }
 
-  /** The same outcome for the application, with the caller's stack trace. */
+  /** Returns a call's outcome with the caller's stack trace. A getter uses a {@link Notice}. */
   <T> CompletionStage<T> stage(CompletableFuture<T> outcome) {
     Throwable site = new Throwable();
     CompletableFuture<T> stage = new CompletableFuture<>();
     outcome.whenCompleteAsync(
-        (result, failure) -> {
-          if (failure == null) {
-            stage.complete(result);
-          } else {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            stage.completeExceptionally(Call.unchecked(cause, site));
-          }
-        },
-        this::deliver);
+        (result, failure) -> settle(stage, result, failure, site), this::deliver);
     return stage;
+  }
+
+  /** Completes the application's stage. A failure gets the stack trace of the site. */
+  static <T> void settle(CompletableFuture<T> stage, T result, Throwable failure, Throwable site) {
+    if (failure == null) {
+      stage.complete(result);
+    } else {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      stage.completeExceptionally(Call.unchecked(cause, site));
+    }
+  }
+
+  /** Runs the callbacks of a {@link Notice} on a thread of their own, also after the shutdown. */
+  void announce(Runnable task) {
+    try {
+      listeners.execute(task);
+    } catch (RejectedExecutionException isShutDown) {
+      prepared(new Thread(task), "balsa-listener-").start();
+    }
   }
 
   /** Runs a listener or a notice at once. */

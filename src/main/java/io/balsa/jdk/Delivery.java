@@ -20,6 +20,7 @@ final class Delivery<T> {
   private final ReadStream<T> stream;
   private final Consumer<T> listener;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Notice<Void> notice;
   private final Runnable closeHook = this::streamEnded;
   private final Deque<Runnable> steps = new ArrayDeque<>();
   private boolean isRunning; // Guarded by steps.
@@ -29,6 +30,7 @@ final class Delivery<T> {
     this.loop = loop;
     this.stream = stream;
     this.listener = listener;
+    this.notice = new Notice<>(ended, loop.threads());
   }
 
   /** Must be called on the loop. */
@@ -99,7 +101,7 @@ final class Delivery<T> {
   }
 
   CompletionStage<Void> ended() {
-    return loop.threads().stage(ended);
+    return notice.stage();
   }
 
   void close() {

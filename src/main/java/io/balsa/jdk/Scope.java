@@ -20,6 +20,7 @@ public class Scope {
   private final Loop loop;
   private final HeldScope scope;
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+  private final Notice<Void> notice;
   private final CountDownLatch latch = new CountDownLatch(1);
   private volatile boolean isListening; // Whether the work listens for its cancellation.
   private volatile InterruptibleTask task; // Null unless a routine runs the work.
@@ -28,6 +29,7 @@ public class Scope {
   Scope(Loop loop, io.balsa.client.Scope scope) {
     this.loop = loop;
     this.scope = (HeldScope) scope;
+    this.notice = new Notice<>(cancelled, loop.threads());
     Runnable cancel = new Cancellation();
     loop.addCloseHook(cancel);
     this.scope.onCancellation(
@@ -88,7 +90,7 @@ public class Scope {
   /** Returns a stage that completes when the work should stop, or has ended. */
   public CompletionStage<Void> cancelled() {
     isListening = true;
-    return loop.threads().stage(cancelled);
+    return notice.stage();
   }
 
   /**

@@ -22,7 +22,7 @@ public class Subscription implements AutoCloseable {
   /** A subscription of an {@linkplain Loop#isIdle idle} loop, which delivers nothing. */
   Subscription(Loop idle) {
     CompletableFuture<Void> end = idle.idleEnd();
-    this.ended = () -> idle.threads().stage(end);
+    this.ended = new Notice<>(end, idle.threads())::stage;
     this.closer = () -> end.complete(null);
   }
 

@@ -32,6 +32,7 @@ final class Tenure implements Loop.Timed {
   private final CompletableFuture<BalsaException> lost = new CompletableFuture<>();
   private final CompletableFuture<BalsaException> cancelled = new CompletableFuture<>();
   private final Expiring lease;
+  private Notice<BalsaException> notice; // Null until the holder asks. Guarded by this.
   private volatile boolean isListening; // The holder waits for a loss.
   private volatile boolean isTold; // The holder has found it cancelled.
   private volatile boolean isReleased;
@@ -161,9 +162,12 @@ final class Tenure implements Loop.Timed {
         cause == null && !isReleased && loop.isClosed() ? loop.closedError() : cause);
   }
 
-  CompletionStage<BalsaException> lost() {
+  synchronized CompletionStage<BalsaException> lost() {
     isListening = true;
-    return loop.threads().stage(lost.applyToEither(cancelled, Function.identity()));
+    if (notice == null) {
+      notice = new Notice<>(lost.applyToEither(cancelled, Function.identity()), loop.threads());
+    }
+    return notice.stage();
   }
 
   void release() {

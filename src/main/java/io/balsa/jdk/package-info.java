@@ -18,6 +18,11 @@
  * threads, never on an event loop. Callbacks may block: the client adds threads for them, up to
  * 4,096.
  *
+ * <p>{@code lost()}, {@code cancelled()} and {@code ended()} may be called in a loop. Each call
+ * returns a new stage, which retains no memory until it gets a callback. A callback is kept until
+ * the event happens, so add it only once. {@code toCompletableFuture()} keeps about 30 bytes until
+ * then. To poll, use {@code isHeld()}, {@code isCancelled()} or {@code isEnded()}.
+ *
  * <p>Inside a machine's command or query, both variants fail with {@code IllegalStateException}.
  *
  * <h2>Failures</h2>

@@ -105,9 +105,12 @@ public final class ClientContext {
     return VertxScheduler.promiseOfCaller();
   }
 
-  /** Delivers a future's outcome on the caller's context, with the caller's stack trace. */
+  /**
+   * Delivers a long-lived future's outcome on the caller's context, with the caller's stack trace.
+   * The result retains no memory while it has no listener.
+   */
   public <T> Future<T> toCaller(Future<T> future) {
-    return CallSite.mark(scheduler.forApplication(onCaller(future)));
+    return LazyFutures.ofCaller(future, scheduler);
   }
 
   private static <T> Future<T> onCaller(Future<T> future) {

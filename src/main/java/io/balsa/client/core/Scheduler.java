@@ -59,6 +59,11 @@ public interface Scheduler {
     return outcome;
   }
 
+  /** Runs an action now, in the way that {@link #forApplication} runs a future's handlers. */
+  default void runAsApplication(Runnable action) {
+    action.run();
+  }
+
   /** Calls an application's handler. Its exceptions are reported instead of propagated. */
   <T> void dispatch(T item, Handler<T> handler);
 

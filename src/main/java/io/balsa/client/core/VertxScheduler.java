@@ -101,15 +101,17 @@ public final class VertxScheduler implements Scheduler {
       return outcome;
     }
     Promise<T> promise = Promise.promise();
-    outcome.onComplete(
-        done -> {
-          if (context.nettyEventLoop().inEventLoop()) {
-            handlers.dispatch(done, promise::handle);
-          } else {
-            promise.handle(done);
-          }
-        });
+    outcome.onComplete(done -> runAsApplication(() -> promise.handle(done)));
     return promise.future();
+  }
+
+  @Override
+  public void runAsApplication(Runnable action) {
+    if (!handlers.equals(context) && context.nettyEventLoop().inEventLoop()) {
+      handlers.dispatch(action, Runnable::run);
+    } else {
+      action.run();
+    }
   }
 
   @Override

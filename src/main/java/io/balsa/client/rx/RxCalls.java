@@ -1,6 +1,8 @@
 package io.balsa.client.rx;
 
 import io.balsa.client.core.CallCancellation;
+import io.balsa.client.core.LazyFutures;
+import io.balsa.client.core.Scheduler;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Single;
 import io.reactivex.rxjava3.core.SingleObserver;
@@ -29,14 +31,21 @@ public final class RxCalls {
     return toSingle(call, none -> true).ignoreElement();
   }
 
+  /** Adapts a long-lived future, such as the end of a lease. Only subscriptions listen to it. */
+  public static Completable toCompletable(Future<Void> future) {
+    return toCompletable(() -> future);
+  }
+
   /** Adapts a call whose result needs no release. */
   public static <T, R> Single<R> toSingle(Supplier<Future<T>> call, Function<T, R> wrap) {
-    return toResource(call, wrap, unused -> {});
+    return toResource(call, wrap, null);
   }
 
   /**
    * Adapts a call whose result must be released, such as a lock. The result goes either to the
    * observer or to {@code release}, never to both.
+   *
+   * @param release null if the result needs no release
    */
   public static <T, R> Single<R> toResource(
       Supplier<Future<T>> call, Function<T, R> wrap, Consumer<T> release) {
@@ -78,13 +87,20 @@ public final class RxCalls {
       } catch (RuntimeException thrown) {
         outcome = Future.failedFuture(thrown);
       }
-      outcome.onComplete(this::settle);
+      if (release == null) {
+        // The future may live for long, as that of rxEnded does, so a disposal stops listening.
+        Future<T> result = outcome;
+        Scheduler.Pending listener = LazyFutures.listen(result, (value, failure) -> settle(result));
+        cancelled.future().onComplete(none -> listener.cancel());
+      } else {
+        outcome.onComplete(this::settle);
+      }
     }
 
     private void settle(AsyncResult<T> outcome) {
       if (!isSettled.getAndSet(true)) {
         emit(outcome);
-      } else if (outcome.succeeded()) {
+      } else if (release != null && outcome.succeeded()) {
         unlessVertxIsClosed(() -> release.accept(outcome.result()));
       }
     }

@@ -1,0 +1,172 @@
+package io.balsa.client.core;
+
+import io.balsa.client.BalsaException;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.impl.future.FutureBase;
+import io.vertx.core.impl.future.FutureImpl;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * One caller's view of a long-lived future, such as the end of a lease. The long-lived future
+ * refers to the view only while the view has listeners, so a view that is merely polled is garbage.
+ *
+ * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other. Use
+ * it only through {@link LazyFutures}, which checks that Vert.x allows that.
+ */
+@SuppressWarnings("UnsynchronizedOverridesSynchronized") // Listeners must not run under a lock.
+final class LazyFuture<T> extends FutureImpl<T> {
+  private final FutureBase<T> source;
+  private final Scheduler scheduler;
+  private final Throwable site; // Null if the caller is on an event loop.
+  // Invariant: the link is a listener of the source once for each element of the list.
+  private final Completable<T> link = this::deliver;
+  private final List<Completable<? super T>> listeners = new ArrayList<>(0); // Guarded by this.
+
+  private LazyFuture(
+      FutureBase<T> source, ContextInternal caller, Scheduler scheduler, Throwable site) {
+    super(caller);
+    this.source = source;
+    this.scheduler = scheduler;
+    this.site = site;
+  }
+
+  static <T> Future<T> ofCaller(Future<T> source, Scheduler scheduler) {
+    Throwable site = Context.isOnEventLoopThread() ? null : new Throwable();
+    return new LazyFuture<>((FutureBase<T>) source, ContextInternal.current(), scheduler, site);
+  }
+
+  static <T> Scheduler.Pending listen(Future<T> future, Completable<T> listener) {
+    if (future instanceof FutureBase<T> removable) {
+      removable.addListener(listener);
+      return () -> removable.removeListener(listener);
+    }
+    future.onComplete(listener);
+    return Scheduler.Pending.NONE;
+  }
+
+  @Override
+  public void addListener(Completable<? super T> listener) {
+    if (isComplete()) {
+      super.addListener(listener);
+      return;
+    }
+    synchronized (this) {
+      listeners.add(listener);
+    }
+    super.addListener(listener);
+    source.addListener(link);
+  }
+
+  /** {@code Future.any} calls this method when another of its futures has won. */
+  @Override
+  public void removeListener(Completable<? super T> listener) {
+    synchronized (this) {
+      if (!listeners.remove(listener)) {
+        return;
+      }
+    }
+    super.removeListener(listener);
+    source.removeListener(link);
+  }
+
+  /** Vert.x leaves a listener behind when the time is up, so a copy takes that listener. */
+  @Override
+  public Future<T> timeout(long delay, TimeUnit unit) {
+    LazyFuture<T> copy = new LazyFuture<>(source, context, scheduler, site);
+    return copy.timeoutAndDetach(delay, unit);
+  }
+
+  private Future<T> timeoutAndDetach(long delay, TimeUnit unit) {
+    return super.timeout(delay, unit).onComplete(done -> detach());
+  }
+
+  /** Waits on a copy, for the same reason as {@link #timeout}. */
+  @Override
+  public T await(long timeout, TimeUnit unit) throws TimeoutException {
+    return new LazyFuture<>(source, context, scheduler, site).awaitAndDetach(timeout, unit);
+  }
+
+  private T awaitAndDetach(long timeout, TimeUnit unit) throws TimeoutException {
+    try {
+      return super.await(timeout, unit);
+    } finally {
+      detach();
+    }
+  }
+
+  private void detach() {
+    source.removeListener(link);
+  }
+
+  private void deliver(T result, Throwable failure) {
+    if (context == null) {
+      scheduler.runAsApplication(() -> settle(result, failure));
+    } else {
+      settle(result, failure);
+    }
+  }
+
+  private void settle(T result, Throwable failure) {
+    if (failure == null) {
+      tryComplete(result);
+    } else if (site != null && failure instanceof BalsaException known) {
+      tryFail(CallSite.at(site, known));
+    } else {
+      tryFail(failure);
+    }
+  }
+
+  /** Copies the source's outcome, unless the link is about to deliver it to listeners. */
+  private void poll() {
+    synchronized (this) {
+      if (super.isComplete() || !listeners.isEmpty()) {
+        return;
+      }
+    }
+    if (source.isComplete()) {
+      settle(source.result(), source.cause());
+    }
+  }
+
+  @Override
+  public boolean isComplete() {
+    poll();
+    return super.isComplete();
+  }
+
+  @Override
+  public boolean succeeded() {
+    poll();
+    return super.succeeded();
+  }
+
+  @Override
+  public boolean failed() {
+    poll();
+    return super.failed();
+  }
+
+  @Override
+  public T result() {
+    poll();
+    return super.result();
+  }
+
+  @Override
+  public Throwable cause() {
+    poll();
+    return super.cause();
+  }
+
+  @Override
+  public String toString() {
+    poll();
+    return super.toString();
+  }
+}
