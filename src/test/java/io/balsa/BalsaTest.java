@@ -152,6 +152,7 @@ class BalsaTest {
           LIMIT,
           () -> request(n1, "DELETE", "/v1/members/n2").statusCode() == 200);
       await(n2.ended());
+      assertThat(n2.isEnded()).isTrue();
 
       for (Future<?> each :
           List.of(lock.ended(), n2.client().get("k"), n2.client().put("k", VALUE))) {

@@ -576,6 +576,7 @@ class ClusterManagerTest {
         () -> Set.of(200, 404).contains(Http.send("DELETE", url, "").statusCode()));
 
     await(removed.manager().ended());
+    assertThat(removed.manager().isEnded()).isTrue();
     until("it has noticed", () -> !removed.manager().isConnected());
     until(
         "calls say why",

@@ -43,6 +43,7 @@ class BalsaMemberTest {
     done(mirror.ended());
     awaitThreadsEnd(before);
     assertThat(member.ended().toCompletableFuture()).isNotDone();
+    assertThat(member.isEnded()).isFalse();
     BalsaMember again = done(BalsaMember.startAsync(settings));
     assertThat(again.get("k")).map(Item::text).contains("v");
     done(again.closeAsync());
@@ -125,6 +126,7 @@ class BalsaMemberTest {
     others.get(0).client().admin().removeMember("n3", true);
 
     done(member.ended());
+    assertThat(member.isEnded()).isTrue();
     assertThat(done(hold.lost())).hasMessageContaining("removed from its cluster");
     assertThat(failure(watch.ended())).hasMessageContaining("removed from its cluster");
     assertThatThrownBy(() -> member.get("k")).hasMessageContaining("removed from its cluster");

@@ -1,0 +1,25 @@
+package io.balsa.growth;
+
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.function.Executable;
+
+/** Calls that send a request keep nothing but the store's history. */
+@Tag("slow")
+class RequestGrowthTest extends GrowthCases {
+  private static final int ROUNDS = 6;
+
+  /**
+   * The classes of the store's history, log and sessions, whose limits {@code HeapBudgetTest}
+   * checks, and of the code that the JVM links while it warms up.
+   */
+  private static final Pattern HISTORY_AND_CODE =
+      Pattern.compile(
+          "io\\.balsa\\.(mvcc|raft|storage|engine|data)\\..*|\\[[BIJ]|java\\.util\\.TreeMap\\$Entry"
+              + "|(\\[L)?java\\.lang\\.(Long|String|Class;?|invoke\\..*)");
+
+  @Override
+  void checkRequests(Executable round) throws Throwable {
+    assertNoGrowth(ROUNDS, HISTORY_AND_CODE, round);
+  }
+}
