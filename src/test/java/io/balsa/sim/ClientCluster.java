@@ -71,6 +71,15 @@ public final class ClientCluster {
   }
 
   static SimOptions ampleOptions(long budgetBytes) {
+    return ampleOptions(budgetBytes, 10_001);
+  }
+
+  /** Returns ample options whose log, like a real member's, holds all proposals in flight. */
+  static SimOptions loadOptions(long budgetBytes) {
+    return ampleOptions(budgetBytes, 100_001); // The log holds 400 bytes for each of these entries.
+  }
+
+  private static SimOptions ampleOptions(long budgetBytes, long catchUpEntries) {
     return new SimOptions(
         /* members= */ 3,
         /* faultNanos= */ 0,
@@ -79,7 +88,7 @@ public final class ClientCluster {
         /* keys= */ 0,
         /* thinkMillis= */ 0,
         /* snapshotEntries= */ 100_000,
-        /* catchUpEntries= */ 10_001,
+        catchUpEntries,
         /* historyBytes= */ 8 << 20,
         /* applyEntries= */ 1_000,
         /* messageBytes= */ 1 << 20,

@@ -47,9 +47,10 @@ final class FittingLoad {
       int roundTrips = route == Route.LEADER ? 1 : 2;
       int roundTripMillis =
           Math.min(ROUND_TRIP_MILLIS_MAX, random.nextInt(commitMillis) / roundTrips);
-      // A write waits for the batch that the disk is writing, and then for its own batch. The
-      // batches' bytes take their share of the disk's time.
-      double batchMillis = (commitMillis - roundTrips * roundTripMillis) / 2.0;
+      // A write waits for the batch that the disk is writing, and then for its own batch. A
+      // follower's write can wait for a third batch. The batches' bytes take their share of the
+      // disk's time.
+      double batchMillis = (commitMillis - roundTrips * roundTripMillis) / (roundTrips + 1.0);
       double syncShare = bottleneck == Bottleneck.DISKS && share < 1 ? 1 - share : 1;
       return new Capacity(
           bottleneck, (long) (load / share), roundTripMillis, (long) (batchMillis * syncShare));
@@ -79,7 +80,7 @@ final class FittingLoad {
 
   FittingLoad(long seed, Scenario scenario) {
     this.scenario = scenario;
-    this.cluster = new ClientCluster(seed, null, ClientCluster.ampleOptions(1 << 30));
+    this.cluster = new ClientCluster(seed, null, ClientCluster.loadOptions(1 << 30));
   }
 
   /**

@@ -26,7 +26,8 @@ final class NoisyNeighbour {
   private static final int OPEN_BYTES = 20 << 20; // More than the queues of a small member hold.
   private static final int OPEN_PUTS_MAX = 4_000;
   private static final int LOCKS = 6;
-  private static final long UNLOCK_MILLIS_MAX = 3_000;
+  // An unlock may take this much longer than the slowest put of the light client.
+  private static final long UNLOCK_EXTRA_MILLIS_MAX = 1_000;
 
   /** How the neighbour behaves. */
   enum Kind {
@@ -53,12 +54,15 @@ final class NoisyNeighbour {
       long budgetBytes) {
     static Scenario draw(Kind kind, Random random) {
       Bottleneck bottleneck = random.nextBoolean() ? Bottleneck.LINKS : Bottleneck.DISKS;
+      int valueBytes = (int) (3_000 * Math.pow(300, random.nextDouble()));
+      // A single value must not take so long that it makes every commit slow.
+      int bytesPerSecondMin = Math.max(1_500_000, 8 * valueBytes);
       List<Capacity> phases = new ArrayList<>();
       for (int i = 0; i < 2; i++) {
         phases.add(
             new Capacity(
                 bottleneck,
-                1_500_000 + random.nextInt(1_500_000),
+                bytesPerSecondMin + random.nextInt(bytesPerSecondMin),
                 random.nextInt(41),
                 1 + random.nextInt(100)));
       }
@@ -66,7 +70,7 @@ final class NoisyNeighbour {
           kind,
           random.nextBoolean() ? Route.LEADER : Route.FOLLOWER,
           phases,
-          (int) (3_000 * Math.pow(300, random.nextDouble())),
+          valueBytes,
           (int) (10 * Math.pow(1_000, random.nextDouble())),
           0.01 + 0.04 * random.nextDouble(),
           random.nextInt(4) == 0 ? 1 << 30 : 128 << 20);
@@ -91,8 +95,7 @@ final class NoisyNeighbour {
 
   NoisyNeighbour(long seed, Scenario scenario) {
     this.scenario = scenario;
-    this.cluster =
-        new ClientCluster(seed, null, ClientCluster.ampleOptions(scenario.budgetBytes()));
+    this.cluster = new ClientCluster(seed, null, ClientCluster.loadOptions(scenario.budgetBytes()));
   }
 
   /**
@@ -129,7 +132,7 @@ final class NoisyNeighbour {
       complaints.add(
           writer.failures().size() + " light puts have failed, first " + writer.failures().get(0));
     }
-    if (slowestUnlockMillis > UNLOCK_MILLIS_MAX) {
+    if (slowestUnlockMillis > writer.slowestMillis() + UNLOCK_EXTRA_MILLIS_MAX) {
       complaints.add("an unlock has waited behind other writes");
     }
     String figures =

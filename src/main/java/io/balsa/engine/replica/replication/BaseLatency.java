@@ -58,8 +58,12 @@ final class BaseLatency {
     logBytes += bytes;
   }
 
-  /** Records that a proposal of this member was applied. */
-  void applied(Proposals.Pending proposal, long nowNanos) {
+  /**
+   * Records that a proposal of this member was applied.
+   *
+   * @param mayHaveAwaitedLeader whether the proposal's latency may include a change of leader
+   */
+  void applied(Proposals.Pending proposal, boolean mayHaveAwaitedLeader, long nowNanos) {
     long latencyNanos = nowNanos - proposal.sentNanos();
     long aheadBytes = logBytes - proposal.logBytesWhenSent;
     // A large proposal may be slow because of its own size.
@@ -71,11 +75,14 @@ final class BaseLatency {
       olderMark = newerMark;
       // A member that starts during an overload must not take the whole queue for its base.
       measured(hadNoQueue ? latencyNanos : latencyNanos / 2, nowNanos);
+    } else if (mayHaveAwaitedLeader) {
+      nanos = Math.min(nanos, latencyNanos);
     } else if (hadNoQueue && latencyNanos - nanos > RISE_NANOS_MIN) {
       measured(latencyNanos, nowNanos);
     } else if (isProbing && !proposal.overtakes && proposal.sentNanos() - probeNanos > 0) {
       long busyNanos = (long) ((aheadBytes + proposal.bytes()) / rateBeforeProbe);
-      measured(Math.max(0, latencyNanos - busyNanos), nowNanos);
+      // The earlier rate is too low after an outage, so one probe at most halves the estimate.
+      measured(Math.max(Math.min(nanos, latencyNanos) / 2, latencyNanos - busyNanos), nowNanos);
     } else {
       nanos = Math.min(nanos, latencyNanos);
     }
@@ -87,8 +94,9 @@ final class BaseLatency {
   }
 
   private void measured(long baseNanos, long nowNanos) {
+    // A disk may still be busy with the applied backlog, so a second probe must confirm a rise.
+    isProbing &= baseNanos - nanos > RISE_NANOS_MIN / 4;
     nanos = baseNanos;
-    isProbing = false;
     probeNanos = nowNanos;
   }
 

@@ -33,17 +33,23 @@ final class DrainRate {
   // Caches and traffic shapers pass a short burst much faster than a long one.
   private static final int GROWTH_MAX = 4;
 
-  private final BaseLatency base = new BaseLatency();
+  private final BaseLatency base;
   private long bytesMax = BYTES_MIN;
   // The limit was set at this time.
   private long measuredNanos;
   // The last proposal was applied at this time.
   private long appliedNanos;
+  private long firstAppliedNanos;
   private long lastLatencyNanos; // It is 0 until a proposal is applied.
   // A round lasts until a proposal that was sent in it is applied. A stall affects only one round.
   private long roundStartNanos;
   private long roundLatencyNanos;
   private long expectedNanos;
+
+  /** Creates the limit for a new leader. The base latency adapts by itself, and so is passed on. */
+  DrainRate(BaseLatency base) {
+    this.base = base;
+  }
 
   /** Returns the limit. One more proposal may be sent while fewer bytes are in flight. */
   long bytesMax() {
@@ -74,6 +80,7 @@ final class DrainRate {
     long sentNanos = proposal.sentNanos();
     long latencyNanos = Math.max(1, nowNanos - sentNanos);
     boolean isFirst = lastLatencyNanos == 0;
+    firstAppliedNanos = isFirst ? nowNanos : firstAppliedNanos;
     lastLatencyNanos = latencyNanos;
     appliedNanos = nowNanos;
     if (isFirst || sentNanos - roundStartNanos >= 0) {
@@ -83,7 +90,7 @@ final class DrainRate {
     }
 
     boolean wasProbing = base.isProbing();
-    base.applied(proposal, nowNanos);
+    base.applied(proposal, sentNanos - firstAppliedNanos < 0, nowNanos);
     if (wasProbing) {
       measuredNanos = nowNanos; // The limit outlasts a probe.
     } else {
@@ -101,6 +108,9 @@ final class DrainRate {
 
   private void adjustLimit(long backlogBytes, long backlogNanos, long nowNanos) {
     double factor = Math.min(GROWTH_MAX, (double) allowedNanos() / backlogNanos);
+    // A backlog that is sent at once takes only one latency, and is one long write for a disk.
+    long latencyNanosMax = Math.max(TARGET_NANOS + base.nanos(), allowedNanos() / 2);
+    factor = Math.min(factor, (double) latencyNanosMax / lastLatencyNanos);
     long fitting = BYTES_MIN + (long) (backlogBytes * factor);
     // A small backlog that drained quickly does not refute a higher limit that is still fresh.
     if (fitting >= bytesMax || factor < 1 || nowNanos - measuredNanos > allowedNanos()) {

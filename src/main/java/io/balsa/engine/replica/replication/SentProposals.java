@@ -44,7 +44,7 @@ final class SentProposals {
   private final ArrayDeque<Proposals.Pending> queue = new ArrayDeque<>();
   private final long bytesMax;
   private final long keptBytesMax;
-  private DrainRate drain = new DrainRate();
+  private DrainRate drain = new DrainRate(new BaseLatency());
   private long bytes;
   private long keptBytes;
   // Overtaking proposals did not wait for room, and so take no client's place.
@@ -120,10 +120,11 @@ final class SentProposals {
   }
 
   /**
-   * Forgets the measurements, because a new leader may be farther from this member or the others.
+   * Starts again with a small backlog, because a new leader may be farther from this member or the
+   * others.
    */
   void leaderChanged() {
-    drain = new DrainRate();
+    drain = new DrainRate(drain.base());
   }
 
   /**
@@ -160,6 +161,9 @@ final class SentProposals {
   /** Removes the oldest proposal, because it was applied. */
   Proposals.Pending removeApplied(long nowNanos) {
     Proposals.Pending oldest = remove();
+    if (bytes > 2 * DrainRate.BYTES_MIN) { // Later batches may have shared a write with it.
+      oldest.behindBytes = bytes;
+    }
     drain.applied(oldest, nowNanos);
     applied++;
     mayProbe = false;
