@@ -17,7 +17,10 @@ class FullWatchShareTest {
   @Test
   void aWaiterGetsTheLock(@TempDir Path directory) {
     MemberSettings settings =
-        new MemberSettings().dataDir(directory).set("memory-budget-bytes", "48MiB");
+        new MemberSettings()
+            .dataDir(directory)
+            .listenPeerUrl("none")
+            .set("memory-budget-bytes", "48MiB");
     try (LogLines log = LogLines.of(Watches.class.getPackage());
         BalsaMember balsa = BalsaMember.start(settings);
         BalsaStore session = balsa.exactlyOnce(Duration.ofMinutes(1))) {

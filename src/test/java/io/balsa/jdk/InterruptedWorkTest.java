@@ -120,7 +120,7 @@ class InterruptedWorkTest {
 
   @Test
   void aRunThatClosesItsOwnMemberIsDone(@TempDir Path directory) {
-    MemberSettings settings = new MemberSettings().dataDir(directory);
+    MemberSettings settings = new MemberSettings().dataDir(directory).listenPeerUrl("none");
     BalsaMember own = BalsaMember.start(settings);
     own.job("j", YEAR)
         .schedule(
