@@ -77,6 +77,19 @@ class LoadPromisesTest {
     play(seed, "slow disk", random -> new FittingLoad(seed, scenario).run());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"JAVA_CLIENT", "PAUSING"})
+  @Tag("extended")
+  void anImportOnASlowDiskFailsNoLightCallAndDelaysNoUnlock(Kind kind) {
+    Capacity disk = new Capacity(Bottleneck.DISKS, 2_000_000, 0, 100);
+    long seed = Seed.of(LoadPromisesTest.class);
+    NoisyNeighbour.Scenario scenario =
+        new NoisyNeighbour.Scenario(
+            kind, Route.LEADER, List.of(disk, disk), 100_000, 10, 0.01, 128 << 20);
+
+    play(seed, "import", random -> new NoisyNeighbour(seed, scenario).run());
+  }
+
   /** {@code -Dsim.minutes=M} tries fresh seeds for M minutes. */
   @Test
   @Tag("slow")

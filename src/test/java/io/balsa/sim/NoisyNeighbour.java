@@ -25,6 +25,7 @@ final class NoisyNeighbour {
   private static final long PAUSE_MILLIS = 200;
   private static final int OPEN_BYTES = 20 << 20; // More than the queues of a small member hold.
   private static final int OPEN_PUTS_MAX = 4_000;
+  private static final int LATENCY_MILLIS_MAX = 50; // This is a round trip plus an fsync.
   private static final int LOCKS = 6;
   // An unlock may take this much longer than the slowest put of the light client.
   private static final long UNLOCK_EXTRA_MILLIS_MAX = 1_000;
@@ -59,12 +60,13 @@ final class NoisyNeighbour {
       int bytesPerSecondMin = Math.max(1_500_000, 8 * valueBytes);
       List<Capacity> phases = new ArrayList<>();
       for (int i = 0; i < 2; i++) {
+        int roundTripMillis = random.nextInt(41);
         phases.add(
             new Capacity(
                 bottleneck,
                 bytesPerSecondMin + random.nextInt(bytesPerSecondMin),
-                random.nextInt(41),
-                1 + random.nextInt(100)));
+                roundTripMillis,
+                1 + random.nextInt(LATENCY_MILLIS_MAX - roundTripMillis)));
       }
       return new Scenario(
           kind,
