@@ -153,7 +153,7 @@ class InterruptedWorkTest {
   void aRunThatAnotherThreadHasCancelledIsNotDoneByClosingItsRoutineToo() {
     BiConsumer<Routine, JobRun> work =
         (routine, run) -> {
-          CompletableFuture.runAsync(routine::closeAsync);
+          var unused = CompletableFuture.runAsync(routine::closeAsync);
           returnAtInterrupt();
           routine.close();
         };

@@ -30,7 +30,7 @@ final class FittingLoad {
    */
   record Scenario(Route route, long bytesPerSecond, int valueBytes, List<Capacity> phases) {
     static Scenario draw(Route route, Random random) {
-      long bytesPerSecond = 300_000 + random.nextInt(1_700_000);
+      long bytesPerSecond = 300_000L + random.nextInt(1_700_000);
       int valueBytes = (int) (4_000 * Math.pow(32, random.nextDouble()));
       List<Capacity> phases = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
