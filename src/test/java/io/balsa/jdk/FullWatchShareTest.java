@@ -20,6 +20,7 @@ class FullWatchShareTest {
         new MemberSettings()
             .dataDir(directory)
             .listenPeerUrl("none")
+            .listenClientUrls("none")
             .set("memory-budget-bytes", "48MiB");
     try (LogLines log = LogLines.of(Watches.class.getPackage());
         BalsaMember balsa = BalsaMember.start(settings);

@@ -120,7 +120,8 @@ class InterruptedWorkTest {
 
   @Test
   void aRunThatClosesItsOwnMemberIsDone(@TempDir Path directory) {
-    MemberSettings settings = new MemberSettings().dataDir(directory).listenPeerUrl("none");
+    MemberSettings settings =
+        new MemberSettings().dataDir(directory).listenPeerUrl("none").listenClientUrls("none");
     BalsaMember own = BalsaMember.start(settings);
     own.job("j", YEAR)
         .schedule(
