@@ -129,7 +129,13 @@ class DiagnoseTest {
       assertThat(problems(first)).extracting(Finding::name).containsExactly("member-down");
       Finding down = awaitOnly(user, "member-down");
       assertThat(down.severity()).isEqualTo(WARNING);
-      assertThat(down.summary()).startsWith("n2 is down: " + peerUrls.get(2));
+      Await.until( // The finding has the URL only once a peer has failed to reconnect.
+          "the finding names the peer URL",
+          LIMIT,
+          () ->
+              awaitOnly(user, "member-down")
+                  .summary()
+                  .startsWith("n2 is down: " + peerUrls.get(2)));
 
       members.get(1).close();
       Finding lost = awaitOnly(first, "majority-lost");
