@@ -501,6 +501,7 @@ class LayeringTest {
           entry("BalsaTest", "closes it"),
           entry("VertxCloseTest", "closes it"),
           entry("UndeployAtCloseTest", "closes it"),
+          entry("GrowthCases", "clustered"),
           entry("BuilderPart", "jetcd closes it"),
           entry("ClusteredEventBusTest", "clustered"),
           entry("ClusteredApplication", "clustered"),

@@ -102,20 +102,20 @@ final class GrpcConnection {
 
   /** Makes a call with one message each way; returns the answer. */
   Future<byte[]> call(Http2Headers method, byte[] message) {
-    return send(method, message, null);
+    return startCall(method, message, null);
   }
 
   /** Begins a call that goes on; {@code messages} receives each message of the answer. */
   Future<Void> open(Http2Headers method, byte[] message, Handler<byte[]> messages) {
-    return send(method, message, each -> context.dispatch(each, messages)).mapEmpty();
+    return startCall(method, message, each -> context.dispatch(each, messages)).mapEmpty();
   }
 
-  private Future<byte[]> send(Http2Headers method, byte[] message, Handler<byte[]> messages) {
+  private Future<byte[]> startCall(Http2Headers method, byte[] message, Handler<byte[]> messages) {
     if (!writer.hasStreamId()) {
       if (successor == null) {
         successor = open(client, endpoint, token);
       }
-      return successor.compose(next -> next.send(method, message, messages));
+      return successor.compose(next -> next.startCall(method, message, messages));
     }
     if (!channel.channel().isActive()) {
       return Future.failedFuture(closedReason());
