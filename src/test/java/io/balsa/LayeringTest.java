@@ -274,7 +274,9 @@ class LayeringTest {
                   "client.job",
                   "client.recipe.RecipeKeys")),
           entry("api.eventbus", callsAnd("api")),
-          entry("api.etcd.transport", callsAnd("api.etcd.proto..", "port.netty.ShortAnswers")),
+          entry(
+              "api.etcd.transport",
+              callsAnd("api.etcd.proto..", "port.netty.JoinedBuffers", "port.netty.ShortAnswers")),
           entry("api.etcd.service", callsAnd("api", "api.etcd.proto..", "api.etcd.transport")),
           entry("api.etcd", callsAnd("api.etcd..", "port.netty.ShortAnswers")),
           entry("client.spi.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),

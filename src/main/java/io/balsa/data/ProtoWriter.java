@@ -2,6 +2,7 @@ package io.balsa.data;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -16,13 +17,43 @@ public final class ProtoWriter {
   private static final int DELIMITED = 2;
   private static final int FIXED32 = 5;
 
+  // To copy a shorter value costs less than to keep track of it.
+  private static final int SHARED_BYTES_MIN = 4 << 10;
+
+  /** A value that belongs in front of the last {@code bytesBehind} bytes of the buffer. */
+  private record Shared(Bytes value, int bytesBehind) {}
+
+  private final boolean isSharing;
   private byte[] buffer;
-  private int start; // The message is in the buffer from here to its end.
+  private int start; // The message, without shared values, is in the buffer from here to its end.
+  private List<Shared> shared =
+      List.of(); // In the order of writing: the last in the message first.
+  private int sharedBytes;
 
   /** Starts empty, with room for {@code capacity} bytes before it must grow. */
   public ProtoWriter(int capacity) {
+    this(capacity, false);
+  }
+
+  private ProtoWriter(int capacity, boolean isSharing) {
+    this.isSharing = isSharing;
     this.buffer = new byte[capacity];
     this.start = capacity;
+  }
+
+  /**
+   * Creates a writer that refers to large values instead of copying them. Take the message with
+   * {@link #toBuffers}: the other ways work too, but copy those values after all.
+   *
+   * @param capacity the expected size, less the {@link #sharedBytes} of each value
+   */
+  public static ProtoWriter sharing(int capacity) {
+    return new ProtoWriter(capacity, true);
+  }
+
+  /** Returns how many bytes of a value a {@link #sharing} writer does not copy: all or none. */
+  public static int sharedBytes(Bytes value) {
+    return value.length() < SHARED_BYTES_MIN ? 0 : value.length();
   }
 
   /** The bytes that {@link #number} writes for a field below 16. */
@@ -37,7 +68,7 @@ public final class ProtoWriter {
 
   /** The number of bytes written. Read it before a nested message to close that message later. */
   public int size() {
-    return buffer.length - start;
+    return buffer.length - start + sharedBytes;
   }
 
   /** Closes a nested message: all that was written since the size was {@code sizeBefore}. */
@@ -79,14 +110,20 @@ public final class ProtoWriter {
 
   /** A field of type bytes. */
   public ProtoWriter bytes(int field, Bytes value) {
-    if (!value.isEmpty()) {
-      int length = value.length();
+    if (value.isEmpty()) {
+      return this;
+    }
+    int length = value.length();
+    if (isSharing && length >= SHARED_BYTES_MIN) {
+      shared = shared.isEmpty() ? new ArrayList<>() : shared;
+      shared.add(new Shared(value, buffer.length - start));
+      sharedBytes = Math.addExact(sharedBytes, length);
+    } else {
       reserve(length);
       start -= length;
       value.copyTo(buffer, start);
-      delimited(field, length);
     }
-    return this;
+    return delimited(field, length);
   }
 
   /** A field of type string. */
@@ -115,19 +152,48 @@ public final class ProtoWriter {
     return this;
   }
 
-  /** Everything written, without a copy. The writer must not be used afterwards. */
+  /**
+   * Everything written, as a new list of consecutive pieces, without a copy. The caller must not
+   * modify their content.
+   */
+  public List<ByteBuffer> toBuffers() {
+    List<ByteBuffer> pieces = new ArrayList<>(2 * shared.size() + 1);
+    int from = start;
+    for (int i = shared.size() - 1; i >= 0; i--) {
+      int to = buffer.length - shared.get(i).bytesBehind();
+      pieces.add(ByteBuffer.wrap(buffer, from, to - from));
+      pieces.add(shared.get(i).value().unsafeBuffer());
+      from = to;
+    }
+    pieces.add(ByteBuffer.wrap(buffer, from, buffer.length - from));
+    return pieces;
+  }
+
+  /** Everything written, in the writer's own array. The writer must not be used afterwards. */
   public ByteBuffer toBuffer() {
-    return ByteBuffer.wrap(buffer, start, size());
+    byte[] array = array();
+    return ByteBuffer.wrap(array, array.length - size(), size());
   }
 
   /** The array whose last {@link #size} bytes are everything written. */
   public byte[] array() {
+    if (!shared.isEmpty()) {
+      buffer = toArray();
+      start = 0;
+      shared = List.of();
+      sharedBytes = 0;
+    }
     return buffer;
   }
 
   /** A copy of everything written. */
   public byte[] toArray() {
-    return Arrays.copyOfRange(buffer, start, buffer.length);
+    if (shared.isEmpty()) {
+      return Arrays.copyOfRange(buffer, start, buffer.length);
+    }
+    ByteBuffer all = ByteBuffer.allocate(size());
+    toBuffers().forEach(all::put);
+    return all.array();
   }
 
   private ProtoWriter delimited(int field, int length) {
@@ -162,7 +228,7 @@ public final class ProtoWriter {
 
   private void reserve(int extra) {
     if (start < extra) {
-      int size = size();
+      int size = buffer.length - start;
       byte[] larger = new byte[Math.max(Math.addExact(size, extra), buffer.length * 2)];
       System.arraycopy(buffer, start, larger, larger.length - size, size);
       start = larger.length - size;

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 
 /** Takes checked values out of segments. One thread at a time. */
 final class RecordReader {
-  /** The most that one call of the file system reads. */
+  /** The most that is read together. A longer record is read straight into its value. */
   static final int BUFFER_BYTES = 256 << 10;
 
   private final ByteBuffer buffer =
@@ -18,11 +18,14 @@ final class RecordReader {
   private StoreFile file;
   private long start; // The place of the first byte in the buffer.
 
-  /** Reads the bytes of a segment between two places, or as many as the buffer holds. */
+  /**
+   * Reads the records of a segment between two places. They must fit into the buffer, or be a
+   * single record, of which only the header is read then.
+   */
   void load(StoreFile segment, long from, long to) throws IOException {
     file = segment;
     start = from;
-    buffer.clear().limit((int) Math.min(to - from, BUFFER_BYTES));
+    buffer.clear().limit(to - from > BUFFER_BYTES ? ValueRecord.HEADER_BYTES : (int) (to - from));
     file.read(buffer, ValueRecord.offset(from));
     buffer.flip();
   }
@@ -35,17 +38,14 @@ final class RecordReader {
     }
     int expected = buffer.getInt();
     byte[] value = new byte[length];
-    for (int done = 0; done < length; ) {
-      if (!buffer.hasRemaining()) {
-        long next = place + ValueRecord.sizeOf(done);
-        load(file, next, next + length - done);
-        if (!buffer.hasRemaining()) {
-          throw cutOff(place);
-        }
+    int loaded = Math.min(length, buffer.remaining());
+    buffer.get(value, 0, loaded);
+    if (loaded < length) {
+      ByteBuffer rest = ByteBuffer.wrap(value, loaded, length - loaded);
+      if (file.read(rest, ValueRecord.offset(place) + ValueRecord.sizeOf(loaded))
+          < length - loaded) {
+        throw cutOff(place);
       }
-      int count = Math.min(length - done, buffer.remaining());
-      buffer.get(value, done, count);
-      done += count;
     }
     int found = ValueRecord.checksum(place, value, 0, length);
     if (found != expected) {

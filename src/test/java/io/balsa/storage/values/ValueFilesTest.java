@@ -123,6 +123,31 @@ class ValueFilesTest {
   }
 
   @Test
+  void checksValuesAroundTheLengthOfTheReadBuffer() throws Exception {
+    int longestBuffered = RecordReader.BUFFER_BYTES - ValueRecord.HEADER_BYTES;
+    for (int length : new int[] {longestBuffered, longestBuffered + 1, 3 * longestBuffered}) {
+      files.write(length, 0, ValueRecord.of(ValueRecord.place(length, 0), VALUE));
+      long place = ValueRecord.place(length, 9);
+      Bytes value = random(new SplittableRandom(seed), length);
+      files.write(length, 9, ValueRecord.of(place, value));
+      Path segment = DIRECTORY.resolve(ValueFiles.nameOf(length));
+      long end = 9L + ValueRecord.sizeOf(length);
+
+      assertThat(files.read(place, length).equals(value)).as("length %d", length).isTrue();
+      disk.flip(segment, end - 1, 1);
+      assertThatThrownBy(() -> files.read(place, length))
+          .isInstanceOf(DamagedException.class)
+          .hasMessageContaining("checksum mismatch");
+      for (long size : new long[] {end - 1, 14, 13, 12, 9}) {
+        disk.truncate(segment, size);
+        assertThatThrownBy(() -> files.read(place, length))
+            .isInstanceOf(DamagedException.class)
+            .hasMessageContaining("value truncated");
+      }
+    }
+  }
+
+  @Test
   void saysWhichSegmentIsMissing() {
     assertThatThrownBy(() -> files.read(ValueRecord.place(7, 0), 5))
         .isInstanceOf(StorageException.class)

@@ -10,8 +10,10 @@ import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
 import io.balsa.port.LongAnswer;
+import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -41,15 +43,11 @@ public interface AnswerFormat extends LongAnswer.Format {
               "grpc: trying to send message larger than max (%d vs. %d)",
               length, Integer.MAX_VALUE));
     }
-    List<Buffer> pieces = new ArrayList<>(around.stream().map(Buffer::buffer).toList());
-    Buffer first = Buffer.buffer();
-    GrpcCall.appendPrefix(first, (int) length);
-    pieces.set(0, first.appendBuffer(pieces.get(0)));
+    List<Bytes> pieces = new ArrayList<>(around.stream().map(Bytes::wrap).toList());
+    Buffer prefix = GrpcCall.appendPrefix(Buffer.buffer(), (int) length);
+    pieces.set(0, Bytes.wrap(prefix.getBytes()).append(pieces.get(0)));
     return new Spliced(
-        answer,
-        pieces,
-        "",
-        (leaf, items) -> Buffer.buffer(KvResponse.pairs(leaf, items).toArray()));
+        answer, pieces, Bytes.EMPTY, (leaf, items) -> KvResponse.pairs(leaf, items).toBuffers());
   }
 
   /**
@@ -60,13 +58,10 @@ public interface AnswerFormat extends LongAnswer.Format {
     OpResult.Ranged range = (OpResult.Ranged) answer.outline();
     return (items, last) -> {
       ProtoWriter message =
-          last ? KvResponse.rangeEnd(range.count(), range.more()) : new ProtoWriter(0);
-      message.raw(KvResponse.pairs(range, items).toArray());
-      if (last) {
-        KvResponse.header(message, header, answer.revision());
-      }
-      message.message(1, 0);
-      return GrpcCall.append(Buffer.buffer(GrpcCall.PREFIX_BYTES + message.size()), message);
+          last
+              ? KvResponse.of(header, answer.revision(), range.withItems(items))
+              : KvResponse.pairs(range, items);
+      return GrpcCall.framed(message.message(1, 0));
     };
   }
 
@@ -75,15 +70,19 @@ public interface AnswerFormat extends LongAnswer.Format {
     OpResult marked = marked(answer.outline(), answer.sections().iterator());
     String whole = ProtoJson.write(kind, KvResponse.of(header, answer.revision(), marked));
     String mark = json(List.of(MARK));
-    List<Buffer> pieces = new ArrayList<>();
+    List<Bytes> pieces = new ArrayList<>();
     int from = 0;
     for (Result.Section section : answer.sections()) {
       int to = section.items() == 0 ? from : whole.indexOf(mark, from);
-      pieces.add(Buffer.buffer(whole.substring(from, to)));
+      pieces.add(Bytes.utf8(whole.substring(from, to)));
       from = section.items() == 0 ? from : to + mark.length();
     }
-    pieces.add(Buffer.buffer(whole.substring(from)));
-    return new Spliced(answer, pieces, ",", (leaf, items) -> Buffer.buffer(json(items)));
+    pieces.add(Bytes.utf8(whole.substring(from)));
+    return new Spliced(
+        answer,
+        pieces,
+        Bytes.utf8(","),
+        (leaf, items) -> List.of(Bytes.utf8(json(items)).unsafeBuffer()));
   }
 
   private static String json(List<KeyValue> items) { // Out of {"kvs":[..]}
@@ -106,17 +105,17 @@ public interface AnswerFormat extends LongAnswer.Format {
   final class Spliced implements AnswerFormat {
     private final List<OpResult> leaves;
     private final List<Result.Section> sections;
-    private final List<Buffer> pieces;
-    private final String separator; // Between two parts of a section.
-    private final BiFunction<OpResult, List<KeyValue>, Buffer> writer;
+    private final List<Bytes> pieces;
+    private final Bytes separator; // Between two parts of a section.
+    private final BiFunction<OpResult, List<KeyValue>, List<ByteBuffer>> writer;
     private int section = -1; // The piece before it is written.
     private long left; // Of its items.
 
     private Spliced(
         Result.InParts answer,
-        List<Buffer> pieces,
-        String separator,
-        BiFunction<OpResult, List<KeyValue>, Buffer> writer) {
+        List<Bytes> pieces,
+        Bytes separator,
+        BiFunction<OpResult, List<KeyValue>, List<ByteBuffer>> writer) {
       this.leaves = answer.outline().leaves();
       this.sections = answer.sections();
       this.pieces = pieces;
@@ -126,21 +125,24 @@ public interface AnswerFormat extends LongAnswer.Format {
 
     @Override
     public Buffer part(List<KeyValue> items, boolean last) {
-      Buffer part = Buffer.buffer(left > 0 ? separator : "");
+      List<ByteBuffer> part = new ArrayList<>();
+      if (left > 0) {
+        part.add(separator.unsafeBuffer());
+      }
       passFinishedSections(part);
       if (!items.isEmpty()) {
-        part.appendBuffer(writer.apply(leaves.get(section), items));
+        part.addAll(writer.apply(leaves.get(section), items));
         left -= items.size();
       }
       if (last) {
         passFinishedSections(part);
       }
-      return part;
+      return JoinedBuffers.of(part);
     }
 
-    private void passFinishedSections(Buffer part) {
+    private void passFinishedSections(List<ByteBuffer> part) {
       while (left == 0 && section < sections.size()) {
-        part.appendBuffer(pieces.get(++section));
+        part.add(pieces.get(++section).unsafeBuffer());
         left = section < sections.size() ? sections.get(section).items() : 0;
       }
     }

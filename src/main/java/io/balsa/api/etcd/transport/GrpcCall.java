@@ -3,6 +3,7 @@ package io.balsa.api.etcd.transport;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Text;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.port.netty.ShortAnswers;
 import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.Problem;
@@ -11,7 +12,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -159,13 +162,13 @@ public final class GrpcCall extends UnaryCall implements ShortAnswers.Call {
     if (!canAnswer()) {
       return;
     }
-    Buffer frame = Buffer.buffer(PREFIX_BYTES + message.size());
     if (isGzip) {
       GrpcEncoding.putHeader(request);
-      GrpcEncoding.append(frame, message);
-    } else {
-      append(frame, message);
     }
+    Buffer frame =
+        isGzip
+            ? GrpcEncoding.append(Buffer.buffer(PREFIX_BYTES + message.size()), message)
+            : framed(message);
     endOrRefuse(
         frame,
         () -> {
@@ -187,7 +190,7 @@ public final class GrpcCall extends UnaryCall implements ShortAnswers.Call {
   @Override
   public Future<Void> writePart(ProtoWriter message) {
     head();
-    return response.write(append(Buffer.buffer(PREFIX_BYTES + message.size()), message));
+    return response.write(framed(message));
   }
 
   @Override
@@ -210,6 +213,13 @@ public final class GrpcCall extends UnaryCall implements ShortAnswers.Call {
   /** Counts the call in the metrics. */
   private void answered(GrpcCode code, long sentBytes) {
     metrics.answered(code, startNanos, request.bytesRead(), sentBytes);
+  }
+
+  /** Returns a message with its prefix. A long message is not copied. */
+  static Buffer framed(ProtoWriter message) {
+    List<ByteBuffer> pieces = message.toBuffers();
+    pieces.add(0, ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.size()));
+    return JoinedBuffers.of(pieces);
   }
 
   /** Appends a message with its prefix. */

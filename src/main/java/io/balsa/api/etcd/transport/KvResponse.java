@@ -16,7 +16,7 @@ import java.util.List;
  */
 public final class KvResponse {
   public static final int HEADER_BYTES = 48;
-  private static final int ITEM_BYTES = 64; // Without key and value.
+  private static final int RESULT_BYTES = 64; // Without its header and its items.
 
   private final ProtoWriter out;
   private long revision; // Of the store at the current part of a transaction.
@@ -28,7 +28,7 @@ public final class KvResponse {
   private int gapBytes;
 
   private KvResponse(int capacity) {
-    this.out = new ProtoWriter(capacity);
+    this.out = ProtoWriter.sharing(capacity);
   }
 
   /**
@@ -164,14 +164,9 @@ public final class KvResponse {
 
   /** Pairs alone, in the field that this put, deletion or range has for them. */
   static ProtoWriter pairs(OpResult leaf, List<KeyValue> items) {
-    ProtoWriter out = new ProtoWriter(capacity(items));
+    ProtoWriter out = ProtoWriter.sharing(capacity(items));
     items(out, leaf instanceof OpResult.Deleted ? 3 : 2, items);
     return out;
-  }
-
-  /** What follows the pairs of a range response. */
-  static ProtoWriter rangeEnd(long count, boolean more) {
-    return new ProtoWriter(ITEM_BYTES).number(4, count).bool(3, more);
   }
 
   private static void items(ProtoWriter out, int field, List<KeyValue> items) {
@@ -212,19 +207,20 @@ public final class KvResponse {
       return capacity(deleted.previous());
     }
     if (result instanceof OpResult.Put put) {
-      return put.previous() == null ? ITEM_BYTES : capacity(List.of(put.previous()));
+      return put.previous() == null ? RESULT_BYTES : capacity(List.of(put.previous()));
     }
-    int bytes = ITEM_BYTES;
+    int bytes = RESULT_BYTES;
     for (OpResult each : ((OpResult.Txn) result).results()) {
       bytes += HEADER_BYTES + capacity(each);
     }
     return bytes;
   }
 
+  /** Counts the items exactly, because a response retains its spare room until it is sent. */
   private static int capacity(List<KeyValue> items) {
-    int bytes = ITEM_BYTES;
+    int bytes = RESULT_BYTES;
     for (KeyValue item : items) {
-      bytes += ITEM_BYTES + item.key().length() + item.value().length();
+      bytes += (int) itemBytes(item, item.value().length()) - ProtoWriter.sharedBytes(item.value());
     }
     return bytes;
   }

@@ -1,0 +1,34 @@
+package io.balsa.port.netty;
+
+import io.netty.buffer.Unpooled;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Joins pieces into one Vert.x buffer without copying them, which Vert.x's own API cannot do. */
+public final class JoinedBuffers {
+  // Less is copied: that is cheaper, and retains none of the pieces' spare room.
+  private static final int SHARED_BYTES_MIN = 16 << 10;
+
+  private JoinedBuffers() {}
+
+  /**
+   * Returns the remaining bytes of all pieces, in order. The pieces must have accessible arrays.
+   * Neither their content nor the result may be modified afterwards.
+   */
+  public static Buffer of(List<ByteBuffer> pieces) {
+    long length = 0;
+    for (ByteBuffer piece : pieces) {
+      length += piece.remaining();
+    }
+    if (length >= SHARED_BYTES_MIN) {
+      return BufferInternal.buffer(Unpooled.wrappedBuffer(pieces.toArray(new ByteBuffer[0])));
+    }
+    Buffer copy = Buffer.buffer((int) length);
+    for (ByteBuffer piece : pieces) {
+      copy.appendBytes(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
+    }
+    return copy;
+  }
+}
