@@ -7,15 +7,18 @@ import io.balsa.data.Text;
 import io.balsa.migration.Reconciliation.Extra;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Copies changes from one store to another in the order of their revisions. All changes of a
  * revision are one transaction if it is not too large. Revisions that have piled up share a
- * transaction, as far as the order of the {@linkplain Queues queues} allows.
+ * transaction, as far as the order of the {@linkplain Queues queues} allows. A queue whose order a
+ * change may have broken is compared with the source, and repaired.
  */
 public final class Follower {
   private static final long POLL_MILLIS = 250;
@@ -32,6 +35,7 @@ public final class Follower {
   private final CountDownLatch stop;
   private final LeaseCopy leases;
   private final SourceKeys keys = new SourceKeys();
+  private final Set<ByteString> queuesToRepair = new LinkedHashSet<>(); // Their prefixes.
   private long followed; // All changes up to this revision are copied.
   private long present; // The revision of the source at the last probe.
   private long changes;
@@ -91,7 +95,7 @@ public final class Follower {
     while (stop.getCount() > 0) {
       try {
         probe();
-        if (mustCompare || leases.hasLostCopy()) {
+        if (mustCompare || leases.hasLostCopy() || !queuesToRepair.isEmpty()) {
           compare();
         }
         follow();
@@ -122,6 +126,8 @@ public final class Follower {
   private void compare() throws MigrationException {
     mustCompare = true; // Until it is complete.
     leases.clearLostCopy();
+    queuesToRepair.clear();
+    keys.clearPlaces();
     Reconciliation.Summary found =
         new Reconciliation(from, to, prefix, report, leases, keys).run(onExtra);
     followed = found.revision();
@@ -153,6 +159,7 @@ public final class Follower {
           return;
         }
         apply(responses, copied);
+        repairQueues();
         leases.renew();
         if (leases.hasLostCopy()) {
           report.result("the copy of a lease has expired: comparing both stores again");
@@ -163,6 +170,18 @@ public final class Follower {
     } finally {
       from.cancelWatch();
     }
+  }
+
+  /**
+   * Repairs the queues that may be out of order. If that fails, all keys are compared instead,
+   * because the source may have compacted the revision that the copy has reached.
+   */
+  private void repairQueues() throws MigrationException {
+    for (ByteString queue : queuesToRepair) {
+      ByteString within = queue.startsWith(prefix) ? queue : prefix;
+      new Reconciliation(from, to, within, report, leases, keys).runAt(followed);
+    }
+    queuesToRepair.clear();
   }
 
   private void probeIfDue() throws MigrationException {
@@ -200,6 +219,11 @@ public final class Follower {
           return;
         }
         probeIfDue();
+      }
+      for (Change change : live) {
+        if (keys.recordMayMisplace(change)) {
+          queuesToRepair.add(Queues.prefix(change.key()));
+        }
       }
       batch.add(live);
       added = Math.max(added, revision.getKey());

@@ -62,6 +62,11 @@ final class Queues {
         .add(new Entry(kept, hasValue, copy == null ? MISSING : copy.getCreateRevision()));
   }
 
+  /** The queued keys of the source. Their values may be missing. */
+  List<KeyValue> pairs() {
+    return queues.values().stream().flatMap(List::stream).map(Entry::pair).toList();
+  }
+
   /** The leases of the keys that the destination lacks. */
   List<Long> leasesOfMissingKeys() {
     return queues.values().stream()

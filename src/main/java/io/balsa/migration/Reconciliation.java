@@ -123,6 +123,11 @@ public final class Reconciliation {
     return summary;
   }
 
+  /** Changes the second store to match an earlier revision of the first, and keeps extra keys. */
+  void runAt(long revision) throws MigrationException {
+    walk(revision, 0, Extra.KEEP);
+  }
+
   private Summary walk(long fromRevision, long toRevision, Extra onExtra)
       throws MigrationException {
     RangeResponse all = from.count(span.key(), span.end(), fromRevision);
@@ -179,6 +184,11 @@ public final class Reconciliation {
       repairQueues(revision);
     }
     batch.flush();
+    if (sourceKeys != null) {
+      queues.pairs().stream()
+          .filter(pair -> leases.has(pair.getLease()))
+          .forEach(pair -> sourceKeys.addPlaced(pair.getKey()));
+    }
     return new Summary(
         revision,
         Math.max(otherRevision, batch.revision()),
@@ -217,6 +227,9 @@ public final class Reconciliation {
       batch.add(Change.delete(pair.getKey()));
     } else {
       kept++;
+      if (sourceKeys != null) {
+        sourceKeys.addExtra(pair.getKey());
+      }
     }
   }
 

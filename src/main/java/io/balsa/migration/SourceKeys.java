@@ -12,10 +12,15 @@ import java.util.Set;
 /**
  * The keys that the copy has from the source. After missed changes they tell a key that was deleted
  * in the source from one that the source never had. Holds a hash of 64 bits for each.
+ *
+ * <p>It also knows which keys have their place in a {@linkplain Queues queue}, and which keys only
+ * the copy has. That tells when a change may put a key at the wrong place.
  */
 final class SourceKeys {
   private final MessageDigest digest = Sha256.digest();
   private final Set<Long> hashes = new HashSet<>();
+  private final Set<Long> placed = new HashSet<>(); // Queued, and in the source's order.
+  private final Set<Long> extra = new HashSet<>(); // Only in the copy.
 
   void add(ByteString key) {
     hashes.add(hash(key));
@@ -32,6 +37,38 @@ final class SourceKeys {
         hashes.remove(hash(operation.getRequestDeleteRange().getKey()));
       }
     }
+  }
+
+  /** Records that a comparison has left a queued key in the source's order. */
+  void addPlaced(ByteString key) {
+    placed.add(hash(key));
+  }
+
+  /** Records that a comparison has kept a key that only the copy has. */
+  void addExtra(ByteString key) {
+    extra.add(hash(key));
+  }
+
+  /** Forgets the placed and the extra keys, before a comparison of all keys finds them again. */
+  void clearPlaces() {
+    placed.clear();
+    extra.clear();
+  }
+
+  /**
+   * Records the source's next change, and returns whether writing it may leave its queue out of
+   * order. A put does not move a key that the copy already has. And a key that had no live lease
+   * until now was copied without regard to its order, or not at all.
+   */
+  boolean recordMayMisplace(Change change) {
+    long key = hash(change.key());
+    boolean wasExtra = extra.remove(key);
+    if (!Queues.isQueued(change.pair())) {
+      placed.remove(key);
+      return false;
+    }
+    boolean wasPlaced = !placed.add(key);
+    return change.kind() == Change.Kind.ENQUEUE ? wasExtra : !wasPlaced;
   }
 
   private long hash(ByteString key) {

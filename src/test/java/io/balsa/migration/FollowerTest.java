@@ -280,6 +280,70 @@ class FollowerTest {
   }
 
   @Test
+  void aKeyThatGetsItsLeaseLaterTakesItsPlaceInTheQueue() throws Exception {
+    source.put("q/b", 0);
+    source.put("q/a", 0);
+    follow();
+
+    source.enqueue("q/a", "q/b");
+    awaitFollower();
+
+    assertThat(copy.queue()).containsExactly("q/b", "q/a");
+  }
+
+  @Test
+  void aKeyThatTheCopyAlreadyHadDoesNotOvertakeTheHolder() throws Exception {
+    copy.enqueue("q/waiter");
+    copy.put("q/own", 0);
+    source.enqueue("q/holder");
+    follow();
+    long holder = copy.created("q/holder");
+
+    source.enqueue("q/waiter");
+    awaitFollower();
+
+    assertThat(copy.queue()).containsExactly("q/own", "q/holder", "q/waiter");
+    assertThat(copy.created("q/holder")).isEqualTo(holder);
+  }
+
+  @Test
+  void aKeyWhoseFirstLeaseHasEndedKeepsItsPlaceInTheQueue() throws Exception {
+    follow();
+    proxy.cut();
+    awaitLine("retrying: from: ");
+    source.grant(LEASE + 1, 600);
+    source.put("q/holder", LEASE + 1);
+    source.enqueue("q/waiter", "q/holder");
+    source.post("lease/revoke", "{'ID':" + (LEASE + 1) + "}");
+    mayRetry.complete(null);
+    awaitFollower();
+
+    assertThat(copy.queue()).containsExactly("q/holder", "q/waiter");
+  }
+
+  @Test
+  void ordinaryChangesOfAQueueDoNotMakeItCompareTheQueue() throws Exception {
+    source.enqueue("q/holder");
+    follow();
+    copy.delete("q/holder"); // A comparison would bring it back.
+
+    source.enqueue("q/waiter", "q/waiter");
+    source.delete("q/waiter");
+    source.enqueue("q/waiter");
+    awaitFollower();
+
+    assertThat(copy.queue()).containsExactly("q/waiter");
+  }
+
+  /** Waits for two changes in turn, because a repair follows the changes that arrived together. */
+  private void awaitFollower() throws MigrationException {
+    for (String key : List.of("first", "second")) {
+      source.put(key, 0);
+      until("the key " + key, () -> copy.keys().contains(key));
+    }
+  }
+
+  @Test
   void aRepairRecreatesNeitherTheOldestKeyNorAKeyThatTheSourceLacks() throws Exception {
     source.enqueue("q/c", "q/b", "q/a");
     copy.enqueue("q/a", "q/own", "q/b", "q/c");
