@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * <p>The caller checks {@link #isDue} and then calls {@link #take}, both on the Vert.x context.
  * Failures are logged instead of returned. The two calls together complete within {@link
  * #MILLIS_MAX}.
+ *
+ * <p>A voter takes this backup only if it stops without a leader, or if no majority of the voters
+ * will keep running. It must also have caught up with the cluster since its start. Writes during
+ * the stop are in the last leader's backup if that leader has applied them.
  */
 public final class ShutdownBackup {
   /** The longest time by which a shutdown backup delays a stop. */

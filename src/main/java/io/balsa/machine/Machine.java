@@ -11,6 +11,10 @@ package io.balsa.machine;
  * <p>Commands and queries run on Balsa's own threads, never on an event loop, and queries run
  * concurrently with commands. They must not call the store through a client.
  *
+ * <p>Java cannot stop a call that never returns. After four stuck commands of one machine, the
+ * leader transfers leadership. After four stuck queries of one machine, the member refuses further
+ * queries.
+ *
  * @param <C> the type of commands and queries, usually a sealed interface of records
  * @param <R> the type of results
  */

@@ -47,6 +47,12 @@ public interface State extends View {
    * <p>If the command is refused, the timer is parked until an operator retries or drops it, or the
    * machine cancels or replaces it. A timer whose command would exceed the quota stays due instead.
    *
+   * <p>A timer that is set while the leader's clock is behind, for example by a minute, can fire up
+   * to a minute early. After a clock that was ahead has been corrected, a repeating timer that
+   * calls {@link #now} keeps the machine's time ahead, because each firing advances that time by at
+   * least the delay. To let the clock catch up, stop such a timer for as long as the clock was
+   * ahead.
+   *
    * @param name follows the rule for keys
    * @param delay from zero to 100 years
    * @param command one of this machine's commands

@@ -21,6 +21,11 @@ public final class NameEscaping {
   /**
    * Escapes percent signs and the characters that a name may not have: {@code orders/42} becomes
    * {@code orders%2F42}. A result that would be empty or too long ends in its SHA-256 digest.
+   *
+   * <p>A character up to U+00FF becomes {@code %XX}, in uppercase hexadecimal. Other Unicode
+   * spaces, unpaired surrogates and U+FFFD become {@code %uXXXX}. If the escaped text has more than
+   * 128 UTF-16 characters, the result is its first 62 (61 if that would split a surrogate pair),
+   * then {@code %%}, then the SHA-256 of the escaped text's UTF-8 bytes in uppercase hexadecimal.
    */
   public static String escape(String text) {
     String name = escaped(text);

@@ -17,6 +17,23 @@ import io.balsa.raft.message.Message;
  * message has shown that it contains this member's last committed entry, and <em>contradicts</em>
  * this member's log once a message has shown that it does not. A leader only appends to its log, so
  * a delayed or duplicated message is as good a proof as a new one.
+ *
+ * <p>The check has these limits:
+ *
+ * <ul>
+ *   <li>It needs a message from the leader. Until then, the follower answers serializable reads
+ *       from data that may contradict the leader's. Linearizable reads wait for the check.
+ *   <li>A follower that is far behind may get a snapshot instead of entries, and then has nothing
+ *       to compare. Writes that only this follower had are lost without a warning.
+ *   <li>It can miss the last writes before a restart, because a follower records with a delay which
+ *       entries are committed. The leader can overwrite those writes without a warning.
+ *   <li>Members that start from old copies can elect a second leader for a term that already had
+ *       one. The check may miss the conflict between the two leaders' entries, and then only a
+ *       comparison of the members' states can find it.
+ *   <li>It cannot tell which log is right. Suppose that members A and B start from old copies and
+ *       commit new writes, and that C, with the newest copy, then becomes the leader. A and B both
+ *       stop serving, and the cluster loses its quorum.
+ * </ul>
  */
 final class LeaderLogCheck {
   private final RaftLog log;

@@ -43,6 +43,10 @@ import org.slf4j.LoggerFactory;
  * <p>These locks have no fencing token, and are independent of the locks of {@link
  * BalsaStore#lock(String)}. Failures are thrown as {@code LockException}, whose cause is a {@link
  * BalsaException}.
+ *
+ * <p>Locks stay taken while the Raft leader changes or members restart. A lock's lease may then
+ * expire late, but never early. If the store is full, acquiring or extending a lock fails, but
+ * unlocking still works.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
   private static final Logger LOG = LoggerFactory.getLogger(BalsaLockProvider.class);

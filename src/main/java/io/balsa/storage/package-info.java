@@ -28,6 +28,8 @@
  * another process has used the lapse, every later write fails.
  *
  * <p><b>A full disk</b> keeps a reserve for what frees space: {@link io.balsa.storage.DiskReserve}.
+ * A put with etcd's option {@code ignore_value} writes the key's value to disk again, so a follower
+ * that lacks the space for it stops applying entries until its disk is enlarged.
  *
  * <p><b>Damage.</b> Everything that is read back is checked, and everything but the values is read
  * back at a start, parts of a snapshot also when they are sent to a peer. Values are checked each

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>After one refusal, the waiters' watches are no longer sent. Each fails with a {@link
  * WatchRefusedException} after a short delay, and its waiter reads the keys again. Meanwhile, one
  * probe at a time checks whether a watch is accepted again. This class is thread-safe.
+ *
+ * <p>The client logs a warning, and each waiter polls about once a second.
  */
 final class PollingFallback {
   private static final Logger LOG = LoggerFactory.getLogger(PollingFallback.class);

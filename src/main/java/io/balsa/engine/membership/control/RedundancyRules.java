@@ -20,6 +20,9 @@ import java.util.Optional;
  * <p>A learner replaces a voter that does not respond, lags behind, or has a full or hung disk.
  * Further learners are promoted up to the target number of voters. The voters are also spread over
  * availability zones and machines.
+ *
+ * <p>A majority of the voters must store each change. A voter with a full disk can still do that,
+ * in reserved space, but a voter with a hung disk cannot.
  */
 final class RedundancyRules {
   // A member that lost its vote to an intermittent fault must not regain it whenever the fault

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * for three seconds. Only then may it leave the member as a snapshot. A verdict may need the vote
  * of the member that waits for this snapshot. So a contradiction does not count against an
  * {@linkplain HashVote#unbeatable unbeatable} hash, and a leader with another hash hands over.
+ *
+ * <p>The checks do not scan the member's memory. They detect data that was corrupted in memory only
+ * once that data changes the result of a write.
  */
 public final class HashChecks implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(HashChecks.class);
