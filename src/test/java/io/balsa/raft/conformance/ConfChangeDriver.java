@@ -31,6 +31,7 @@ final class ConfChangeDriver implements Driver {
   }
 
   private ProgressTracker change(Case test) {
+    Syntax.of(0, "autoleave").withInput().check(test);
     Changer changer = new Changer(tracker, lastIndex, LIMITS);
     List<ConfChange.Operation> operations = Texts.parseOperations(test.input());
     return switch (test.command()) {
@@ -42,7 +43,7 @@ final class ConfChangeDriver implements Driver {
         }
         yield changer.leaveJoint();
       }
-      default -> throw new ConfChangeException("unknown command");
+      default -> throw Syntax.unknownCommand(test);
     };
   }
 }

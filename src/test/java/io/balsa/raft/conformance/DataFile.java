@@ -6,10 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** A file of commands with their expected outputs. */
+/**
+ * A file of commands with their expected outputs. The test data of etcd-io/raft also expects that
+ * library's log lines. Balsa's core does not log, so reading a file drops them.
+ */
 final class DataFile {
   private static final String SEPARATOR = "----";
+  private static final Pattern LOG_LINE = Pattern.compile(" *(DEBUG|INFO|WARN|ERROR|FATAL) .*");
 
   private final Path path;
   private final List<String> lines;
@@ -182,7 +188,7 @@ final class DataFile {
       line = nextLine(first, SEPARATOR);
     }
     int outputFrom = next;
-    String expected = expected(first);
+    String expected = withoutLogLines(expected(first));
     List<String> words = words(first, text);
     return new Case(
         first,
@@ -209,6 +215,17 @@ final class DataFile {
     }
     next += 2;
     return expected.toString();
+  }
+
+  /** A command that only logged has printed nothing, and so answers {@code ok}. */
+  private static String withoutLogLines(String output) {
+    String rest =
+        output
+            .lines()
+            .filter(line -> !LOG_LINE.matcher(line).matches())
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
+    return rest.isEmpty() && !output.isEmpty() ? "ok\n" : rest;
   }
 
   private boolean isSeparator(int place) {

@@ -53,6 +53,70 @@ class DriverTest {
   }
 
   @Test
+  void dropsLogLinesFromExpectedOutputs() throws IOException {
+    List<Case> cases =
+        read(
+            """
+            mixed
+            ----
+            DEBUG first
+            a
+              INFO nested
+              b
+            ERROR between
+            c
+
+            only-logs
+            ----
+            WARN one
+            FATAL two
+
+            no-logs
+            INFO input
+            ----
+            INFORMED d
+            e INFO f
+            info g
+
+            no-output
+            ----
+            """);
+
+    assertThat(cases)
+        .extracting(Case::expected)
+        .containsExactly("a\n  b\nc\n", "ok\n", "INFORMED d\ne INFO f\ninfo g\n", "");
+    assertThat(cases.get(2).input()).isEqualTo("INFO input");
+  }
+
+  @Test
+  void logLinesHideNoDifference() throws IOException {
+    write(
+        """
+        add-nodes 1
+        ----
+        INFO a node was added
+
+        raft-state
+        ----
+        DEBUG the state follows
+        1: StateFollower (Non-Voter) Term:0 Lead:0
+
+        raft-state
+        ----
+        DEBUG the state follows
+        1: StateLeader (Non-Voter) Term:0 Lead:0
+
+        raft-state
+        ----
+        DEBUG no state follows
+        """);
+    DynamicTest test = FileTests.of(folder, InteractionDriver::new).findFirst().orElseThrow();
+
+    assertThatThrownBy(() -> test.getExecutable().execute())
+        .hasMessageContaining("other outputs in lines [10, 15]");
+  }
+
+  @Test
   void rewritesOutputsAndNothingElse() throws IOException {
     Path file =
         write("# said\n\none\n----\na\n\ntwo\nput\n----\n----\nb\n\nc\n----\n----\n# end\n");
@@ -90,8 +154,24 @@ class DriverTest {
   }
 
   @Test
+  void failsOnAnUnknownCommandOptionArgumentOrInput() throws IOException {
+    failsWith("fly 1 height=3\n", "unknown command: fly");
+    failsWith("stabilize rounds=2\n", "unknown option: rounds=2");
+    failsWith("restart 1 term=2\n", "unknown option: term=2");
+    failsWith("campaign 1 now\n", "unexpected argument: now");
+    failsWith("campaign 1\nstabilize\n", "unexpected input: stabilize");
+    assertThatThrownBy(() -> new QuorumDriver().run(only("count cfg=(1)\n----\n")))
+        .hasMessage("unknown command: count");
+    assertThatThrownBy(() -> new QuorumDriver().run(only("vote weights=(2)\n----\n")))
+        .hasMessage("unknown option: weights=(2)");
+    assertThatThrownBy(() -> new ConfChangeDriver().run(only("swap\nv1\n----\n")))
+        .hasMessage("unknown command: swap");
+    assertThatThrownBy(() -> new ConfChangeDriver().run(only("simple force=t\nv1\n----\n")))
+        .hasMessage("unknown option: force=t");
+  }
+
+  @Test
   void answersDocumentedErrors() throws IOException {
-    assertThat(outputs("fly")).containsExactly("unknown command\n");
     assertThat(outputs("log-level loud"))
         .containsExactly("log levels must be either of [DEBUG INFO WARN ERROR FATAL NONE]\n");
     assertThat(outputs("add-nodes 1 voters=(1)"))
@@ -113,10 +193,9 @@ class DriverTest {
     assertThat(
             outputs(
                 "add-nodes 1 voters=(1) index=2",
-                "LOG-LEVEL none",
                 "log-level None",
                 "raft-state",
-                "fly",
+                "propose 1 x",
                 "stabilize log-level=debug",
                 "raft-state",
                 "log-level error",
@@ -125,10 +204,9 @@ class DriverTest {
                 "raft-state"))
         .containsExactly(
             "ok\n",
-            "unknown command\n",
             "ok\n",
             "ok\n",
-            "unknown command\n",
+            "raft proposal dropped\n",
             "ok\n",
             "ok\n",
             "ok\n",
@@ -204,14 +282,14 @@ class DriverTest {
 
   @Test
   void comparesTheWholeFileAndShowsTheDifference() throws Throwable {
-    write("add-nodes 1\n----\nok\n\nraft-log 1\n----\nlog is full\n\nfly\n----\nok\n");
+    write("add-nodes 1\n----\nok\n\nraft-log 1\n----\nlog is full\n\npropose 1 x\n----\nok\n");
     DynamicTest test = FileTests.of(folder, InteractionDriver::new).findFirst().orElseThrow();
 
     assertThat(test.getDisplayName()).isEqualTo("file.txt");
     assertThatThrownBy(() -> test.getExecutable().execute())
         .hasMessageContaining("file.txt: seed 1: other outputs in lines [5, 9]")
         .hasMessageContaining(
-            "5: raft-log 1\n-log is full\n+log is empty: first index=1, last index=0\n 9: fly");
+            "5: raft-log 1\n-log is full\n+log is empty: first index=1, last index=0\n 9: propose 1 x");
   }
 
   @Test

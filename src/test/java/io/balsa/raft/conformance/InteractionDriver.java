@@ -31,6 +31,7 @@ final class InteractionDriver implements Driver {
 
   @Override
   public String run(Case test) {
+    syntax(test).check(test);
     String error = null;
     try {
       perform(test);
@@ -38,6 +39,32 @@ final class InteractionDriver implements Driver {
       error = e.getMessage();
     }
     return output.take(error);
+  }
+
+  private static Syntax syntax(Case test) {
+    return switch (test.command()) {
+      case "_breakpoint", "raft-state" -> Syntax.of(0);
+      case "campaign",
+          "forget-leader",
+          "log-level",
+          "raft-log",
+          "status",
+          "tick-election",
+          "tick-heartbeat" ->
+          Syntax.of(1);
+      case "compact", "propose", "report-unreachable", "send-snapshot" -> Syntax.of(2);
+      case "process-append-thread", "process-apply-thread", "process-ready" ->
+          Syntax.of(Syntax.ANY_NUMBER);
+      // NodeOptions refuses the options that it does not know.
+      case "add-nodes" ->
+          new Syntax(1, test.arguments().stream().map(Argument::key).toList(), false);
+      case "deliver-msgs" -> Syntax.of(Syntax.ANY_NUMBER, "drop", "type", "count");
+      case "propose-conf-change" -> Syntax.of(1, "transition", "v1").withInput();
+      case "set-randomized-election-timeout" -> Syntax.of(1, "timeout");
+      case "stabilize" -> Syntax.of(Syntax.ANY_NUMBER, "log-level");
+      case "transfer-leadership" -> Syntax.of(0, "from", "to");
+      default -> OwnCommands.syntax(test);
+    };
   }
 
   private void perform(Case test) throws CommandException, ProposalDroppedException {
@@ -72,11 +99,7 @@ final class InteractionDriver implements Driver {
               .node(test.required("from").number())
               .raw
               .transferLeader(test.required("to").number());
-      default -> {
-        if (!ownCommands.perform(test)) {
-          throw new CommandException("unknown command");
-        }
-      }
+      default -> ownCommands.perform(test);
     }
   }
 

@@ -46,8 +46,20 @@ final class OwnCommands {
     this.output = cluster.output;
   }
 
-  /** Returns false for a command that is none of these. */
-  boolean perform(Case test) throws CommandException {
+  static Syntax syntax(Case test) {
+    return switch (test.command()) {
+      case "bootstrap" -> Syntax.of(1, "peers");
+      case "copy-msgs" -> Syntax.of(1, "type");
+      case "inspect", "observed", "replay-msgs" -> Syntax.of(1);
+      case "read-index" -> Syntax.of(2);
+      case "report-snapshot" -> Syntax.of(2, "delivered");
+      case "restart" -> Syntax.of(1, "commit", "applied");
+      case "send-append" -> Syntax.of(2, "log", "commit", "last");
+      default -> throw Syntax.unknownCommand(test);
+    };
+  }
+
+  void perform(Case test) throws CommandException {
     switch (test.command()) {
       case "bootstrap" -> bootstrap(test);
       case "copy-msgs" -> copy(test);
@@ -59,11 +71,8 @@ final class OwnCommands {
           node(test).raw.reportSnapshot(test.number(1), test.required("delivered").isTrue());
       case "restart" -> restart(test);
       case "send-append" -> sendAppend(test);
-      default -> {
-        return false;
-      }
+      default -> throw Syntax.unknownCommand(test);
     }
-    return true;
   }
 
   /** The option {@code type=} of a command, null for all types. */

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 final class QuorumDriver implements Driver {
   @Override
   public String run(Case test) {
+    Syntax.of(0, "cfg", "cfgj", "idx", "votes").check(test);
     List<Long> first = ids(test.argument("cfg"));
     Argument other = test.argument("cfgj");
     boolean zero = other != null && List.of("zero").equals(other.values());
@@ -33,7 +34,7 @@ final class QuorumDriver implements Driver {
           case "vote" -> withValues(test, "votes", order, given -> vote(joint, isJoint, given));
           case "committed" ->
               withValues(test, "idx", order, given -> committed(joint, isJoint, given));
-          default -> "unknown command";
+          default -> throw Syntax.unknownCommand(test);
         }
         + "\n";
   }

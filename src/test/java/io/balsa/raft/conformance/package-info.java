@@ -3,8 +3,8 @@
  * output byte for byte.
  *
  * <p>{@code ScriptsTest} runs our own scripts in {@code src/test/resources/io/balsa/raft/scripts};
- * the {@code README.md} there describes the format. {@code ConformanceTest} runs external dialogues
- * from the folder in {@code -Dconformance.dir=DIR}.
+ * the {@code README.md} there describes the format. {@code ConformanceTest} runs the test data of
+ * the checkout of etcd-io/raft in {@code -Dconformance.dir=DIR}.
  *
  * <p>Start with that README, then {@code InteractionDriver}.
  */
