@@ -43,8 +43,6 @@ class GrowthCoverageTest {
               + " clustering.BalsaClusterManager#leave clustering.BalsaClusterManager#nodeListener"
               + " clustering.BalsaClusterManager#registrationListener"
               + " clustering.BalsaClusterManager#client",
-          "it creates a client, and a member keeps state for a while after a connection closes",
-          "jdk.BalsaStore#connect client.BalsaClient#create client.BalsaClient#onEventBus",
           "Vert.x calls it when ClusterCalls uses the event bus",
           "clustering.BalsaClusterManager#addRegistration"
               + " clustering.BalsaClusterManager#removeRegistration"

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.Counter;
 import io.balsa.jdk.Election;
 import io.balsa.jdk.FencedLock;
@@ -145,6 +146,14 @@ final class JdkCalls {
   static void getters(BalsaMember member) {
     assertThat(member.isEnded()).isFalse();
     use(member.ended(), member.clientPorts());
+  }
+
+  /** Creates clients, and closes them after one request. */
+  static void briefClients(String url) {
+    try (BalsaStore plain = BalsaStore.connect(url);
+        BalsaStore configured = BalsaStore.connect(new ClientSettings().endpoints(url))) {
+      use(plain.get(KEY), configured.get(KEY));
+    }
   }
 
   /** Begins the shutdown, so no round may follow. */

@@ -1,7 +1,9 @@
 package io.balsa.growth;
 
+import io.balsa.kit.TestMember;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Calls that send a request keep nothing but the store's history. */
@@ -21,5 +23,17 @@ class RequestGrowthTest extends GrowthCases {
   @Override
   void checkRequests(Executable round) throws Throwable {
     assertNoGrowth(ROUNDS, HISTORY_AND_CODE, round);
+  }
+
+  @Test
+  void closedClientsKeepNothing() throws Throwable {
+    TestMember member = TestMember.start(vertx, TestMember.options(directory));
+    try {
+      member.awaitReady();
+      checkRequests(() -> VertxCalls.briefClients(vertx, member.url()));
+      checkRequests(() -> JdkCalls.briefClients(member.url()));
+    } finally {
+      member.stop();
+    }
   }
 }

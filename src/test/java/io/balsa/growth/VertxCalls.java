@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.Balsa;
 import io.balsa.client.Admin;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Counter;
 import io.balsa.client.DeleteOptions;
@@ -34,6 +35,7 @@ import io.balsa.client.ServiceInstance;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.kit.Await;
 import io.balsa.kit.Shelf;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -172,6 +174,16 @@ final class VertxCalls {
     var rxBalsa = io.balsa.rxjava3.Balsa.newInstance(balsa);
     use(rxBalsa.ended());
     rxBalsa.rxEnded().subscribe().dispose();
+  }
+
+  /** Creates clients, and closes them after one request. */
+  static void briefClients(Vertx vertx, String url) {
+    for (BalsaClient brief :
+        List.of(
+            BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(List.of(url))),
+            BalsaClient.onEventBus(vertx, Await.LIMIT.toMillis()))) {
+      all(brief.get(KEY).eventually(brief::close));
+    }
   }
 
   /** Begins the shutdown, so no round may follow. */

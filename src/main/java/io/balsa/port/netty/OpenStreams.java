@@ -173,7 +173,9 @@ public final class OpenStreams {
      */
     void closed() {
       leave();
-      http2.connection().close(context.newPromise());
+      // Netty closes it again with its void promise. After any other promise that would throw, and
+      // Vert.x would never call the connection's close handler.
+      http2.connection().close(context.voidPromise());
     }
 
     private void leave() {
