@@ -27,7 +27,9 @@ public final class MachineCode {
    */
   public MachineCode(List<? extends Machine<?, ?>> installed, Set<Long> skipped) {
     this.skipped = Set.copyOf(skipped);
-    installed.forEach(machine -> add(Program.of(machine)));
+    for (Machine<?, ?> machine : installed) { // Eclipse's compiler rejects this as a lambda.
+      add(Program.of(machine));
+    }
   }
 
   private void add(Program<?, ?> program) {
