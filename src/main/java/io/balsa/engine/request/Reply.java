@@ -379,7 +379,7 @@ public sealed interface Reply {
    * @param machines as in {@link Machines}, but from this member's own state
    * @param warnings problems that need an operator, though the member may still serve
    * @param live empty, or why this member should be restarted
-   * @param ready empty, or why this member should get no traffic
+   * @param notReady empty, or why this member should get no traffic
    */
   record MemberStatus(
       long clusterId,

@@ -85,7 +85,7 @@ public record MemberStart(
 
   /**
    * Loads the state with {@code membership=managed}. An empty store bootstraps the cluster that its
-   * directory agreed to as a candidate. The caller must then run {@link Joining#ofRestart}, unless
+   * directory agreed to as a candidate. The caller must then run {@code Joining.ofRestart}, unless
    * the member has just been admitted.
    */
   public static MemberStart ofManaged(
@@ -162,7 +162,7 @@ public record MemberStart(
     return entries.isEmpty() ? recovery.state().applied() : entries.get(entries.size() - 1).id();
   }
 
-  /** Returns the facts about the log that {@link Joining#ofRestart} needs. */
+  /** Returns the facts about the log that {@code Joining.ofRestart} needs. */
   public StartupLogState logState() {
     long self = startupIdentity.memberId();
     Membership last = recovery.state().membershipAfter(recovery.recovered().entries());

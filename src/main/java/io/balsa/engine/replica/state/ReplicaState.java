@@ -76,7 +76,7 @@ public final class ReplicaState {
     isLeaving = true;
   }
 
-  /** As in {@link ReplicaInput.WayOut}. */
+  /** As in {@link io.balsa.engine.ReplicaInput.WayOut}. */
   public String wayOut() {
     return wayOut;
   }
