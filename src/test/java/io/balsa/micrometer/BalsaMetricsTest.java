@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Tests the gauges of a Vert.x application against real members. */
 class BalsaMetricsTest {
   @TempMember(small = true)
   private static TestMember member;

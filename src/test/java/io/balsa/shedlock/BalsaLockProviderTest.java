@@ -51,7 +51,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the cases that ShedLock's own tests leave out: other instances, holders that have stopped,
- * and faults.
+ * and faults. {@code KeptLeaseTest} covers the timing of the leases in virtual time, and {@code
+ * io.balsa.spring.SchedulerLockTest} the annotations.
  */
 class BalsaLockProviderTest {
   private static final String KEY = "balsa/shedlock/job";

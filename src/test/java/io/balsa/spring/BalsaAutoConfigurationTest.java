@@ -26,6 +26,11 @@ import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
+/**
+ * Tests the auto-configuration with Spring Boot 4 and real members. Spring Boot 3.5 and the shaded
+ * artifact are covered by the suite {@code applications}, and instances that are killed and frozen
+ * by {@code io.balsa.cluster.locks.ScheduledJobTest}.
+ */
 class BalsaAutoConfigurationTest {
   private static final String BOOT_3_HEALTH = "org.springframework.boot.actuate";
   private static final String BOOT_4_HEALTH = "org.springframework.boot.health";

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.capabilities;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Keeps the table of the package's description true: every test that it names is there. */
 class CapabilityTableTest {
-  private static final Path TABLE = Path.of("src/test/java/io/balsa/raft/package-info.java");
+  private static final Path TABLE =
+      Path.of("src/test/java/io/balsa/raft/capabilities/package-info.java");
   private static final Pattern ROW = Pattern.compile("<tr><td>(.*?)</td><td>(.*?)</td></tr>");
   private static final Pattern TEST = Pattern.compile("\\{@code ([\\w.]+)#(\\w+)}");
 

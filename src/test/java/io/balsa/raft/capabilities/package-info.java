@@ -6,8 +6,9 @@
  * are walked in their own order by {@code io.balsa.raft.paper}.
  *
  * <p>The table lists the core's capabilities, the safety points that are easy to get wrong, and
- * faults that the tests must detect. Tests without a package are here or in {@code io.balsa},
- * others below it; {@link io.balsa.raft.CapabilityTableTest} keeps the names true.
+ * faults that the tests must detect. Tests without a package are in {@code io.balsa.raft} or {@code
+ * io.balsa}, others below them; {@link io.balsa.raft.capabilities.CapabilityTableTest} keeps the
+ * names true.
  *
  * <p>Below it stand the mutants that survive all tests ({@code src/test/run mutation}), each with
  * the reason.
@@ -177,4 +178,4 @@
  *   <li>{@code ConfChange.encode}: another first size of the buffer: the buffer grows.
  * </ul>
  */
-package io.balsa.raft;
+package io.balsa.raft.capabilities;
