@@ -94,7 +94,7 @@ public interface Balsa {
    * Stops the member gracefully: closes its client, lets requests in flight finish, transfers
    * leadership, syncs its data, and releases the data directory and the ports. The member still
    * belongs to the cluster, and catches up when it restarts. A managed member first waits for
-   * {@link #announceStop}, and meanwhile for the work that {@link BalsaClient#close} cancels. If
+   * {@link #announceStop}, and meanwhile for the work that {@code BalsaClient.close} cancels. If
    * the function of such work calls this method, the future succeeds at once, and the member stops
    * when the work has ended.
    *

@@ -113,30 +113,30 @@ public interface BalsaClient {
     return put(Buffer.buffer(key), value, options);
   }
 
-  /** Writes a string as UTF-8. Read it back with {@link KeyValue#text}. */
+  /** Writes a string as UTF-8. Read it back with {@code KeyValue.text()}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, String value) {
     return put(key, value, new PutOptions());
   }
 
   /**
-   * Writes a string as UTF-8, with the options and failures of {@link #put(String, Buffer,
-   * PutOptions)}.
+   * Writes a string as UTF-8. See {@link #put(String, Buffer, PutOptions)} for the options and
+   * failures.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, String value, PutOptions options) {
     return put(key, Buffer.buffer(value), options);
   }
 
-  /** Writes a JSON object. Read it back with {@link KeyValue#json}. */
+  /** Writes a JSON object. Read it back with {@code KeyValue.json()}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, JsonObject value) {
     return put(key, value, new PutOptions());
   }
 
   /**
-   * Writes a JSON object, with the options and failures of {@link #put(String, Buffer,
-   * PutOptions)}.
+   * Writes a JSON object. See {@link #put(String, Buffer, PutOptions)} for the options and
+   * failures.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, JsonObject value, PutOptions options) {
@@ -213,7 +213,7 @@ public interface BalsaClient {
 
   /**
    * Streams all keys with a prefix, in key order and at one revision. Pages are fetched on demand,
-   * and only one is buffered. {@link RangeOptions#setLimit} sets the maximum page size; pages are
+   * and only one is buffered. {@code RangeOptions.setLimit} sets the maximum page size; pages are
    * smaller if values are large. Use the stream's {@code collect} for a range that fits in memory.
    *
    * <p>The stream starts when its handler is set. It fails as {@code compacted} if its revision is
@@ -225,7 +225,7 @@ public interface BalsaClient {
 
   /**
    * Executes a transaction atomically. A condition that does not hold is not a failure; see {@code
-   * succeeded()} of the {@link TxnResult}. Refused as {@code duplicate-key} if the transaction
+   * succeeded()} of the {@code TxnResult}. Refused as {@code duplicate-key} if the transaction
    * writes a key twice, and as {@code lease-not-found} if a put's lease does not exist.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
@@ -261,8 +261,8 @@ public interface BalsaClient {
   Future<Lease> lease(long ttlSeconds);
 
   /**
-   * Acquires a lock with the default options, waiting indefinitely; see {@link #lock(String,
-   * LockOptions)}.
+   * Acquires a lock as {@link #lock(String, LockOptions)} does with the default options, waiting
+   * indefinitely.
    */
   default Future<BalsaLock> lock(String name) {
     return lock(name, new LockOptions());
@@ -286,8 +286,8 @@ public interface BalsaClient {
   Future<BalsaLock> lock(String name, LockOptions options);
 
   /**
-   * Runs work under a lock with the default options; see {@link #withLock(String, LockOptions,
-   * Function)}.
+   * Runs work under a lock as {@link #withLock(String, LockOptions, Function)} does with the
+   * default options.
    */
   default <T> Future<T> withLock(String name, Function<BalsaLock, Future<T>> work) {
     return withLock(name, new LockOptions(), work);

@@ -25,7 +25,7 @@ import io.vertx.core.Future;
  */
 @VertxGen
 public interface BalsaLock {
-  /** Returns this holder's key, whose value is set by {@link LockOptions#setHolder}. */
+  /** Returns this holder's key, whose value is set by {@code LockOptions.setHolder}. */
   String key();
 
   /**

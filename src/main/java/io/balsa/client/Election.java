@@ -12,8 +12,8 @@ import java.util.function.Function;
 @VertxGen
 public interface Election {
   /**
-   * Campaigns with the default options, waiting indefinitely; see {@link #campaign(Buffer,
-   * LockOptions)}.
+   * Campaigns as {@link #campaign(Buffer, LockOptions)} does with the default options, waiting
+   * indefinitely.
    */
   default Future<Leadership> campaign(Buffer value) {
     return campaign(value, new LockOptions());

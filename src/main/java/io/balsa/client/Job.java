@@ -123,7 +123,7 @@ public interface Job {
   }
 
   /**
-   * Reads whether the job is {@linkplain #pause paused}.
+   * Reads whether the job is paused; see {@link #pause}.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */

@@ -14,7 +14,7 @@ import io.vertx.core.Future;
  */
 @VertxGen
 public interface Lease {
-  /** Returns the lease ID in lower-case hexadecimal, for {@link PutOptions#setLeaseId}. */
+  /** Returns the lease ID in lower-case hexadecimal, for {@code PutOptions.setLeaseId}. */
   String id();
 
   /** Returns the granted TTL, which may be longer than the requested one. */

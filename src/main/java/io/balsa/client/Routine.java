@@ -14,7 +14,7 @@ import io.vertx.core.Future;
 @VertxGen
 public interface Routine {
   /**
-   * Stops the routine, and {@linkplain Scope#cancelled cancels} a run in progress. The future
+   * Stops the routine, and cancels a run in progress; see {@code Scope.cancelled()}. The future
    * succeeds when that run has ended and its lock or leadership is released. If that takes more
    * than 30 s, the future fails as {@code timeout}, and the run keeps its lock or leadership until
    * it ends. All closes during one shutdown share those 30 s.

@@ -3,7 +3,7 @@
 /**
  * The Vert.x client API. Start with {@link io.balsa.client.BalsaClient}, which describes errors,
  * retries and the client's lifecycle. Every interface has an RxJava 3 counterpart of the same name
- * in {@code io.balsa.rxjava3.client}.
+ * in {@code io.balsa.rxjava3.client}, whose description has the rules for disposal.
  *
  * <p>The interfaces are thread-safe. Results are immutable, apart from the buffers and JSON objects
  * that they contain. Options are mutable and not thread-safe; they are validated by the call that
@@ -16,22 +16,6 @@
  * <p>If Vert.x has more than one event loop, a client renews its leases on another one than that of
  * the code that created it, or that started its member. Stream handlers and scoped work that belong
  * to no verticle stay off that loop too. Any other verticle may share it, so do not block.
- *
- * <h2>RxJava</h2>
- *
- * <p>A method with the prefix {@code rx}, such as {@code rxPut}, sends one request for each
- * subscription. The method without the prefix is eager: {@code put} sends its request at once, even
- * if nobody subscribes.
- *
- * <p>Disposing an {@code rx} call before its result withdraws it. A waiting {@code rxLock} leaves
- * the queue, and a lock, lease or watch that arrives nevertheless is released. Scoped work that has
- * not begun does not begin, but work that has begun keeps its lock until it ends. A write that was
- * already sent may still be applied. An emitted result belongs to the subscriber.
- *
- * <p>{@code rxWatchEvents}, {@code rxScan} and {@code rxMirror} open a new stream for each
- * subscription. A stream object, such as the result of {@code observe}, can be subscribed to once,
- * and a second subscription fails as {@code stream-closed}. To retry such a stream, create it
- * inside {@code Flowable.defer}.
  *
  * <h2>Batching</h2>
  *
