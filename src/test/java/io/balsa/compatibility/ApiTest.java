@@ -146,6 +146,36 @@ class ApiTest {
         .containsExactly("removed or changed: T: class");
   }
 
+  /** A released record. */
+  public record Released(long revision, long version) {}
+
+  /** Keeps the released constructor and accessors, but not the released record pattern. */
+  public record Grown(long revision, long version, String lease) {
+    public Grown(long revision, long version) {
+      this(revision, version, "");
+    }
+  }
+
+  /** Keeps every signature, but a pattern would bind the wrong values. */
+  public record Reordered(long version, long revision) {}
+
+  /** Has only gained a method. */
+  public record WithMethod(long revision, long version) {
+    public boolean isNew() {
+      return version == 1;
+    }
+  }
+
+  @Test
+  void aRecordMayGainAMethodButKeepsItsComponents() {
+    Api released = asOneType(Released.class);
+    String broken = "removed or changed: T: record(long revision, long version)";
+
+    assertThat(asOneType(WithMethod.class).breaks(released)).isEmpty();
+    assertThat(asOneType(Grown.class).breaks(released)).containsExactly(broken);
+    assertThat(asOneType(Reordered.class).breaks(released)).containsExactly(broken);
+  }
+
   private static Api asOneType(Class<?> type) {
     return new Api(
         new TreeSet<>(

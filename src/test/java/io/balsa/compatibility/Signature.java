@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One fact about a type on which a program may rely: its kind, a supertype, or a member.
+ * One fact about a type on which a program may rely: its kind, a supertype, a member, or the
+ * components of a record.
  *
  * @param text begins with {@code abstract}, {@code final} or {@code sealed} if that restricts it
  */
@@ -27,6 +28,9 @@ record Signature(String type, String text) implements Comparable<Signature> {
   /** All facts about a public or protected type. Members that it inherits from Balsa count too. */
   static List<Signature> of(Class<?> type) {
     List<String> texts = new ArrayList<>(List.of(kind(type)));
+    if (type.isRecord()) {
+      texts.add(components(type));
+    }
     supertypes(type).forEach(each -> texts.add("is " + each.getTypeName()));
     Stream.of(type.getDeclaredConstructors())
         .filter(Signature::isVisible)
@@ -66,6 +70,13 @@ record Signature(String type, String text) implements Comparable<Signature> {
     return (type.isSealed() ? "sealed " : restriction)
         + (type.isAnnotation() ? "@interface" : type.isInterface() ? "interface" : "class")
         + variables(type.getTypeParameters());
+  }
+
+  /** A record pattern lists all components in their order, so together they are one fact. */
+  private static String components(Class<?> type) {
+    return Stream.of(type.getRecordComponents())
+        .map(each -> each.getGenericType().getTypeName() + " " + each.getName())
+        .collect(Collectors.joining(", ", "record(", ")"));
   }
 
   private static Stream<Type> supertypes(Class<?> type) {
