@@ -40,6 +40,21 @@ class PeerTlsTest {
     until("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
   }
 
+  /** By this code, {@code doctor} recognizes members that disagree on TLS. */
+  @Test
+  void aMemberWithoutTlsReportsThatItsPeerHungUp() {
+    TestPeer plain = TestPeer.start(vertx, 1);
+    TestPeer two = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(2)));
+
+    plain.knows(two);
+    plain.send(heartbeat(1, 2, 1));
+
+    until(
+        "the link has the code hung-up",
+        () -> plain.allStats().stream().anyMatch(link -> link.troubleCode().equals("hung-up")));
+    assertThat(two.received()).isEmpty();
+  }
+
   @Test
   @Tag("extended")
   void letsNoStrangerIn() {
