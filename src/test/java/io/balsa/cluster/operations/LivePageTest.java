@@ -115,6 +115,27 @@ class LivePageTest {
   }
 
   @Test
+  void aLaptopShowsEveryColumnAndEachClientUrlOnOneLine() {
+    cluster.awaitQuiet();
+    browser.go(cluster.members().get(0).endpoint().base().toString());
+    browser.await("All 3 members are up");
+    browser.await("Memory budget");
+
+    assertThat(
+            browser.script(
+                """
+                return [...document.querySelectorAll("[data-title='Client URL'] code")].map(url => {
+                  const text = new Range();
+                  text.selectNodeContents(url);
+                  return text.getClientRects().length;
+                });
+                """))
+        .as("the lines of each client URL")
+        .isEqualTo(List.of(1L, 1L, 1L));
+    assertFitsTheScreen();
+  }
+
+  @Test
   void linksToLoopbackUrlsOnlyWithoutAForwardedPort() {
     cluster.awaitQuiet();
     URI first = cluster.members().get(0).endpoint().base();

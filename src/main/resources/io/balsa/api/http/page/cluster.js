@@ -163,7 +163,8 @@ function memberTable(cluster) {
       status?.requestsFailed ?? "–",
       element("span", { class: "whole" }, freeBytes(member) === null ? "–" : bytes(freeBytes(member))),
       status?.version ?? "–",
-      element("code", {}, member.clientUrls.join(" ") || "–"),
+      member.clientUrls.length === 0 ? "–"
+        : element("span", {}, ...member.clientUrls.map((url) => element("code", { class: "url" }, url))),
     ];
   }));
 }

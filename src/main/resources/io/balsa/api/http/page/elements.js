@@ -36,7 +36,7 @@ export function row(titles, cells, isNumeric = []) {
 
 /** A use and its limit, in bytes, with a bar. */
 export function gauge(label, used, limit) {
-  return element("div", { class: "gauge" }, `${bytes(used)} of ${bytes(limit)}`,
+  return element("div", { class: "gauge" }, `${bytes(used)} `, element("span", { class: "limit" }, `of ${bytes(limit)}`),
     element("progress", { max: limit, value: used, "aria-label": label }));
 }
 
