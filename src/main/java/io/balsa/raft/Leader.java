@@ -30,6 +30,8 @@ final class Leader extends ActiveRole {
   private final List<Message.ReadIndexRequest> earlyReads = new ArrayList<>();
   // By lagging member: committed entries from before the log, which the application has loaded.
   private final Map<Long, RaftLog> loaded = new TreeMap<>();
+  // For each member that was sent a snapshot that omits it: the ticks until that may be repeated.
+  private final Map<Long, Integer> snapshotPauses = new TreeMap<>();
   private int heartbeatElapsed;
   private long transferee = Message.NOBODY;
   // Some member was told to campaign. Its election respects no lease, and the word may come late,
@@ -77,12 +79,16 @@ final class Leader extends ActiveRole {
   @Override
   void tick() {
     heartbeatElapsed++;
+    if (!snapshotPauses.isEmpty()) {
+      snapshotPauses.replaceAll((member, ticks) -> awaitsSnapshot(member) ? ticks : ticks - 1);
+      snapshotPauses.values().removeIf(ticks -> ticks == 0);
+    }
     if (raft.electionTimeoutPassed()) {
       loaded.keySet().removeIf(member -> !needsLoaded(member));
       if (raft.config.checkQuorum() && !checkQuorum()) {
         return;
       }
-      setTransferee(Message.NOBODY); // It has one election timeout (Raft thesis §3.10).
+      abortTransfer(); // It has one election timeout (Raft thesis §3.10).
     }
     if (heartbeatElapsed >= raft.config.heartbeatTicks()) {
       heartbeatElapsed = 0;
@@ -160,8 +166,8 @@ final class Leader extends ActiveRole {
   @Override
   void appliedTo(long index) {
     if (raft.tracker().configuration().autoLeave() && confChanges.isPassed(index)) {
-      // Dropped while leadership is handed over; then tried again after each later apply, here or
-      // on the next leader.
+      // Dropped while leadership is handed over; then tried again when the transfer is aborted, or
+      // by the next leader.
       propose(List.of(Entry.proposal(EntryType.CONF_CHANGE_V2, ConfChange.LEAVE_JOINT.encode())));
     }
   }
@@ -263,9 +269,22 @@ final class Leader extends ActiveRole {
     if (snapshot.isEmpty()) {
       return;
     }
+    // The peer would ignore a snapshot that omits it, and ask again at once. It is still offered
+    // after each pause, because the application may react by taking a newer one.
+    if (!Raft.lists(snapshot.get(), to)) {
+      if (snapshotPauses.containsKey(to)) {
+        return;
+      }
+      snapshotPauses.put(to, raft.config.electionTicks());
+    }
     peer.becomeSnapshot(snapshot.get().last().index());
     observe(to, peer);
     raft.send(new Message.InstallSnapshot(raft.id, to, raft.term(), snapshot.get()));
+  }
+
+  private boolean awaitsSnapshot(long member) {
+    Progress peer = progress(member);
+    return peer != null && peer.state() == ProgressState.SNAPSHOT;
   }
 
   // ---- Answers
@@ -379,12 +398,13 @@ final class Leader extends ActiveRole {
 
   /** The snapshot to {@code member} is there or lost. */
   void snapshotSent(long member, boolean delivered) {
-    Progress peer = progress(member);
-    if (peer == null || peer.state() != ProgressState.SNAPSHOT) {
+    if (!awaitsSnapshot(member)) {
       return;
     }
+    Progress peer = progress(member);
     if (!delivered) {
       peer.forgetSnapshot();
+      snapshotPauses.remove(member);
     }
     peer.becomeProbe();
     observe(member, peer);
@@ -469,7 +489,7 @@ final class Leader extends ActiveRole {
       return;
     }
     if (target == raft.id) {
-      setTransferee(Message.NOBODY);
+      abortTransfer();
       return;
     }
     setTransferee(target);
@@ -478,6 +498,13 @@ final class Leader extends ActiveRole {
       sendTimeoutNow();
     } else {
       maybeSendAppend(target, peer, true);
+    }
+  }
+
+  private void abortTransfer() {
+    if (transferee != Message.NOBODY) {
+      setTransferee(Message.NOBODY);
+      appliedTo(log.applied()); // An idle cluster applies nothing that would cause this retry.
     }
   }
 

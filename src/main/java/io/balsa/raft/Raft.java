@@ -469,7 +469,12 @@ final class Raft {
   /** The application has applied these entries. */
   void applied(List<Entry> entries) {
     if (!entries.isEmpty()) {
-      appliedTo(entries.get(entries.size() - 1).index(), RaftLog.encodedBytes(entries));
+      long index = entries.get(entries.size() - 1).index();
+      // Not log.applied(), which a stored snapshot raises ahead of the apply thread.
+      while (!replaced.isEmpty() && replaced.get(0).restoredIndex() <= index) {
+        replaced.remove(0);
+      }
+      appliedTo(index, RaftLog.encodedBytes(entries));
       role.entriesApplied(Entries.dataBytes(entries));
     }
   }
@@ -494,10 +499,7 @@ final class Raft {
       ignore(message, "it is not beyond the commit index");
       return;
     }
-    ConfState members = snapshot.confState();
-    if (!members.voters().contains(id)
-        && !members.votersOutgoing().contains(id)
-        && !members.learners().contains(id)) {
+    if (!lists(snapshot, id)) {
       ignore(message, "this member is not in its configuration");
       return;
     }
@@ -507,10 +509,17 @@ final class Raft {
       return;
     }
     log.restore(snapshot);
-    replaced.removeIf(older -> older.restoredIndex() <= log.applied());
     replaced.add(new Replaced(snapshot.last().index(), tracker));
-    tracker = Changer.restore(members, log.lastIndex(), config.inflightLimits());
+    tracker = Changer.restore(snapshot.confState(), log.lastIndex(), config.inflightLimits());
     config.observer().snapshotRestored(snapshot);
+  }
+
+  /** Returns whether the snapshot's configuration has this member, which otherwise ignores it. */
+  static boolean lists(Snapshot snapshot, long member) {
+    ConfState members = snapshot.confState();
+    return members.voters().contains(member)
+        || members.votersOutgoing().contains(member)
+        || members.learners().contains(member);
   }
 
   /** The members before the snapshot of this index was restored. */

@@ -44,7 +44,7 @@ import java.util.random.RandomGenerator;
  * @param disableConfChangeValidation whether a leader appends every well-formed configuration
  *     change, even while another is pending; for applications that check changes themselves
  * @param stepDownOnRemoval whether a leader becomes a follower when it applies its own removal or
- *     demotion
+ *     demotion. With either value, call {@link RawNode#transferLeader} before such a change.
  * @param random the source of the randomized election timeouts; seed it differently on each member
  * @param observer receives the core's events
  */

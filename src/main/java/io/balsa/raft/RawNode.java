@@ -134,9 +134,12 @@ public final class RawNode {
    *
    * <p>Make one change at a time; a change with several operations uses joint consensus. Add a
    * member with {@link ConfChange.OperationType#ADD_LEARNER}, and promote it with {@link
-   * ConfChange.OperationType#ADD_VOTER} when it has caught up. A removed leader steps down, unless
-   * {@link RaftConfig#stepDownOnRemoval()} is false. A removed follower may never learn of its
-   * removal, so the application must stop it.
+   * ConfChange.OperationType#ADD_VOTER} when it has caught up. A removed follower may never learn
+   * of its removal, so the application must stop it.
+   *
+   * <p><b>Before removing or demoting the leader, call {@link #transferLeader}</b> and wait for the
+   * new leader. A removed leader steps down, unless {@link RaftConfig#stepDownOnRemoval()} is
+   * false, and if its last messages are lost, the cluster may never elect another.
    *
    * @throws ProposalDroppedException if this member refuses the proposal
    */

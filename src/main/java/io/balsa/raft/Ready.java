@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * A batch of work for the application. The {@linkplain io.balsa.raft package description} gives the
- * order in which to do it. Immutable.
+ * order in which to do it. The snapshot, entries and hard state must be stored all or nothing.
+ * Immutable.
  *
  * @param softState the new role and leader, or null if both are unchanged
  * @param hardState the state to store, or {@link HardState#EMPTY} if it is unchanged

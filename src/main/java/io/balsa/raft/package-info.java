@@ -17,9 +17,8 @@
  *
  * <ol>
  *   <li>Take the {@link io.balsa.raft.RawNode#ready Ready}.
- *   <li>Store its snapshot, entries and hard state. Sync if there is a snapshot or {@link
- *       io.balsa.raft.Ready#mustSync()} is true. A crash must never leave a stored commit index
- *       beyond the stored log.
+ *   <li>Store its snapshot, entries and hard state, <b>all or nothing</b>. Sync if there is a
+ *       snapshot or {@link io.balsa.raft.Ready#mustSync()} is true.
  *   <li>Put them into the {@link io.balsa.raft.log.LogStorage} that the core reads.
  *   <li>Send the messages.
  *   <li>Restore the application's state from the snapshot, if any. Then apply the committed entries
@@ -27,6 +26,11 @@
  *       io.balsa.raft.RawNode#applyConfChange}.
  *   <li>Call {@link io.balsa.raft.RawNode#advance}.
  * </ol>
+ *
+ * <p>After a crash, the storage must hold whole Readys, in order and without a gap; only the last
+ * ones that were not synced may be missing. A member that has stored entries without their hard
+ * state can campaign with a configuration that is two changes old, and two leaders can then commit
+ * different entries.
  *
  * <p>Every new leader commits an entry without data, and a refused configuration change also
  * becomes one. The application must skip these empty {@link io.balsa.raft.message.EntryType#NORMAL
@@ -40,10 +44,10 @@
  * committed entries need no other handling.
  *
  * <ul>
- *   <li>For a {@link io.balsa.raft.message.Message.StorageAppend}, store and sync its content.
- *       Then, on the core's thread, put the content into the {@code LogStorage} and deliver the
- *       responses in order: those to this member by {@link io.balsa.raft.RawNode#step}, the others
- *       by the transport.
+ *   <li>For a {@link io.balsa.raft.message.Message.StorageAppend}, store its content all or
+ *       nothing, and sync it. Then, on the core's thread, put the content into the {@code
+ *       LogStorage} and deliver the responses in order: those to this member by {@link
+ *       io.balsa.raft.RawNode#step}, the others by the transport.
  *   <li>For a {@link io.balsa.raft.message.Message.StorageApply}, apply its entries. Then, on the
  *       core's thread, call {@code applyConfChange} for each configuration change and step the
  *       responses.
@@ -59,6 +63,14 @@
  * {@link io.balsa.raft.message.Message.Propose} is appended again; other duplicates are harmless.
  * The core trusts every message, so the transport must authenticate members and detect corruption.
  * {@link io.balsa.wire.MessageCodec} converts messages to bytes and back.
+ *
+ * <h2>Removing the leader</h2>
+ *
+ * <p><b>Transfer leadership before removing or demoting the leader.</b> Call {@link
+ * io.balsa.raft.RawNode#transferLeader}, wait until another member leads, and propose the change
+ * there. A leader that applies its own removal steps down and never campaigns again. If its last
+ * messages are lost, the others may still need its vote, which it refuses because its log is
+ * longer. The cluster then stays without a leader, even after restarts.
  *
  * <h2>Snapshots</h2>
  *
@@ -81,7 +93,8 @@
  * </ol>
  *
  * <p><b>Take a snapshot after adding a member</b> if the log has been compacted. A member ignores a
- * snapshot whose configuration does not include it, so it cannot catch up from an older one.
+ * snapshot whose configuration does not include it, so it cannot catch up from an older one. After
+ * delivering such a snapshot, the leader waits an election timeout before it sends it again.
  *
  * <h2>Failures</h2>
  *

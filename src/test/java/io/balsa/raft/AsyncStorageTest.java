@@ -243,6 +243,43 @@ class AsyncStorageTest {
     assertThat(core.node.status().isVoter(4)).isTrue();
   }
 
+  @Test
+  void changesThatSeveralSnapshotsOvertakeAreAppliedToTheConfigurationsOfTheirTime() {
+    ConfChange add = ConfChange.of(ConfChange.OperationType.ADD_LEARNER, 7);
+    Core core =
+        async(1)
+            .voters(1, 2)
+            .outgoing(1, 2, 3)
+            .entry(new Entry(1, 1, EntryType.CONF_CHANGE_V2, ConfChange.LEAVE_JOINT.encode()))
+            .hardState(1, 0, 1)
+            .build();
+    StorageApply first = find(core.node.ready(), StorageApply.class).orElseThrow();
+    installAndStore(core, 9, List.of(1L, 2L, 4L));
+    Entry tenth = new Entry(1, 10, EntryType.CONF_CHANGE_V2, add.encode());
+    core.step(new Message.AppendRequest(2, 1, 1, at(1, 9), List.of(tenth), 10));
+    store(core, storageAppend(core));
+    StorageApply second = find(core.node.ready(), StorageApply.class).orElseThrow();
+    installAndStore(core, 19, List.of(1L, 2L, 5L));
+
+    ConfState atFirst = core.node.applyConfChange(1, ConfChange.LEAVE_JOINT);
+    first.responses().forEach(core::step);
+    installAndStore(core, 29, List.of(1L, 2L, 6L));
+    ConfState atTenth = core.node.applyConfChange(10, add);
+    second.responses().forEach(core::step);
+
+    assertThat(atFirst).isEqualTo(ConfState.ofVoters(List.of(1L, 2L)));
+    assertThat(atTenth)
+        .isEqualTo(new ConfState(List.of(1L, 2L, 4L), List.of(), List.of(7L), List.of(), false));
+    assertThat(core.node.status().configuration())
+        .isEqualTo(ConfState.ofVoters(List.of(1L, 2L, 6L)));
+  }
+
+  private static void installAndStore(Core core, long index, List<Long> voters) {
+    Snapshot snapshot = new Snapshot(at(1, index), ConfState.ofVoters(voters));
+    core.step(new Message.InstallSnapshot(2, 1, 1, snapshot));
+    store(core, storageAppend(core));
+  }
+
   // ---- Entries that are replaced while they are being stored
 
   @Test

@@ -274,6 +274,27 @@ class ConfChangeTest {
 
   @Test
   void autoLeaveIsRetriedAfterATransferThatFailed() {
+    Core core = jointDuringATransfer();
+
+    core.tick(Core.ELECTION_TICKS);
+    acknowledgeAll(core);
+
+    assertThat(core.node.status().isJoint()).isFalse();
+    assertThat(core.node.lastIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void autoLeaveIsRetriedAfterATransferThatWasCancelled() {
+    Core core = jointDuringATransfer();
+
+    core.node.transferLeader(1);
+    acknowledgeAll(core);
+
+    assertThat(core.node.status().isJoint()).isFalse();
+    assertThat(core.node.lastIndex()).isEqualTo(3);
+  }
+
+  private static Core jointDuringATransfer() {
     Core core = settledLeader(core(1));
     core.propose(change(Transition.JOINT_IMPLICIT, op(OperationType.ADD_VOTER, 4)));
     core.run();
@@ -281,12 +302,7 @@ class ConfChangeTest {
     core.stepAndRun(core.acknowledge(2, 2));
     assertThat(core.node.status().isJoint()).isTrue();
     assertThat(core.node.lastIndex()).isEqualTo(2);
-
-    core.tick(Core.ELECTION_TICKS);
-    core.propose("x");
-    acknowledgeAll(core);
-
-    assertThat(core.node.status().isJoint()).isFalse();
+    return core;
   }
 
   @Test

@@ -166,6 +166,11 @@ class IgnoredMessageTest {
 
   @Test
   void workForStorageThreadsAndTheEngineIsNotForTheCore() {
+    Core fresh = builder.build();
+    assertIgnored(
+        fresh,
+        new Message.StorageApply(Message.APPLY_THREAD, 1, List.of(), List.of()),
+        "it is for a storage thread");
     Core core = follower();
     long thread = Message.APPEND_THREAD;
     assertIgnored(
@@ -177,11 +182,6 @@ class IgnoredMessageTest {
         core,
         new Message.ProposeRefused(2, 1, 1, List.of(1L), "NO_LEADER", "why"),
         "it is for the engine");
-    Core fresh = builder.build();
-    assertIgnored(
-        fresh,
-        new Message.StorageApply(Message.APPLY_THREAD, 1, List.of(), List.of()),
-        "it is for a storage thread");
   }
 
   @Test

@@ -156,6 +156,16 @@ class ReadIndexTest {
   }
 
   @Test
+  void onlyVoterOfBothHalvesAnswersAtOnce() {
+    Core core = core(1).voters(1).outgoing(1).leader();
+
+    core.node.readIndex(7);
+    core.run();
+
+    assertThat(core.reads).containsExactly(new ReadState(1, 7));
+  }
+
+  @Test
   void leaderThatIsNoMemberDoesNotAnswerForTheOnlyVoter() {
     Core core = settledLeader(core(1).voters(1, 2));
     core.propose(ConfChange.of(OperationType.REMOVE, 1));

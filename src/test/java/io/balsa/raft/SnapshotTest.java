@@ -4,6 +4,7 @@ import static io.balsa.raft.Core.at;
 import static io.balsa.raft.Core.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -136,6 +137,55 @@ class SnapshotTest {
     assertThat(core.take())
         .containsExactly(new Message.InstallSnapshot(1, 3, 2, new Snapshot(at(1, 10), MEMBERS)));
     assertThat(core.node.status().progress().get(3L).pendingSnapshot()).isEqualTo(10);
+  }
+
+  @Test
+  void snapshotThatOmitsItsReceiverIsSentAgainOnlyAnElectionTimeoutAfterItsDelivery() {
+    Core core = leaderThatSentMemberFourASnapshotWithoutIt();
+    core.tick(3 * Core.ELECTION_TICKS); // The transfer is slow.
+
+    core.node.reportSnapshot(4, true);
+    core.stepAndRun(core.acknowledge(4, 0));
+    for (int tick = 1; tick < Core.ELECTION_TICKS; tick++) {
+      core.tick(1).stepAndRun(core.heartbeatResponse(4, 0));
+    }
+    assertThat(core.take(Message.InstallSnapshot.class)).isEmpty();
+
+    core.tick(1).stepAndRun(core.heartbeatResponse(4, 0));
+    assertThat(core.take(Message.InstallSnapshot.class)).hasSize(1);
+  }
+
+  @Test
+  void snapshotThatListsTheNewMemberIsSentWithoutThatPause() {
+    Core core = leaderThatSentMemberFourASnapshotWithoutIt();
+    core.node.reportSnapshot(4, true);
+    core.stepAndRun(core.acknowledge(4, 0));
+
+    Snapshot newer = core.storage.createSnapshot(12, core.node.status().configuration());
+    core.stepAndRun(core.heartbeatResponse(4, 0));
+
+    assertThat(core.take()).containsExactly(new Message.InstallSnapshot(1, 4, 2, newer));
+  }
+
+  /** Balsa's server refuses such a snapshot, and takes the request as a reason for a new one. */
+  @Test
+  void snapshotThatOmitsItsReceiverAndWasNotDeliveredIsRequestedAgainAfterAHeartbeat() {
+    Core core = leaderThatSentMemberFourASnapshotWithoutIt();
+
+    core.node.reportSnapshot(4, false);
+    core.stepAndRun(core.heartbeatResponse(4, 0));
+
+    assertThat(core.take(Message.InstallSnapshot.class)).hasSize(1);
+  }
+
+  private static Core leaderThatSentMemberFourASnapshotWithoutIt() {
+    Core core = core(1).snapshot(1, 10).hardState(1, 0, 10).leader().acknowledgedByAll();
+    core.propose(ConfChange.of(ConfChange.OperationType.ADD_LEARNER, 4));
+    core.run().stepAndRun(core.acknowledge(2, 12));
+    core.stepAndRun(core.reject(4, 11, EntryId.ZERO));
+    assertThat(core.take(Message.InstallSnapshot.class))
+        .containsExactly(new Message.InstallSnapshot(1, 4, 2, new Snapshot(at(1, 10), MEMBERS)));
+    return core;
   }
 
   @Test

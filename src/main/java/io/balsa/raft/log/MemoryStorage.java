@@ -67,11 +67,13 @@ public class MemoryStorage implements LogStorage {
   }
 
   /**
-   * Replaces the hard state. Do not pass a Ready's {@linkplain HardState#isEmpty empty} one, which
-   * means "unchanged".
+   * Replaces the hard state, unless {@code state} is {@linkplain HardState#isEmpty empty}, which in
+   * a Ready means "unchanged".
    */
   public void setHardState(HardState state) {
-    hardState = state;
+    if (!state.isEmpty()) {
+      hardState = state;
+    }
   }
 
   /**

@@ -363,8 +363,8 @@ public sealed interface Message {
   }
 
   /**
-   * To {@link #APPEND_THREAD}: make this durable, in the order of sending, then release the
-   * responses in order. An entry replaces an earlier one at its index and all after it.
+   * To {@link #APPEND_THREAD}: make this durable, all or nothing and in the order of sending, then
+   * release the responses in order. An entry replaces an earlier one at its index and all after it.
    *
    * @param hardState {@link HardState#EMPTY} for no change
    * @param snapshot {@link Snapshot#EMPTY} for none; it replaces the log

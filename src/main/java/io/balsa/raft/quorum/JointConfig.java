@@ -29,7 +29,9 @@ public record JointConfig(MajorityConfig incoming, MajorityConfig outgoing) {
 
   /** Whether {@code member} alone decides. */
   public boolean isOnly(long member) {
-    return outgoing.isEmpty() && incoming.members().size() == 1 && incoming.contains(member);
+    return incoming.members().size() == 1
+        && incoming.contains(member)
+        && (outgoing.isEmpty() || outgoing.equals(incoming));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
+import io.balsa.raft.message.HardState;
 import io.balsa.raft.message.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,15 @@ class MemoryStorageTest {
   void fill() {
     storage.applySnapshot(new Snapshot(new EntryId(3, 3), VOTERS));
     storage.append(List.of(entry(4, 4), entry(5, 5), entry(6, 6)));
+  }
+
+  @Test
+  void emptyHardStateKeepsTheTermAndTheVote() {
+    storage.setHardState(new HardState(6, 2, 4));
+
+    storage.setHardState(HardState.EMPTY);
+
+    assertThat(storage.initialState().hardState()).isEqualTo(new HardState(6, 2, 4));
   }
 
   @Test

@@ -93,11 +93,14 @@ class QuorumTest {
   }
 
   @Test
-  void memberDecidesAloneOnlyAsTheOnlyVoterOfTheOnlyHalf() {
+  void memberDecidesAloneOnlyAsTheOnlyVoterOfEachHalf() {
     assertThat(joint(voters(1L), MajorityConfig.EMPTY).isOnly(1)).isTrue();
     assertThat(joint(voters(1L), MajorityConfig.EMPTY).isOnly(2)).isFalse();
     assertThat(joint(voters(1L, 2L), MajorityConfig.EMPTY).isOnly(1)).isFalse();
-    assertThat(joint(voters(1L), voters(1L)).isOnly(1)).isFalse();
+    assertThat(joint(voters(1L), voters(1L)).isOnly(1)).isTrue();
+    assertThat(joint(voters(1L), voters(2L)).isOnly(1)).isFalse();
+    assertThat(joint(voters(1L), voters(1L, 2L)).isOnly(1)).isFalse();
+    assertThat(joint(voters(1L, 2L), voters(1L)).isOnly(1)).isFalse();
     assertThat(JointConfig.EMPTY.isOnly(1)).isFalse();
   }
 }
