@@ -69,9 +69,7 @@ final class RaftLogFile {
       storage.applySnapshot(ready.snapshot());
       snapshotContent = content;
     }
-    if (!ready.hardState().isEmpty()) {
-      storage.setHardState(ready.hardState());
-    }
+    storage.setHardState(ready.hardState());
     storage.append(ready.entries());
     if (!ready.snapshot().isEmpty()) {
       rewrite();

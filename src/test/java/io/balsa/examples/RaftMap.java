@@ -115,14 +115,25 @@ public final class RaftMap {
     return await(request).thenApply(upToDate -> map.get(key));
   }
 
-  /** Adds, promotes or removes a member. Wait for one change to complete before the next. */
+  /**
+   * Adds, promotes, demotes or removes a member. Wait for one change to complete before the next.
+   * To demote or remove the leader, call {@link #transferLeader}, and then ask the new leader.
+   */
   public CompletableFuture<Void> changeMembers(ConfChange.OperationType type, long member)
       throws ProposalDroppedException {
+    if (member == raft.leader() && type != ConfChange.OperationType.ADD_VOTER) {
+      throw new IllegalStateException("member " + member + " leads: transfer leadership first");
+    }
     long request = random.nextLong();
     var operations = List.of(new ConfChange.Operation(type, member));
     Bytes context = Bytes.utf8(Long.toString(request));
     raft.proposeConfChange(new ConfChange(ConfChange.Transition.AUTO, operations, context));
     return await(request);
+  }
+
+  /** Asks the leader to hand over to {@code member}. {@link #status} shows whether it has. */
+  public void transferLeader(long member) {
+    raft.transferLeader(member);
   }
 
   /** Call at a fixed interval, such as 100 ms. */

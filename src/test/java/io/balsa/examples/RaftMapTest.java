@@ -189,7 +189,11 @@ class RaftMapTest {
     assertThat(node(4).status().isLearner(4)).isTrue();
     assertHasKeys(4, 5);
     assertThat(finish(node(1).changeMembers(ADD_VOTER, 4))).isCompleted();
-    assertThat(finish(node(1).changeMembers(REMOVE, 1))).isCompleted();
+    assertThatThrownBy(() -> node(1).changeMembers(REMOVE, 1))
+        .hasMessage("member 1 leads: transfer leadership first");
+    node(1).transferLeader(2);
+    runUntil(() -> node(2).status().role() == Role.LEADER);
+    assertThat(finish(node(2).changeMembers(REMOVE, 1))).isCompleted();
     nodes.remove(1L);
     nodes.remove(2L); // Members 3 and 4 are a majority only in the new configuration.
     start(3);
@@ -242,7 +246,7 @@ class RaftMapTest {
     Pattern name =
         Pattern.compile("(?:import (?:static )?|(?=io\\.balsa\\.(?!examples;)))([\\w.]+)");
 
-    for (String file : List.of("RaftMap.java", "RaftLogFile.java")) {
+    for (String file : List.of("RaftMap.java", "RaftLogFile.java", "ReplicatedList.java")) {
       String source = Files.readString(Path.of("src/test/java/io/balsa/examples", file));
       assertThat(name.matcher(source).results().map(result -> result.group(1)))
           .contains("io.balsa.raft.Ready")

@@ -3,6 +3,7 @@
  * show parts of it. {@link io.balsa.examples.ExamplesTest} and {@link
  * io.balsa.examples.EveryClientTest} run each example against a real member.
  *
- * <p>{@link io.balsa.examples.RaftMap} uses the Raft core alone, for {@code docs/raft.md}.
+ * <p>{@link io.balsa.examples.ReplicatedList} and {@link io.balsa.examples.RaftMap} use the Raft
+ * core alone, for {@code docs/raft.md}.
  */
 package io.balsa.examples;
