@@ -42,23 +42,33 @@ public final class Wire {
    * after 2^28 terms or 2^42 entries a few bytes more for each.
    */
   public static long sizeBytes(Message message) {
-    List<Entry> entries;
-    if (message instanceof Message.AppendRequest append) {
-      entries = append.entries();
-    } else if (message instanceof Message.Propose propose) {
-      entries = propose.entries();
-    } else if (message instanceof Message.ProposeRefused refused) {
+    if (message instanceof Message.ProposeRefused refused) {
       return MESSAGE_OVERHEAD_BYTES
           + (long) Long.BYTES * refused.proposals().size()
           + 3L * (refused.code().length() + refused.detail().length());
-    } else {
-      return MESSAGE_OVERHEAD_BYTES;
     }
+    List<Entry> entries = entries(message);
     long size = MESSAGE_OVERHEAD_BYTES;
     for (int i = 0; i < entries.size(); i++) {
       size += sizeBytes(entries.get(i));
     }
     return size;
+  }
+
+  private static long sharedBytes(Message message) {
+    List<Entry> entries = entries(message);
+    long bytes = 0;
+    for (int i = 0; i < entries.size(); i++) {
+      bytes += ProtoWriter.sharedBytes(entries.get(i).data());
+    }
+    return bytes;
+  }
+
+  private static List<Entry> entries(Message message) {
+    if (message instanceof Message.AppendRequest append) {
+      return append.entries();
+    }
+    return message instanceof Message.Propose propose ? propose.entries() : List.of();
   }
 
   private static long sizeBytes(Entry entry) {
@@ -86,6 +96,17 @@ public final class Wire {
    *     leave a member
    */
   public static ByteBuffer encode(Frame frame) {
+    return write(frame).toBuffer();
+  }
+
+  /**
+   * The same as consecutive pieces, which share the data of large entries instead of copying it.
+   */
+  public static List<ByteBuffer> encodeShared(Frame frame) {
+    return write(frame).toBuffers();
+  }
+
+  private static ProtoWriter write(Frame frame) {
     if (frame instanceof Frame.Batch batch) {
       return encodeBatch(batch);
     } else if (frame instanceof Frame.Part part) {
@@ -120,7 +141,7 @@ public final class Wire {
     } else if (frame instanceof Frame.Unknown unknown) {
       out.message(unknown.kind(), 0);
     }
-    return out.toBuffer();
+    return out;
   }
 
   /**
@@ -143,13 +164,13 @@ public final class Wire {
     }
   }
 
-  private static ByteBuffer encodeBatch(Frame.Batch batch) {
+  private static ProtoWriter encodeBatch(Frame.Batch batch) {
     List<Message> messages = batch.messages();
     long size = MESSAGE_OVERHEAD_BYTES;
     for (int i = 0; i < messages.size(); i++) {
-      size += sizeBytes(messages.get(i));
+      size += sizeBytes(messages.get(i)) - sharedBytes(messages.get(i));
     }
-    ProtoWriter out = new ProtoWriter(Math.toIntExact(size));
+    ProtoWriter out = ProtoWriter.sharing(Math.toIntExact(size));
     for (int i = batch.traces().size() - 1; i >= 0; i--) {
       out.bytes(2, encode(batch.traces().get(i)));
     }
@@ -157,8 +178,7 @@ public final class Wire {
     for (int i = messages.size() - 1; i >= 0; i--) {
       writer.write(1, messages.get(i));
     }
-    out.message(3, 0);
-    return out.toBuffer();
+    return out.message(3, 0);
   }
 
   private static Bytes encode(Frame.Trace trace) {
@@ -171,14 +191,13 @@ public final class Wire {
             .toByteArray());
   }
 
-  private static ByteBuffer encodePart(Frame.Part part) {
+  private static ProtoWriter encodePart(Frame.Part part) {
     ProtoWriter out = new ProtoWriter(part.data().length() + MESSAGE_OVERHEAD_BYTES);
     out.bool(4, part.end());
     out.fixed32(3, crc32c(part.data()));
     out.bytes(2, part.data());
     out.number(1, part.offset());
-    out.message(5, 0);
-    return out.toBuffer();
+    return out.message(5, 0);
   }
 
   private static Frame decode(CodedInputStream in) throws IOException, MalformedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
+import io.balsa.kit.Allocated;
 import io.balsa.kit.Seed;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -39,6 +40,28 @@ class WireTest {
         assertThat(Wire.decode(Wire.encode(frame))).as("seed %d", seed).isEqualTo(frame);
       }
     }
+  }
+
+  @Test
+  void sharesTheDataOfLargeEntries() throws Exception {
+    Random random = Seed.random(WireTest.class);
+    List<Entry> entries = new ArrayList<>();
+    for (int length : new int[] {300_000, 0, 4_095, 4_096, 10, 300_000}) {
+      byte[] data = new byte[length];
+      random.nextBytes(data);
+      entries.add(new Entry(1, entries.size() + 1, EntryType.NORMAL, Bytes.wrap(data)));
+    }
+    Frame frame =
+        new Frame.Batch(
+            List.of(
+                new Message.AppendRequest(1, 2, 1, new EntryId(0, 0), entries, 0),
+                new Message.Propose(1, 2, 1, entries)));
+
+    ByteBuffer joined = ByteBuffer.allocate(2 << 20);
+    Wire.encodeShared(frame).forEach(joined::put);
+
+    assertThat(Wire.decode(joined.flip()).equals(frame)).isTrue();
+    assertThat(Allocated.bytes(() -> Wire.encodeShared(frame))).isLessThan(20_000);
   }
 
   @Test

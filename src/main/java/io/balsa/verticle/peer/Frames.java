@@ -10,6 +10,7 @@ import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
+import java.nio.ByteBuffer;
 
 /** The two streams of the peer service, and frames as Vert.x buffers. */
 final class Frames {
@@ -22,7 +23,8 @@ final class Frames {
 
   /** Without a copy. */
   static Buffer encode(Frame frame) {
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(Wire.encode(frame)));
+    return BufferInternal.buffer(
+        Unpooled.wrappedBuffer(Wire.encodeShared(frame).toArray(new ByteBuffer[0])));
   }
 
   static Frame decode(Buffer buffer) throws MalformedException {
