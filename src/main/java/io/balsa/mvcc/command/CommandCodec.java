@@ -132,7 +132,29 @@ public final class CommandCodec {
   }
 
   private static int capacity(Op op) {
-    return op instanceof Put put ? put.key().length() + put.value().length() + 40 : 256;
+    int bytes = 40;
+    if (op instanceof Put put) {
+      bytes += put.key().length() + put.value().length();
+    } else if (op instanceof Range range) {
+      bytes += capacity(range.keys());
+    } else if (op instanceof DeleteRange delete) {
+      bytes += capacity(delete.keys());
+    } else if (op instanceof Txn txn) {
+      for (Compare compare : txn.compares()) {
+        bytes += capacity(compare.keys()) + compare.value().length() + 20;
+      }
+      for (Op each : txn.then()) {
+        bytes += capacity(each);
+      }
+      for (Op each : txn.otherwise()) {
+        bytes += capacity(each);
+      }
+    }
+    return bytes;
+  }
+
+  private static int capacity(KeyRange keys) {
+    return keys.key().length() + keys.end().length();
   }
 
   private static Command decodeCheckpoint(ByteReader reader) throws MalformedException {

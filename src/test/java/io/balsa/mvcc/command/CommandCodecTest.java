@@ -9,6 +9,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.kit.Allocated;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.RandomCommands;
 import java.util.HexFormat;
@@ -20,6 +21,18 @@ class CommandCodecTest {
   private final long seed = Seed.of(CommandCodecTest.class);
   private final Random random = new Random(seed);
   private final RandomCommands commands = new RandomCommands(random, 20);
+
+  @Test
+  void theValuesOfATransactionAreCopiedOnce() throws Exception {
+    Bytes value = Bytes.wrap(new byte[100_000]);
+    Op put = Op.Put.of(Bytes.utf8("key"), value, 7);
+    Compare same =
+        new Compare(KeyRange.ALL, Compare.Target.VALUE, Compare.Operator.EQUAL, value, 0);
+    Op nested = new Op.Txn(List.of(), List.of(put), List.of());
+    Command command = new Command.Write(new Op.Txn(List.of(same), List.of(put), List.of(nested)));
+
+    assertThat(Allocated.bytes(() -> CommandCodec.encode(command))).isLessThan(310_000);
+  }
 
   @Test
   void everyCommandComesBack() throws MalformedException {
