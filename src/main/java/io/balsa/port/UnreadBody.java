@@ -1,61 +1,77 @@
 package io.balsa.port;
 
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Buffers the bytes of a request body that have arrived but have not been read yet.
  *
- * <p>Usually the body is a single chunk, which is kept without copying. Several chunks are copied
- * into small fixed-size blocks, because a buffer that grows by doubling could use twice the memory
- * reserved for the request.
+ * <p>Chunks are kept as they came, because a buffer that grows by doubling could use twice the
+ * memory reserved for the request. Only short chunks are joined, or their objects would take more
+ * memory than their bytes.
  */
 final class UnreadBody {
-  private static final int BLOCK_BYTES = 2 << 10;
+  private static final int PIECE_BYTES_MIN = 2 << 10; // Of every piece but the last.
 
-  private Buffer single; // The only chunk, if it holds all unread bytes; otherwise null.
-  private List<byte[]> blocks; // The unread bytes of several chunks; otherwise null.
-  private int start; // The offset of the first unread byte in the chunk or the first block.
+  /** One chunk, or several that were joined. */
+  private static final class Piece {
+    final long position; // Of its first byte, counted from the start of the body.
+    Buffer bytes;
+    boolean isJoined; // The buffer is ours, and has room for PIECE_BYTES_MIN.
+    Piece next;
+
+    Piece(long position, Buffer bytes) {
+      this.position = position;
+      this.bytes = bytes;
+    }
+
+    long end() {
+      return position + bytes.length();
+    }
+
+    void join(Buffer chunk) {
+      int joinedBytes = bytes.length() + chunk.length();
+      if (!isJoined || joinedBytes > PIECE_BYTES_MIN) {
+        bytes = Buffer.buffer(Math.max(PIECE_BYTES_MIN, joinedBytes)).appendBuffer(bytes);
+        isJoined = true;
+      }
+      bytes.appendBuffer(chunk);
+    }
+  }
+
+  // All three are null if nothing is unread.
+  private Piece first;
+  private Piece last;
+  private Piece recent; // Where byteAt has looked last, so that a scan takes linear time.
+  private long position; // Of the first unread byte.
   private int length;
 
   int length() {
     return length;
   }
 
+  /** Adds a chunk, which the caller must not modify afterwards. */
   void append(Buffer chunk) {
     if (length == 0) {
-      single = chunk;
-      length = chunk.length();
-      return;
+      first = new Piece(position, chunk);
+      last = first;
+      recent = first;
+    } else if (last.bytes.length() < PIECE_BYTES_MIN) {
+      last.join(chunk);
+    } else {
+      last.next = new Piece(last.end(), chunk);
+      last = last.next;
     }
-    if (single != null) {
-      Buffer first = single.slice(start, start + length);
-      skip(length);
-      blocks = new ArrayList<>();
-      copy(first);
-    }
-    copy(chunk);
-  }
-
-  private void copy(Buffer chunk) {
-    int from = 0;
-    while (from < chunk.length()) {
-      int at = (start + length) % BLOCK_BYTES;
-      if (at == 0) {
-        blocks.add(new byte[BLOCK_BYTES]);
-      }
-      int count = Math.min(BLOCK_BYTES - at, chunk.length() - from);
-      chunk.getBytes(from, from + count, blocks.get(blocks.size() - 1), at);
-      from += count;
-      length += count;
-    }
+    length += chunk.length();
   }
 
   /** Returns the byte at an index, counted from the first unread byte. */
   byte byteAt(int index) {
-    int at = start + index;
-    return single != null ? single.getByte(at) : blocks.get(at / BLOCK_BYTES)[at % BLOCK_BYTES];
+    long at = position + index;
+    recent = at < recent.position ? first : recent;
+    while (at >= recent.end()) {
+      recent = recent.next;
+    }
+    return recent.bytes.getByte((int) (at - recent.position));
   }
 
   /** Returns the four bytes at an index as an unsigned big-endian number. */
@@ -68,33 +84,25 @@ final class UnreadBody {
   }
 
   byte[] read(int count) {
-    byte[] read = single != null ? single.getBytes(start, start + count) : fromBlocks(count);
+    byte[] read = new byte[count];
+    int done = 0;
+    for (Piece piece = first; done < count; piece = piece.next) {
+      int from = (int) (position + done - piece.position);
+      int part = Math.min(piece.bytes.length() - from, count - done);
+      piece.bytes.getBytes(from, from + part, read, done);
+      done += part;
+    }
     skip(count);
     return read;
   }
 
-  private byte[] fromBlocks(int count) {
-    byte[] read = new byte[count];
-    int done = 0;
-    while (done < count) {
-      int at = start + done;
-      int part = Math.min(BLOCK_BYTES - at % BLOCK_BYTES, count - done);
-      System.arraycopy(blocks.get(at / BLOCK_BYTES), at % BLOCK_BYTES, read, done, part);
-      done += part;
-    }
-    return read;
-  }
-
   void skip(int count) {
-    start += count;
+    position += count;
     length -= count;
-    if (length == 0) {
-      single = null;
-      blocks = null;
-      start = 0;
-    } else if (blocks != null && start >= BLOCK_BYTES) {
-      blocks.subList(0, start / BLOCK_BYTES).clear();
-      start %= BLOCK_BYTES;
+    while (first != null && first.end() <= position) {
+      first = first.next;
     }
+    recent = first;
+    last = first == null ? null : last;
   }
 }

@@ -1,7 +1,9 @@
 package io.balsa.port;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Allocated;
 import io.balsa.kit.Seed;
 import io.vertx.core.buffer.Buffer;
 import java.util.Random;
@@ -9,6 +11,30 @@ import org.junit.jupiter.api.Test;
 
 class UnreadBodyTest {
   private final Random random = Seed.random(UnreadBodyTest.class);
+
+  @Test
+  void largeChunksAreCopiedOnlyWhenTheyAreRead() throws Exception {
+    Buffer chunk = Buffer.buffer(new byte[16_000]);
+
+    assertThat(Allocated.bytes(() -> repeated(chunk, 50).read(800_000))).isLessThan(810_000);
+  }
+
+  @Test
+  void tinyChunksTakeLittleMoreThanTheirBytesAndStayUnchanged() throws Exception {
+    Buffer chunk = Buffer.buffer("x");
+
+    assertThat(Allocated.bytes(() -> repeated(chunk, 100_000))).isLessThan(120_000);
+    assertThat(repeated(chunk, 5_000).read(5_000)).asString(UTF_8).isEqualTo("x".repeat(5_000));
+    assertThat(chunk.toString()).isEqualTo("x");
+  }
+
+  private static UnreadBody repeated(Buffer chunk, int count) {
+    UnreadBody body = new UnreadBody();
+    for (int i = 0; i < count; i++) {
+      body.append(chunk);
+    }
+    return body;
+  }
 
   @Test
   void givesBackWhatArrivedHoweverItIsCut() {

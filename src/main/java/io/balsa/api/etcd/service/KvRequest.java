@@ -38,11 +38,13 @@ final class KvRequest {
   // Fields of the union in a comparison, by target.
   private static final int[] UNION = {4, 5, 6, 7, 8};
 
+  private final Bytes message;
   private final CodedInputStream in;
   private boolean serializable = true;
   private int depth;
 
   private KvRequest(byte[] message) {
+    this.message = Bytes.wrap(message);
     this.in = CodedInputStream.newInstance(message);
   }
 
@@ -153,7 +155,7 @@ final class KvRequest {
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (tag >>> 3) {
         case 1 -> key = bytes();
-        case 2 -> value = bytes();
+        case 2 -> value = putValue();
         case 3 -> lease = in.readInt64();
         case 4 -> previous = in.readBool();
         case 5 -> ignoreValue = in.readBool();
@@ -270,6 +272,17 @@ final class KvRequest {
 
   private static boolean isKnown(int number, Object[] known) {
     return number >= 0 && number < known.length;
+  }
+
+  /**
+   * Does not copy a value that is most of the request. Only the request's own call retains it,
+   * because the store takes its values from the log entry.
+   */
+  private Bytes putValue() throws IOException {
+    int length = in.readRawVarint32();
+    int from = in.getTotalBytesRead();
+    in.skipRawBytes(length); // Refuses a length that is negative or beyond the enclosing message.
+    return message.slice(from, length);
   }
 
   private Bytes bytes() throws IOException {
