@@ -3,9 +3,9 @@
  * laid out as {@code balsa/peer/v1/peer.proto} says.
  *
  * <p>Frames are written by hand, and the frequent ones are read by hand, because raft messages are
- * most of a member's traffic: an entry goes from record to bytes with one copy of its data and no
- * object in between. The generated classes read the rare ones, and the tests compare all bytes with
- * theirs. A change that an older member would misread must raise {@link
+ * most of a member's traffic: an entry goes from record to bytes with at most one copy of its data
+ * and no object in between. The generated classes read the rare ones, and the tests compare all
+ * bytes with theirs. A change that an older member would misread must raise {@link
  * io.balsa.wire.Wire#VERSION}; one that it may skip need not. The hello keeps its place and its
  * version, so that both ends can say which is the older. Calls of one question and one answer have
  * their version in the name of the service.
