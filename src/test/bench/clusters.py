@@ -185,6 +185,10 @@ class Cluster:
     def revision(self, i):
         return int(self.status(i)["header"]["revision"])
 
+    def compact(self, i):
+        """Discards all old revisions."""
+        call(self.url(i) + "/v3/kv/compaction", {"revision": self.revision(i), "physical": True}, 60)
+
     def stop(self, how=signal.SIGKILL):
         for process in self.processes:
             process.send_signal(how)
@@ -195,8 +199,13 @@ class Cluster:
 class Etcd(Cluster):
     name = "etcd"
 
+    def __init__(self, work, network=Loopback(), has_large_puts=False):
+        super().__init__(work, network)
+        # etcd keeps its log in memory until a snapshot. By default that is 100,000 entries, or 10 GB of 100 kB puts.
+        self.flags = ["--snapshot-count", "10000"] if has_large_puts else []
+
     def command(self):
-        return ["etcd", "--logger", "zap", "--log-level", "warn"]
+        return ["etcd", "--logger", "zap", "--log-level", "warn", *self.flags]
 
 
 class Balsa(Cluster):

@@ -25,17 +25,17 @@ import re
 import shutil
 import signal
 import statistics
-import subprocess
 import sys
 import tempfile
 
 from clusters import Balsa, Etcd
 from machine import cpu_seconds
+from programs import Application, positive
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
 
 
-class Application:
+class Client(Application):
     """One JVM with a client of a cluster."""
 
     def __init__(self, library, cluster, args):
@@ -43,27 +43,19 @@ class Application:
         with open(args.classpath) as libraries:
             path = [os.path.join(ROOT, "target", name) for name in ("test-classes", "classes")]
             path.append(libraries.read().strip())
-        self.process = subprocess.Popen(
+        super().__init__(
             ["java", *args.java_options.split(), "-cp", ":".join(path), "io.balsa.bench.ClientCalls",
              library, ",".join(cluster.url(i) for i in range(3))],
-            cwd=cluster.directory, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            cluster.directory)
 
     def run(self, op, in_flight, seconds):
         members, client = cpu_seconds(self.cluster.processes), cpu_seconds([self.process])
-        print(op, in_flight, seconds, file=self.process.stdin, flush=True)
-        for line in self.process.stdout:  # The log of a library may come in between.
-            if line.startswith("done "):
-                calls, nanos = map(int, line.split()[1:])
-                return {
-                    "rate": calls * 1e9 / nanos,
-                    "members": (cpu_seconds(self.cluster.processes) - members) * 1e6 / calls,
-                    "client": (cpu_seconds([self.process]) - client) * 1e6 / calls,
-                }
-        raise SystemExit("the application on %s has ended" % self.cluster.name)
-
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
+        calls, nanos = self.request(op, in_flight, seconds)
+        return {
+            "rate": calls * 1e9 / nanos,
+            "members": (cpu_seconds(self.cluster.processes) - members) * 1e6 / calls,
+            "client": (cpu_seconds([self.process]) - client) * 1e6 / calls,
+        }
 
 
 def measure(applications, op, in_flight, args):
@@ -86,12 +78,6 @@ def workloads(text):
     if not all(found):
         raise argparse.ArgumentTypeError("found %r, expected a list such as put:256,get:1,lock:8" % text)
     return [(each[1], int(each[2])) for each in found]
-
-
-def positive(text):
-    if int(text) < 1:
-        raise argparse.ArgumentTypeError("found %s, expected 1 or more" % text)
-    return int(text)
 
 
 def main():
@@ -121,7 +107,7 @@ def main():
     try:
         for library, cluster in clusters.items():
             cluster.start()
-            applications.append(Application(library, cluster, args))
+            applications.append(Client(library, cluster, args))
             for op, in_flight in dict(sorted(args.workloads)).items():  # Each at its highest load.
                 applications[-1].run(op, in_flight, args.warm_up)
         for op, in_flight in args.workloads:

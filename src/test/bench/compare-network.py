@@ -4,6 +4,7 @@
     src/test/run --build
     src/test/bench/compare-network.py                   # three rounds, about 15 minutes
     src/test/bench/compare-network.py --rows overload,get-beside-puts --rounds 1 --only balsa
+    src/test/bench/compare-network.py --rows throughput --warm-up 60 --rounds 5
     src/test/bench/compare-network.py --jar old/balsa.jar --round-trip 80
 
 Needs root on Linux, cc, ip, nsenter, setpriv, etcd, etcdctl and h2load (Debian: gcc, iproute2, util-linux,
@@ -15,20 +16,21 @@ cluster in every round, because TCP would otherwise remember the previous links.
   distant members  The members are a round trip apart, and the client is next to each of them.
     calls            small puts and linearizable gets, one at a time, at the leader and at a follower
     lock             the Java client acquires and releases a lock that nobody else wants
-    throughput       64 puts of 100 kB in flight
+    throughput       64 puts of 100 kB in flight, for --seconds after a --warm-up
   narrow links     The same, but each link between two members carries 20 Mbit/s in each direction.
     get-beside-puts  small gets, one at a time, while 8 puts of 1 MB are in flight
     overload         32 puts of 1 MB in flight for 25 s, while etcdctl renews a lease of 10 s at each member
   distant client   The client is a round trip away, and the members are next to each other.
     large-put        puts of 1 MB, one at a time, by gRPC and by the Java client
     large-get        the Java client gets 1 MB
-    list             the Java client and etcdctl read 40 values of 500 kB
+    list             etcdctl reads 40 values of 500 kB; compare-bulk.py has the Java client's lists
 
 "The Java client" is the client in --jar for Balsa, and jetcd for etcd. All other puts and gets are the same gRPC calls
 for both, sent by h2load. Calls go to the leader, unless the row names a follower. A time is the median
-of the calls in one run.
+of the calls in one run. etcd runs with --snapshot-count 10000, which bounds its memory under large puts.
 
-Printed: a Markdown table with the median of the rounds, and their range. Progress goes to standard error.
+Printed: a Markdown table with the median of the rounds, and their range. Each round's figures go to standard error,
+and so does the throughput in every 5 s of its warm-up and measurement.
 """
 from __future__ import annotations
 
@@ -37,10 +39,7 @@ import base64
 import contextlib
 import math
 import os
-import platform
 import re
-import shlex
-import shutil
 import statistics
 import subprocess
 import sys
@@ -48,13 +47,16 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, Iterator, NamedTuple, Tuple
 
-from clusters import ROOT, Balsa, Cluster, Etcd, alternating, call, require, work_directory
-from grpc_calls import Load, median_seconds
+from clusters import Balsa, Cluster, Etcd, alternating, call, require, work_directory
+from grpc_calls import Call, Load, median_seconds
 from links import TIED, Link, background, compile_forwarder, connected
+from programs import Programs, add_jar_options, describe, positive, prepare
 
 MB = 1_000_000
 NARROW_MEGABITS = 20
 WAIT_SECONDS_MAX = 180
+PUT_SECONDS_MAX = 15  # Of warm-up between two compactions, so that etcd stays below its quota of 2 GiB.
+WINDOW_SECONDS = 5
 SMALL_PUTS, SMALL_GETS = Load("put", "small", 256), Load("get", "small")
 
 Figures = Iterator[Tuple[str, float]]  # The label and the value of each row.
@@ -65,6 +67,7 @@ class Trial(NamedTuple):
     cluster: Cluster
     round_trip_seconds: float
     java: list[str]
+    args: argparse.Namespace
 
     def roles(self) -> list[tuple[str, int]]:
         leader = self.cluster.leader()
@@ -116,10 +119,28 @@ def lock(trial: Trial) -> Figures:
 
 
 def throughput(trial: Trial) -> Figures:
-    load, warm_up, seconds = Load("put", "bulk", 100_000, 64), 15, 5
-    ended = load.run(trial.cluster, trial.cluster.leader(), warm_up + seconds)
-    acknowledged = sum(each.succeeded and each.ended > warm_up for each in ended)
-    yield "puts of 100 kB between distant members (MB/s)", acknowledged * load.value_bytes / MB / seconds
+    load, warm_up, seconds = Load("put", "bulk", 100_000, 64), trial.args.warm_up, trial.args.seconds
+    while warm_up > PUT_SECONDS_MAX:
+        run_and_report(load, trial.cluster, PUT_SECONDS_MAX)
+        trial.cluster.compact(trial.cluster.leader())
+        warm_up -= PUT_SECONDS_MAX
+    ended = run_and_report(load, trial.cluster, warm_up + seconds)
+    yield "puts of 100 kB between distant members (MB/s)", megabytes_per_second(load, ended, warm_up, warm_up + seconds)
+
+
+def run_and_report(load: Load, cluster: Cluster, seconds: int) -> list[Call]:
+    """Runs the puts at the leader, and prints how their throughput developed."""
+    ended = load.run(cluster, cluster.leader(), seconds)
+    rates = [megabytes_per_second(load, ended, start, min(start + WINDOW_SECONDS, seconds))
+             for start in range(0, seconds, WINDOW_SECONDS)]
+    print("%-6s MB/s in windows of %d s: %s; %d puts failed" % (
+        cluster.name, WINDOW_SECONDS, ", ".join(map(rounded, rates)), sum(not each.succeeded for each in ended)),
+        file=sys.stderr)
+    return ended
+
+
+def megabytes_per_second(load: Load, ended: list[Call], start: int, end: int) -> float:
+    return sum(each.succeeded and start < each.ended <= end for each in ended) * load.value_bytes / MB / (end - start)
 
 
 def get_beside_puts(trial: Trial) -> Figures:
@@ -169,7 +190,6 @@ def large_get(trial: Trial) -> Figures:
 def list_prefix(trial: Trial) -> Figures:
     trial.store(["list/%d" % i for i in range(40)], MB // 2)
     leader = trial.cluster.leader()
-    yield "the distant Java client lists 20 MB (s)", trial.java_seconds(leader, "list", "list/", 20 * MB)
     began = time.monotonic()
     result = subprocess.run([*TIED, "etcdctl", "--endpoints", trial.cluster.url(leader), "--command-timeout",
                              "%ds" % WAIT_SECONDS_MAX, "get", "--prefix", "list/"], stdout=subprocess.PIPE)
@@ -193,35 +213,17 @@ def scenarios(round_trip_millis: float) -> list[Scenario]:
     ]
 
 
-class Programs(NamedTuple):
-    forwarder: str
-    launcher: str
-    java: list[str]
-
-
-def prepare(args: argparse.Namespace, work: str) -> Programs:
-    """Builds the programs in the directory work, so that the members and the Java client both come from --jar."""
-    os.symlink(args.jar, os.path.join(work, "balsa.jar"))
-    launcher = shutil.copy(os.path.join(ROOT, "src", "main", "sh", "balsa"), work)
-    os.chmod(launcher, 0o755)
-    with open(args.classpath) as libraries:
-        path = ":".join([work, args.jar, libraries.read().strip()])
-    source = os.path.join(ROOT, "src", "test", "bench", "java", "io", "balsa", "bench", "TimedCalls.java")
-    subprocess.run(["javac", "-proc:none", "-cp", path, "-d", work, source], check=True)
-    java = ["java", *args.java_options.split(), "-cp", path, "io.balsa.bench.TimedCalls"]
-    return Programs(compile_forwarder(work), launcher, java)
-
-
-def measure(system: str, scenario: Scenario, programs: Programs, args: argparse.Namespace) -> dict[str, float]:
+def measure(system: str, scenario: Scenario, programs: Programs, forwarder: str,
+            args: argparse.Namespace) -> dict[str, float]:
     """Runs the chosen measurements of the scenario on a new network and a new cluster."""
     figures = {}
     with work_directory(args) as work, \
-            connected(programs.forwarder, scenario.between_members, scenario.to_client) as network:
-        cluster = (Etcd(work, network) if system == "etcd"
+            connected(forwarder, scenario.between_members, scenario.to_client) as network:
+        cluster = (Etcd(work, network, has_large_puts=True) if system == "etcd"
                    else Balsa(work, programs.launcher, args.java_options, network=network))
         try:
             cluster.start()
-            trial = Trial(cluster, args.round_trip / 1000, programs.java)
+            trial = Trial(cluster, args.round_trip / 1000, programs.command("TimedCalls"), args)
             trial.drain()
             for load in SMALL_PUTS, SMALL_GETS:
                 load._replace(in_flight=256).run(cluster, cluster.leader(), scenario.warm_up_seconds)
@@ -248,44 +250,20 @@ def cell(values: list[float]) -> str:
         median, rounded(min(values)), rounded(max(values)))
 
 
-def first_line(*command: str) -> str:
-    return subprocess.run(command, check=True, capture_output=True, text=True).stdout.splitlines()[0]
-
-
-def describe(programs: Programs, args: argparse.Namespace) -> str:
-    """Returns the command, the versions and the machine, as a Markdown list."""
-    with open("/proc/sys/net/ipv4/tcp_congestion_control") as file:
-        congestion_control = file.read().strip()
-    versions = [first_line(programs.launcher, "version"), first_line("java", "--version")]
-    if args.only != "balsa":
-        versions += [first_line("etcd", "--version"), *re.findall(r"(jetcd-core-[\d.]+)\.jar", " ".join(programs.java))]
-    return "- Command: `%s`\n- Versions: %s\n- Machine: %d cores, Linux %s, TCP congestion control %s" % (
-        shlex.join(sys.argv), "; ".join(versions), len(os.sched_getaffinity(0)), platform.release(), congestion_control)
-
-
 def parse_arguments() -> argparse.Namespace:
     rows = [name for scenario in scenarios(0) for name in scenario.measurements]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--jar", type=os.path.abspath, default=os.path.join(ROOT, "target", "balsa.jar"),
-                        help="of Balsa's members and Java client")
     parser.add_argument("--rows", type=lambda text: text.split(","), default=rows, help="comma-separated")
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=positive, default=3)
+    parser.add_argument("--warm-up", type=positive, default=15, help="seconds, of the row throughput")
+    parser.add_argument("--seconds", type=positive, default=5, help="of the row throughput")
     parser.add_argument("--round-trip", type=float, default=40, help="in milliseconds")
-    parser.add_argument("--only", choices=["balsa", "etcd"])
-    parser.add_argument("--java-options", default="-Xmx512m", help="of members and Java clients")
-    parser.add_argument("--classpath", default=os.path.join(ROOT, "target", "test-classes.classpath"),
-                        help="file with the class path of the tests, which has jetcd")
-    parser.add_argument("--work", type=os.path.abspath, default=os.path.join(ROOT, "target", "bench"))
+    add_jar_options(parser)
     args = parser.parse_args()
     if not set(args.rows) <= set(rows):
         parser.error("--rows: found %s, expected some of %s" % (",".join(args.rows), ",".join(rows)))
-    if args.rounds < 1:
-        parser.error("--rounds: found %d, expected 1 or more" % args.rounds)
     if not 1 <= args.round_trip <= 500:
         parser.error("--round-trip: found %g, expected 1 to 500" % args.round_trip)
-    for path in args.jar, args.classpath:
-        if not os.path.isfile(path):
-            parser.error("no %s: run src/test/run --build first" % path)
     for program, package in (("cc", "gcc"), ("ip", "iproute2"), ("nsenter", "util-linux"), ("setpriv", "util-linux"),
                              ("h2load", "nghttp2-client"), ("etcdctl", "etcd-client")):
         require(parser, program, package)
@@ -300,12 +278,12 @@ def main() -> None:
     chosen = [scenario for scenario in scenarios(args.round_trip) if set(scenario.measurements) & set(args.rows)]
     table: dict[str, dict[str, list[float]]] = {}
     with work_directory(args) as work:
-        programs = prepare(args, work)
+        programs, forwarder = prepare(args, work, "TimedCalls"), compile_forwarder(work)
         description = describe(programs, args)
         for number in range(args.rounds):
             for scenario in chosen:
                 for system in alternating(systems, number):
-                    for label, value in measure(system, scenario, programs, args).items():
+                    for label, value in measure(system, scenario, programs, forwarder, args).items():
                         table.setdefault(label, {}).setdefault(system, []).append(value)
     print("| at a round trip of %g ms | %s |" % (args.round_trip, " | ".join(systems).replace("balsa", "Balsa")))
     print("| --- |" + " --- |" * len(systems))

@@ -1,7 +1,7 @@
-"""Puts and gets of one key, sent by h2load (Debian: nghttp2-client) over cleartext HTTP/2.
+"""One request, such as a put or a get, sent repeatedly by h2load (Debian: nghttp2-client) over cleartext HTTP/2.
 
 h2load does not look at the status of a gRPC call. So a run counts only if every response had HTTP
-status 200, and the revision grew by one for each put, or the responses to gets carried the value.
+status 200, and the revision grew by one for each write, or the responses to reads carried the values.
 """
 import os
 import re
@@ -30,13 +30,21 @@ def request(cluster, op, i, args):
 
 def grpc_request(cluster, op, i, key, value):
     """The arguments of h2load for a Put or a linearizable Range at member i."""
-    message = b"\x0a" + varint(len(key)) + key.encode()
     if op == "put":
-        message += b"\x12" + varint(len(value)) + value
+        return grpc_call(cluster, "Put", i, field(1, key.encode()) + field(2, value))
+    return grpc_call(cluster, "Range", i, field(1, key.encode()))
+
+
+def grpc_call(cluster, method, i, message):
+    """The arguments of h2load for a method of the KV service at member i."""
     frame = b"\x00" + len(message).to_bytes(4, "big") + message  # Not compressed.
-    return body(cluster, op, frame) + [
-        "-H", "content-type: application/grpc", "-H", "te: trailers",
-        cluster.url(i) + "/etcdserverpb.KV/" + ("Put" if op == "put" else "Range")]
+    return body(cluster, method, frame) + [
+        "-H", "content-type: application/grpc", "-H", "te: trailers", cluster.url(i) + "/etcdserverpb.KV/" + method]
+
+
+def field(number, content):
+    """Encodes a protobuf field that holds bytes or a message."""
+    return varint(number << 3 | 2) + varint(len(content)) + content
 
 
 def varint(n):
@@ -48,13 +56,19 @@ def varint(n):
 
 
 def load(cluster, op, in_flight, seconds, args, work):
-    """One run of h2load against the leader."""
+    """One run of puts or gets against the leader."""
+    leader = cluster.leader()
+    return repeat(cluster, leader, request(cluster, op, leader, args), in_flight, seconds, work,
+                  is_write=op == "put", response_bytes=len(args.value) if op == "get" else 0)
+
+
+def repeat(cluster, leader, arguments, in_flight, seconds, work, is_write=False, response_bytes=0):
+    """One run of h2load with the arguments of a request. Each response must have at least response_bytes."""
     connections = max(1, min(50, in_flight // 8))
     streams = max(1, in_flight // connections)
-    leader = cluster.leader()
     times = os.path.join(work, "times.tsv")
     command = ["h2load", "-c", str(connections), "-m", str(streams), "-t", "1", "-D", str(seconds),
-               "--log-file", times] + request(cluster, op, leader, args)
+               "--log-file", times] + arguments
     revision = cluster.revision(leader)
     cpu, machine, clock = cpu_seconds(cluster.processes), busy_seconds(), time.monotonic()
     before = os.times()
@@ -83,9 +97,9 @@ def load(cluster, op, in_flight, seconds, args, work):
         raise SystemExit("h2load: %s%s" % (out.stdout, out.stderr))
     answered = int(summary[1])
     data = int(re.search(r"\((\d+)\) data", out.stdout)[1])
-    if op == "get" and data < answered * len(args.value):
+    if data < answered * response_bytes:
         raise SystemExit("%s: %d responses carried only %d bytes" % (cluster.name, answered, data))
-    if op == "put" and grew < answered:
+    if is_write and grew < answered:
         raise SystemExit("%s: revision grew by %d for %d answers" % (cluster.name, grew, answered))
     micros.sort()
     return {

@@ -6,7 +6,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.balsa.jdk.BalsaStore;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.options.GetOption;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -25,14 +24,12 @@ public final class TimedCalls {
 
     long get(String key) throws Exception;
 
-    long list(String prefix) throws Exception;
-
     void lockAndUnlock(String name) throws Exception;
   }
 
   /**
-   * Takes "balsa" or "etcd", a client URL, the seconds to run for, "put", "get", "list" or "lock",
-   * a key or prefix, and the bytes of values that each call must write or read.
+   * Takes "balsa" or "etcd", a client URL, the seconds to run for, "put", "get" or "lock", a key,
+   * and the bytes of values that each call must write or read.
    */
   public static void main(String[] arguments) throws Exception {
     Thread.setDefaultUncaughtExceptionHandler(
@@ -59,9 +56,8 @@ public final class TimedCalls {
     switch (operation) {
       case "put" -> library.put(key, value);
       case "get" -> checkBytes(library.get(key), value.length);
-      case "list" -> checkBytes(library.list(key), value.length);
       case "lock" -> library.lockAndUnlock(key);
-      default -> throw new IllegalArgumentException(operation + ": not put, get, list or lock");
+      default -> throw new IllegalArgumentException(operation + ": not put, get or lock");
     }
   }
 
@@ -89,11 +85,6 @@ public final class TimedCalls {
     }
 
     @Override
-    public long list(String prefix) {
-      return store.list(prefix).stream().mapToLong(item -> item.bytes().length).sum();
-    }
-
-    @Override
     public void lockAndUnlock(String name) throws Exception {
       store.lock(name).call(hold -> name);
     }
@@ -117,24 +108,13 @@ public final class TimedCalls {
 
     @Override
     public long get(String key) throws Exception {
-      return read(key, GetOption.DEFAULT);
-    }
-
-    @Override
-    public long list(String prefix) throws Exception {
-      return read(prefix, GetOption.builder().isPrefix(true).build());
+      return await(client.getKVClient().get(bytes(key))).getKvs().get(0).getValue().size();
     }
 
     @Override
     public void lockAndUnlock(String name) throws Exception {
       ByteSequence held = await(client.getLockClient().lock(bytes(name), lease)).getKey();
       await(client.getLockClient().unlock(held));
-    }
-
-    private long read(String key, GetOption option) throws Exception {
-      return await(client.getKVClient().get(bytes(key), option)).getKvs().stream()
-          .mapToLong(item -> item.getValue().size())
-          .sum();
     }
 
     private static ByteSequence bytes(String text) {

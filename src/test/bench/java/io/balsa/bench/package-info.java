@@ -6,7 +6,9 @@
  * compares the two ways to serve gRPC. {@link io.balsa.bench.InProcessPuts} is an application with
  * a member in its process, {@link io.balsa.bench.ClientCalls} one with a remote client. {@link
  * io.balsa.bench.HotKeyLoad} increments one counter, by commands of a machine or by
- * compare-and-set. {@link io.balsa.bench.TimedCalls} times single calls of a remote client.
+ * compare-and-set. {@link io.balsa.bench.TimedCalls} times single calls of a remote client, and
+ * {@link io.balsa.bench.TimedLists} its lists and mirrors. {@link io.balsa.bench.GrpcStreams}
+ * measures watches and lease renewals.
  *
  * <p>{@code src/test/run core-bench} runs the classes that end in {@code Benchmark}, with JMH.
  */
