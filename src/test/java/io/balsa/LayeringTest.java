@@ -262,6 +262,7 @@ class LayeringTest {
           entry("port.netty", List.of("data", "bus.Steps", "net", "protocol")),
           entry("port", callsAnd("port.netty")),
           entry("api.http", callsAnd("api", "logging")),
+          entry("api.http.ItemEncoding", callsAnd("port.netty.JoinedBuffers")),
           entry(
               "api.http.JobsResource",
               callsAnd("client.KeyValue", "client.job", "client.recipe.RecipeKeys")),
@@ -941,7 +942,8 @@ class LayeringTest {
   private static List<String> linkWithChannels() {
     return Stream.concat(
             client("core", "link").stream(),
-            Stream.of("port.netty.Http2Channel", "port.netty.HeapSockets"))
+            Stream.of(
+                "port.netty.Http2Channel", "port.netty.HeapSockets", "port.netty.JoinedBuffers"))
         .toList();
   }
 

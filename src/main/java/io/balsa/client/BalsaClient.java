@@ -207,14 +207,14 @@ public interface BalsaClient {
   /** Streams all keys with a prefix; see {@link #scan(RangeOptions)}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default ReadStream<KeyValue> scan(String prefix) {
-    return scan(
-        new RangeOptions().setPrefix(Buffer.buffer(prefix)).setLimit(RangeOptions.LIMIT_MAX));
+    return scan(new RangeOptions().setPrefix(Buffer.buffer(prefix)));
   }
 
   /**
    * Streams all keys with a prefix, in key order and at one revision. Pages are fetched on demand,
-   * and only one is buffered. {@code RangeOptions.setLimit} sets the maximum page size; pages are
-   * smaller if values are large. Use the stream's {@code collect} for a range that fits in memory.
+   * and only one is buffered. Pages grow while they arrive quickly, but never have more keys than a
+   * limit that you have set with {@code RangeOptions.setLimit}. Use the stream's {@code collect}
+   * for a range that fits in memory.
    *
    * <p>The stream starts when its handler is set. It fails as {@code compacted} if its revision is
    * compacted before the last page is read. The end handler is called only after the last item, and

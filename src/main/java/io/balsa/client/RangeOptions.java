@@ -7,18 +7,18 @@ import io.vertx.core.json.JsonObject;
 
 /**
  * The options of a paginated range read. By default, it covers all keys, is linearizable and at the
- * current revision, and returns 100 keys per page.
+ * current revision. Without a limit, a single page has 100 keys, and a scan sizes its own pages.
  */
 @DataObject
 public class RangeOptions {
   /** The default page size. */
   public static final int LIMIT = Requests.LIMIT;
 
-  /** The maximum page size. */
+  /** The maximum number of keys in a single page, or in a read of a transaction. */
   public static final int LIMIT_MAX = Requests.LIMIT_MAX;
 
   private Buffer prefix = Buffer.buffer();
-  private int limit = LIMIT;
+  private Integer limit; // Null if it was not set.
   private String after;
   private boolean keysOnly;
   private Consistency consistency = Consistency.LINEARIZABLE;
@@ -40,7 +40,7 @@ public class RangeOptions {
   /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public RangeOptions(JsonObject json) {
     prefix = JsonBytes.find(json, "prefix").orElse(Buffer.buffer());
-    limit = json.getInteger("limit", LIMIT);
+    limit = json.getInteger("limit");
     after = json.getString("after");
     keysOnly = json.getBoolean("keysOnly", false);
     consistency = JsonFields.consistency(json);
@@ -60,7 +60,12 @@ public class RangeOptions {
 
   /** Returns the maximum number of keys per page. */
   public int getLimit() {
-    return limit;
+    return limit == null ? LIMIT : limit;
+  }
+
+  /** Returns whether a limit was set. */
+  public boolean hasLimit() {
+    return limit != null;
   }
 
   /** Sets the maximum number of keys per page, 1 to {@link #LIMIT_MAX}. */
@@ -120,7 +125,7 @@ public class RangeOptions {
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     JsonBytes.put(json, "prefix", prefix);
-    json.put("limit", limit);
+    json.put("limit", getLimit());
     if (after != null) {
       json.put("after", after);
     }

@@ -186,8 +186,7 @@ final class StoredMap {
   }
 
   private void scan(BiConsumer<Buffer, Buffer> reader, Deadline deadline, Promise<Void> done) {
-    ReadStream<KeyValue> items =
-        client.scan(new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
+    ReadStream<KeyValue> items = client.scan(new RangeOptions().setPrefix(prefix));
     Scheduler.Pending timer =
         scheduler.after(
             deadline.remainingMillis(),

@@ -25,7 +25,7 @@ public final class Requests {
   /** How many items a page has where the client does not say. */
   public static final int LIMIT = 100;
 
-  /** The most items of a page. */
+  /** The most items that a query or a transaction may request for a page. */
   public static final int LIMIT_MAX = 1_000;
 
   private static final int URLS_MAX = 16;
@@ -94,7 +94,7 @@ public final class Requests {
         Op delete = new Op.DeleteRange(writablePrefix(fields), false);
         yield new Asked(new Request.Write(delete, once), ReplyJson::deleted);
       }
-      case RANGE -> range(fields);
+      case RANGE -> range(page(fields));
       case TXN -> {
         Op.Txn txn = TxnJson.read(fields, limits);
         yield new Asked(
@@ -236,7 +236,12 @@ public final class Requests {
     return urls;
   }
 
-  private static Asked range(Fields fields) {
+  /**
+   * Reads the request for a page of a range. The caller ends the fields.
+   *
+   * @throws ProblemException if the request breaks a rule
+   */
+  public static PageRead page(Fields fields) {
     Bytes prefix = prefix(fields);
     int limit = limit(fields);
     String after = fields.has("after") ? fields.text("after") : null;
@@ -244,9 +249,13 @@ public final class Requests {
     boolean isSerializable = isSerializable(fields);
     RangePage page = RangePage.of(prefix, after, revision(fields));
     long maxBytes = fields.number(RangePage.MAX_BYTES, 1, Long.MAX_VALUE, Long.MAX_VALUE);
+    return new PageRead(page, limit, maxBytes, keysOnly, isSerializable);
+  }
+
+  /** Returns the request for a page whose response is JSON. */
+  public static Asked range(PageRead read) {
     return new Asked(
-        new Request.Read(page.read(limit, keysOnly), isSerializable, null, maxBytes),
-        reply -> ReplyJson.page((Reply.Done) reply, page, keysOnly));
+        read.request(), reply -> ReplyJson.page((Reply.Done) reply, read.page(), read.keysOnly()));
   }
 
   private static Request lockWait(Fields fields) {

@@ -16,7 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** An HTTP proxy to one port of this machine that records what it relays. It relays no streams. */
 public final class RecordingProxy implements AutoCloseable {
   /** One request to the member, with its response. */
-  public record Relayed(String method, String uri, int status, int responseBytes) {}
+  public record Relayed(
+      String method, String uri, int status, int responseBytes, String contentType) {}
 
   private record Answer(int status, MultiMap headers, Buffer body) {}
 
@@ -26,6 +27,7 @@ public final class RecordingProxy implements AutoCloseable {
   private final HttpServer server;
   private volatile boolean repeats;
   private volatile boolean isOld;
+  private volatile boolean isJsonOnly;
   private volatile boolean dies;
 
   /** Listens on a port that the system picks. */
@@ -61,6 +63,12 @@ public final class RecordingProxy implements AutoCloseable {
   /** Makes the member ignore {@code Balsa-Method} and refuse {@code maxBytes}, as 0.5.0 does. */
   public RecordingProxy toOldMember() {
     isOld = true;
+    return jsonOnly();
+  }
+
+  /** Makes the member ignore {@code Accept}, as all releases before 0.10.0 do. */
+  public RecordingProxy jsonOnly() {
+    isJsonOnly = true;
     return this;
   }
 
@@ -101,6 +109,9 @@ public final class RecordingProxy implements AutoCloseable {
               if (isOld) {
                 out.headers().remove("Balsa-Method");
               }
+              if (isJsonOnly) {
+                out.headers().remove("Accept");
+              }
               return out.send(body)
                   .compose(
                       in -> in.body().map(all -> new Answer(in.statusCode(), in.headers(), all)));
@@ -109,7 +120,11 @@ public final class RecordingProxy implements AutoCloseable {
             answer -> {
               relayed.add(
                   new Relayed(
-                      request.method().name(), uri, answer.status(), answer.body().length()));
+                      request.method().name(),
+                      uri,
+                      answer.status(),
+                      answer.body().length(),
+                      answer.headers().get("Content-Type")));
               return answer;
             });
   }

@@ -209,9 +209,8 @@ final class Batch {
       }
       UnbufferedResponse.mark(exchange.response());
     }
-    exchange
-        .sendPart(BatchJson.CONTENT_TYPE, part)
-        .onComplete(taken -> sent(part, taken.succeeded()));
+    exchange.setPartType(BatchJson.CONTENT_TYPE);
+    exchange.sendPart(part).onComplete(taken -> sent(part, taken.succeeded()));
   }
 
   private void sent(Buffer part, boolean isTaken) {

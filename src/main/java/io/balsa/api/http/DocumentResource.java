@@ -6,15 +6,18 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Once;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.LongAnswer;
+import io.balsa.protocol.BinaryPages;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.JsonInParts;
-import io.balsa.protocol.JsonText;
+import io.balsa.protocol.PageRead;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import java.util.Optional;
 import java.util.function.Function;
 
-/** Every {@link RequestKind} whose answer is a JSON document. */
+/** Every {@link RequestKind} whose answer is a JSON document, or on request a binary page. */
 final class DocumentResource {
   /** For a read that must wait for room. */
   static final Request.InParts ALWAYS = new Request.InParts(-1, JsonInParts::itemBytes);
@@ -57,10 +60,26 @@ final class DocumentResource {
           kind,
           end(query),
           body -> Fields.of(body.isEmpty() ? NO_OPTIONS : body).withText("id", id));
+    } else if (kind == RequestKind.RANGE) {
+      servePage(exchange, query);
     } else {
       Requests.Asked asked = read(kind, query, exchange.once());
       call(exchange, kind, asked, end(query));
     }
+  }
+
+  private void servePage(Exchange exchange, Query query) {
+    PageRead read = Requests.page(query);
+    long timeoutMillis = end(query);
+    Optional<PageRead> binary =
+        BinaryPages.negotiate(exchange.request().getHeader(HttpHeaders.ACCEPT), read);
+    if (binary.isEmpty()) {
+      call(exchange, RequestKind.RANGE, Requests.range(read), timeoutMillis);
+      return;
+    }
+    exchange.response().putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
+    Request request = binary.get().request().with(SHORT_READ);
+    callForItems(exchange, ItemEncoding.binary(binary.get()), request, timeoutMillis);
   }
 
   private void serveBody(
@@ -101,10 +120,10 @@ final class DocumentResource {
   private static void call(
       Exchange exchange, RequestKind kind, Requests.Asked asked, long timeoutMillis) {
     if (asked.request() instanceof Request.Read read) {
-      callForItems(exchange, asked, read.with(SHORT_READ), timeoutMillis);
+      callForItems(exchange, ItemEncoding.json(asked), read.with(SHORT_READ), timeoutMillis);
     } else if (kind == RequestKind.TXN) {
-      callForItems(
-          exchange, asked, ((Request.Write) asked.request()).with(SHORT_WRITE), timeoutMillis);
+      Request write = ((Request.Write) asked.request()).with(SHORT_WRITE);
+      callForItems(exchange, ItemEncoding.json(asked), write, timeoutMillis);
     } else {
       if (kind == RequestKind.LOCK_WAIT) { // It leaves its place to requests that end soon.
         exchange.enterWatch();
@@ -121,7 +140,7 @@ final class DocumentResource {
    * Sends a short answer at once. A long one, or a read that must wait for room, comes in parts.
    */
   private static void callForItems(
-      Exchange exchange, Requests.Asked asked, Request request, long timeoutMillis) {
+      Exchange exchange, ItemEncoding encoding, Request request, long timeoutMillis) {
     exchange.call(
         request,
         timeoutMillis,
@@ -129,15 +148,15 @@ final class DocumentResource {
         reply -> {
           if (reply instanceof Reply.AnswerOpened opened) {
             LongAnswer answer = LongAnswer.of(exchange, opened, request instanceof Request.Write);
-            JsonInParts json = new JsonInParts(asked, opened.result());
-            answer.send((items, last) -> json.part(items));
+            exchange.setPartType(encoding.contentType());
+            answer.send(encoding.inParts().apply(opened.result()));
             return;
           }
-          Buffer body = JsonText.of(json -> asked.write(reply, json));
+          Buffer body = encoding.whole().apply(reply);
           if (request instanceof Request.Read read && !exchange.hasRoomFor(body.length())) {
-            callForItems(exchange, asked, read.with(ALWAYS), timeoutMillis);
+            callForItems(exchange, encoding, read.with(ALWAYS), timeoutMillis);
           } else {
-            exchange.replyHeld(Exchange.JSON, body);
+            exchange.replyHeld(encoding.contentType(), body);
           }
         });
   }

@@ -62,6 +62,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private Runnable onStop; // Null unless the answer is a stream.
   private boolean refusedTooMuch; // The rest of a refused body is not read any more.
   private boolean hasWriteFailed;
+  private CharSequence partType = JSON;
 
   /**
    * An exchange that has just begun.
@@ -305,15 +306,15 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   }
 
   /** Sends JSON in chunks, unless the resource has set the length and type of the whole. */
-  @Override
-  public Future<Void> sendPart(Buffer part) {
-    return sendPart(JSON, part);
+  /** Sets the content type of a response that is sent in parts. The default is JSON. */
+  void setPartType(CharSequence contentType) {
+    partType = contentType;
   }
 
-  /** The same for another type of content. */
-  Future<Void> sendPart(CharSequence contentType, Buffer part) {
+  @Override
+  public Future<Void> sendPart(Buffer part) {
     if (!response.headWritten() && !response.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
-      response.putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
+      response.putHeader(HttpHeaders.CONTENT_TYPE, partType).setChunked(true);
     }
     if (method() != HttpMethod.HEAD) {
       return send(part).andThen(sent -> hasWriteFailed |= sent.failed());

@@ -63,8 +63,7 @@ public final class JobKeys {
   }
 
   private static Future<List<KeyValue>> readAll(Channel channel, String prefix) {
-    RangeOptions all =
-        new RangeOptions().setPrefix(Buffer.buffer(prefix)).setLimit(RangeOptions.LIMIT_MAX);
+    RangeOptions all = new RangeOptions().setPrefix(Buffer.buffer(prefix));
     return readRemainingPages(new PageReader(channel, all), new ArrayList<>());
   }
 
@@ -74,6 +73,7 @@ public final class JobKeys {
         .compose(
             page -> {
               keys.addAll(page.items());
+              pages.release();
               return page.next() == null
                   ? Future.succeededFuture(keys)
                   : readRemainingPages(pages, keys);

@@ -31,6 +31,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
       4;
 
   protected final Endpoints endpoints;
+  protected final LargePages largePages; // Only for a transport that reads binary pages.
   private final boolean renewsToken;
   private final LeaderPreference leader;
   private final ClusterGate clusters;
@@ -62,7 +63,8 @@ public abstract class FailoverLink<C> extends RemoteLink {
     this.leader = new LeaderPreference(now);
     this.clusters = new ClusterGate(endpoints, this::addressesOf, this::fetchClusterId);
     this.replacedNanos = new AtomicLong(now);
-    this.pageSize = new PageSize(requestTimeoutMillis);
+    this.pageSize = new PageSize(requestTimeoutMillis, Runtime.getRuntime().maxMemory());
+    this.largePages = new LargePages(pageSize);
   }
 
   /**
@@ -119,7 +121,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
 
   @Override
   public final long pageBytes() {
-    return pageSize.bytes();
+    return Math.min(pageSize.bytes(), PageSize.BYTES_MAX);
   }
 
   /** Sends a request with retries and failover, without preferring the leader. */

@@ -60,6 +60,13 @@ public interface Link extends Sender {
     return PageSize.BYTES_MAX;
   }
 
+  /**
+   * Returns the arbiter of pages above {@link #pageBytes}; empty if this link has no such pages.
+   */
+  default Optional<LargePages> largePages() {
+    return Optional.empty();
+  }
+
   /** For how long a stream tries to resume, unless its options say otherwise. */
   default long outageMillis() {
     return Long.MAX_VALUE;

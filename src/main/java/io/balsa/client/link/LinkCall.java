@@ -1,6 +1,7 @@
 package io.balsa.client.link;
 
 import io.balsa.bus.CallOrigin;
+import io.balsa.client.RangeResult;
 import io.balsa.client.core.Deadline;
 import io.balsa.engine.request.Reply;
 import io.balsa.protocol.Fields;
@@ -29,8 +30,17 @@ public record LinkCall<T>(
     Deadline deadline) {
   /**
    * Encodes a call for another process, as the JSON that {@link io.balsa.protocol.Requests} reads.
+   *
+   * @param page converts a page that did not arrive as JSON; null if the result must be JSON
    */
-  public record Remote<T>(Supplier<JsonObject> document, Function<JsonObject, T> result) {}
+  public record Remote<T>(
+      Supplier<JsonObject> document,
+      Function<JsonObject, T> result,
+      Function<RangeResult, T> page) {
+    Remote(Supplier<JsonObject> document, Function<JsonObject, T> result) {
+      this(document, result, null);
+    }
+  }
 
   /**
    * Encodes a call for a member in this process, without JSON or base64.

@@ -84,7 +84,7 @@ public final class LinkCalls {
    * Reads one page with a size limit. A page with a single item may exceed the limit.
    *
    * @param maxBytes the limit for keys and values, or null for none. Members before 0.6.0 refuse a
-   *     limit
+   *     limit. With a limit, a link that has {@link LargePages} accepts more than 1,000 keys
    */
   public static LinkCall<RangeResult> range(RangeOptions page, Long maxBytes) {
     // Copy the options, because they are needed again to decode the result.
@@ -98,7 +98,8 @@ public final class LinkCalls {
                 maxBytes == null
                     ? options.toJson()
                     : options.toJson().put(RangePage.MAX_BYTES, maxBytes),
-            RangeResult::new),
+            RangeResult::new,
+            result -> result),
         new Local<>(
             () -> LocalFields.range(prefix, options, maxBytes),
             reply ->

@@ -12,6 +12,7 @@ public final class Transfer {
   private boolean hasProgressed;
   private long progressNanos;
   private long receivedBytes;
+  private long firstReceivedBytes;
   private long firstReceivedNanos;
   private long lastReceivedNanos;
 
@@ -27,6 +28,7 @@ public final class Transfer {
     progressNanos = nowNanos;
     if (receivedBytes == 0) {
       firstReceivedNanos = nowNanos;
+      firstReceivedBytes = bytes;
     }
     lastReceivedNanos = nowNanos;
     receivedBytes += bytes;
@@ -37,8 +39,17 @@ public final class Transfer {
   }
 
   /** Returns the time from the response's first part to its latest, which excludes the latency. */
-  long receivingNanos() {
+  public long receivingNanos() {
     return lastReceivedNanos - firstReceivedNanos;
+  }
+
+  /**
+   * Returns how long the whole response would take at the rate of {@link #receivingNanos}. That
+   * time does not cover the first part, which matters for a short response.
+   */
+  long nanosForAllBytes() {
+    long timedBytes = receivedBytes - firstReceivedBytes;
+    return timedBytes == 0 ? 0 : (long) ((double) receivingNanos() * receivedBytes / timedBytes);
   }
 
   /** Returns the time since the latest progress, or {@link Long#MAX_VALUE} if there was none. */

@@ -54,8 +54,7 @@ public record KeyService(Watches watches, Leases leases, String prefix) implemen
 
   @Override
   public Future<List<ServiceInstance>> instances() {
-    RangeOptions all =
-        new RangeOptions().setPrefix(Buffer.buffer(prefix)).setLimit(RangeOptions.LIMIT_MAX);
+    RangeOptions all = new RangeOptions().setPrefix(Buffer.buffer(prefix));
     return watches
         .channel()
         .context()

@@ -4,10 +4,13 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.link.Channel;
+import io.vertx.core.Future;
+import java.util.stream.Collector;
 
 /** All items of a range at one revision. Reads a page when the reader has taken the last one. */
 public final class ItemStream extends PlainStream<KeyValue> {
   private final PageReader pages;
+  private volatile boolean isCollected; // Whether the reader is known to take all items.
   // Used on the scheduler only.
   private int unread; // Items of the page.
   private boolean hasNext;
@@ -18,8 +21,22 @@ public final class ItemStream extends PlainStream<KeyValue> {
   }
 
   @Override
+  public <R, A> Future<R> collect(Collector<KeyValue, A, R> collector) {
+    isCollected = true;
+    return super.collect(collector);
+  }
+
+  @Override
   protected void start() {
+    if (!isCollected) {
+      pages.startSmall();
+    }
     read();
+  }
+
+  @Override
+  protected void stopped() {
+    pages.release();
   }
 
   private void read() {
@@ -29,6 +46,10 @@ public final class ItemStream extends PlainStream<KeyValue> {
   }
 
   private void take(RangeResult page) {
+    if (isOver) {
+      pages.release();
+      return;
+    }
     unread = page.items().size();
     hasNext = page.next() != null;
     page.items().forEach(this::add);
@@ -39,8 +60,11 @@ public final class ItemStream extends PlainStream<KeyValue> {
 
   @Override
   protected KeyValue deliver(KeyValue item) {
-    if (--unread == 0 && hasNext) {
-      scheduler.later(() -> read());
+    if (--unread == 0) {
+      pages.release();
+      if (hasNext) {
+        scheduler.later(() -> read());
+      }
     }
     return item;
   }

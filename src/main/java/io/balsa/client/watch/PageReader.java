@@ -7,8 +7,10 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Channel;
+import io.balsa.client.link.LargePages;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.PageSize;
+import io.balsa.protocol.BinaryPages;
 import io.balsa.protocol.RangePage;
 import io.vertx.core.Future;
 import java.util.List;
@@ -18,16 +20,20 @@ import java.util.function.LongSupplier;
 /**
  * Reads a key range page by page, with all pages at the revision of the first page.
  *
- * <p>The member normally limits each page to the link's {@link PageSize}, which is 1 MiB unless the
- * network is slow. Members before 0.6.0 cannot do that. The reader then starts with a single key,
+ * <p>The member normally limits each page to the link's {@link PageSize}, which follows the speed
+ * of the network. Members before 0.6.0 cannot do that. The reader then starts with a single key,
  * and chooses the number of keys for each page from the sizes in the previous page.
+ *
+ * <p>Call {@link #release} when a page's items have been passed on, because only one reader of a
+ * link at a time gets {@link LargePages}.
  *
  * <p>An instance must be used from one context only.
  */
 public final class PageReader {
   private static final int FIRST_KEYS = 32;
-  // Pages grow by at most this factor, because later values may be far larger.
-  private static final int GROWTH = 4;
+  private static final int GROWTH = 16;
+  // Without a byte limit, pages grow only by this factor, because later values may be far larger.
+  private static final int GROWTH_BY_KEYS = 4;
   // An item's revisions and field names take about this much, which the byte limit does not count.
   private static final int ITEM_OVERHEAD_BYTES = 128;
 
@@ -40,14 +46,16 @@ public final class PageReader {
   private final RangeOptions options;
   private final int keysMax;
   private final LongSupplier pageBytes;
+  private final LargePages largePages; // Null if the source has none.
+  private boolean mayBeLarge = true; // Whether the next page may be a large page.
   private boolean limitsBytes = true; // Whether the source can limit a page's bytes.
 
   /**
-   * Creates a reader for a source that waits for a page however slowly it arrives. The limit in the
-   * options is the maximum number of keys per page.
+   * Creates a reader for a source that waits for a page however slowly it arrives. If the options
+   * have a limit, it is the maximum number of keys per page.
    */
   public PageReader(Source source, RangeOptions options) {
-    this(source, () -> PageSize.BYTES_MAX, options);
+    this(source, () -> PageSize.BYTES_MAX, null, options);
   }
 
   /** Creates a reader whose pages adapt to the speed of the channel's link. */
@@ -55,15 +63,25 @@ public final class PageReader {
     this(
         (page, bytes) -> channel.send(LinkCalls.range(page, bytes)),
         channel.link()::pageBytes,
+        channel.link().largePages().orElse(null),
         options);
   }
 
-  private PageReader(Source source, LongSupplier pageBytes, RangeOptions options) {
+  private PageReader(
+      Source source, LongSupplier pageBytes, LargePages largePages, RangeOptions options) {
     this.source = source;
     this.pageBytes = pageBytes;
-    this.options = new RangeOptions(options);
-    this.keysMax = options.getLimit();
-    this.options.setLimit(Math.min(keysMax, FIRST_KEYS));
+    this.largePages = largePages;
+    int sourceKeysMax = largePages == null ? RangeOptions.LIMIT_MAX : BinaryPages.ITEMS_MAX;
+    this.keysMax = options.hasLimit() ? Math.min(options.getLimit(), sourceKeysMax) : sourceKeysMax;
+    this.options = new RangeOptions(options).setLimit(keysMax);
+  }
+
+  /** Makes the first page short, for a caller that may need only the first few keys. */
+  public PageReader startSmall() {
+    options.setLimit(Math.min(options.getLimit(), FIRST_KEYS));
+    mayBeLarge = false;
+    return this;
   }
 
   /** Returns a reader for a source that can limit pages only by their number of keys. */
@@ -84,7 +102,8 @@ public final class PageReader {
    * page.
    */
   public Future<RangeResult> next() {
-    long maxBytes = pageBytes.getAsLong();
+    boolean isClaimed = largePages != null && mayBeLarge && limitsBytes;
+    long maxBytes = isClaimed ? largePages.claim(this) : pageBytes.getAsLong();
     options.setLimit((int) Math.min(options.getLimit(), maxBytes / ITEM_OVERHEAD_BYTES));
     return source
         .read(options, limitsBytes ? maxBytes : null)
@@ -92,12 +111,20 @@ public final class PageReader {
             page -> {
               options.setAfter(page.next());
               options.setLimit(nextPageLimit(page.items()));
+              mayBeLarge = true;
+              if (heapBytes(page.items()) <= PageSize.BYTES_MAX) {
+                release();
+              }
               return page;
             })
         .recover(
             failure -> {
+              release();
+              mayBeLarge = false;
               if (limitsBytes && isMaxBytesUnsupported(failure)) {
                 boundByKeys();
+              } else if (ClientErrors.isTooLarge(failure) && maxBytes > PageSize.BYTES_MAX) {
+                return next(); // The network has become too slow for a large page.
               } else if (ClientErrors.isTooLarge(failure) && options.getLimit() > 1) {
                 options.setLimit(options.getLimit() / 2);
               } else if (wasTooSlow(failure, maxBytes)) {
@@ -109,13 +136,20 @@ public final class PageReader {
             });
   }
 
+  /** Reports that the caller no longer holds the last page. */
+  public void release() {
+    if (largePages != null) {
+      largePages.release(this);
+    }
+  }
+
   /**
    * Whether a page has timed out while it was arriving, so that a much smaller page may succeed. A
    * silent cluster does not shrink the link's pages, so its timeout is final.
    */
   private boolean wasTooSlow(Throwable failure, long requestedBytes) {
     return ClientErrors.is(failure, ErrorKinds.TIMEOUT)
-        && pageBytes.getAsLong() <= requestedBytes / 2;
+        && pageBytes.getAsLong() <= Math.min(requestedBytes, PageSize.BYTES_MAX) / 2;
   }
 
   /** Detects the error of members before 0.6.0, which reject the byte limit and name its field. */
@@ -126,11 +160,23 @@ public final class PageReader {
   }
 
   private int nextPageLimit(List<KeyValue> items) {
-    long bytes = 1;
+    if (limitsBytes) {
+      return Math.min(keysMax, options.getLimit() * GROWTH);
+    }
+    long fitting = items.size() * pageBytes.getAsLong() / (1 + bytes(items));
+    int grown = Math.min(options.getLimit() * GROWTH_BY_KEYS, RangeOptions.LIMIT_MAX);
+    return (int) Math.max(1, Math.min(fitting, Math.min(keysMax, grown)));
+  }
+
+  private static long heapBytes(List<KeyValue> items) {
+    return bytes(items) + (long) items.size() * ITEM_OVERHEAD_BYTES;
+  }
+
+  private static long bytes(List<KeyValue> items) {
+    long bytes = 0;
     for (KeyValue item : items) {
       bytes += item.key().length() + item.value().length();
     }
-    long fitting = items.size() * pageBytes.getAsLong() / bytes;
-    return (int) Math.max(1, Math.min(fitting, Math.min(keysMax, options.getLimit() * GROWTH)));
+    return bytes;
   }
 }

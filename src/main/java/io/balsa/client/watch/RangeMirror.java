@@ -100,7 +100,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   // ---- Reading
 
   private void read() {
-    RangeOptions range = new RangeOptions().setPrefix(prefix()).setLimit(RangeOptions.LIMIT_MAX);
+    RangeOptions range = new RangeOptions().setPrefix(prefix());
     pages = new PageReader(channel, range.setRevision(readRevision));
     known.rewind();
     readPage();
@@ -144,6 +144,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   private void report(RangeResult page) {
     if (isOver) {
+      releasePage();
       return;
     }
     List<Change> changes = known.compare(page);
@@ -153,9 +154,16 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     whenTaken(page.next() == null ? () -> watch(page.revision() + 1) : this::readPage);
   }
 
+  private void releasePage() {
+    if (pages != null) {
+      pages.release();
+    }
+  }
+
   // ---- Watching
 
   private void watch(long from) {
+    releasePage();
     synced.tryComplete();
     boolean mayHaveBacklog = readRevision != NOW;
     readRevision = from - 1;
@@ -275,6 +283,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
       return;
     }
     isOver = true;
+    releasePage();
     if (watch != null) {
       watch.close();
     }
@@ -297,6 +306,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     scheduler.later(
         () -> {
           isOver = true;
+          releasePage();
           synced.tryFail(ClientErrors.streamClosed());
           (watch == null ? Future.<Void>succeededFuture() : watch.close()).onComplete(closed);
         });

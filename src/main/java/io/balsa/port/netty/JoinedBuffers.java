@@ -1,5 +1,6 @@
 package io.balsa.port.netty;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -30,5 +31,15 @@ public final class JoinedBuffers {
       copy.appendBytes(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
     }
     return copy;
+  }
+
+  /** Returns the chunks of a received body as one buffer, which must not be modified. */
+  public static Buffer ofChunks(List<Buffer> chunks) {
+    if (chunks.size() == 1) {
+      return chunks.get(0);
+    }
+    ByteBuf[] all =
+        chunks.stream().map(chunk -> ((BufferInternal) chunk).getByteBuf()).toArray(ByteBuf[]::new);
+    return BufferInternal.buffer(Unpooled.wrappedBuffer(all));
   }
 }

@@ -17,7 +17,11 @@ import io.netty.handler.codec.http2.Http2Stream;
  * <p>This class runs on the connection's event loop.
  */
 final class ResponseWindows extends Http2FrameListenerDecorator {
-  private static final int WINDOW_BYTES_MAX = 2 << 20; // A page of 1 MiB fits, encoded as JSON.
+  private static final int NEAR_WINDOW_BYTES_MAX = 2 << 20; // A page of 1 MiB fits, even as JSON.
+  private static final int FAR_WINDOW_BYTES_MAX = 17 << 20; // The largest page fits.
+  private static final int ROUND_TRIPS_PER_WINDOW = 4;
+  // Each window update costs a write to the socket, so a long response gets this many per window.
+  private static final int GRANTS_PER_WINDOW = 16;
 
   /** The progress of one stream's response. */
   private static final class Progress {
@@ -30,6 +34,7 @@ final class ResponseWindows extends Http2FrameListenerDecorator {
   private final Http2Connection connection;
   private final Http2Connection.PropertyKey progressKey;
   private final long drainNanos;
+  private long roundTripNanos = Long.MAX_VALUE; // The shortest wait for a response's first bytes.
   private int lastWindowBytes; // 0 until a large response has arrived.
   private long lastWindowNanos;
 
@@ -70,10 +75,13 @@ final class ResponseWindows extends Http2FrameListenerDecorator {
       ChannelHandlerContext from, int streamId, ByteBuf data, int padding, boolean isLast)
       throws Http2Exception {
     int bytes = data.readableBytes();
-    int processedBytes = super.onDataRead(from, streamId, data, padding, isLast);
-    Http2Stream stream = isLast ? null : connection.stream(streamId);
+    Http2Stream stream = connection.stream(streamId);
     Progress progress = stream == null ? null : stream.getProperty(progressKey);
-    if (progress != null) {
+    if (progress != null && progress.receivedBytes == 0) {
+      roundTripNanos = Math.min(roundTripNanos, System.nanoTime() - progress.requestedNanos);
+    }
+    int processedBytes = super.onDataRead(from, streamId, data, padding, isLast);
+    if (progress != null && !isLast) {
       received(stream, progress, bytes);
     }
     return processedBytes;
@@ -84,11 +92,25 @@ final class ResponseWindows extends Http2FrameListenerDecorator {
     if (progress.receivedBytes < progress.nextGrantAtBytes) {
       return;
     }
-    progress.nextGrantAtBytes += ReceiveWindows.STEP_BYTES;
     lastWindowNanos = System.nanoTime();
     long elapsedNanos = lastWindowNanos - progress.requestedNanos;
-    long window = ReceiveWindows.forRate(progress.receivedBytes, elapsedNanos, drainNanos);
-    lastWindowBytes = (int) Math.min(window, WINDOW_BYTES_MAX);
+    lastWindowBytes = window(progress.receivedBytes, elapsedNanos, roundTripNanos, drainNanos);
+    long step = Math.min(progress.receivedBytes, lastWindowBytes) / GRANTS_PER_WINDOW;
+    progress.nextGrantAtBytes += Math.max(ReceiveWindows.STEP_BYTES, step);
     ReceiveWindows.fill(context, stream, lastWindowBytes);
+  }
+
+  /**
+   * Returns the window for a response that has arrived at some rate. It exceeds 2 MiB only as far
+   * as the round trip requires, because renewals and other calls may have to wait behind a whole
+   * window.
+   */
+  static int window(long receivedBytes, long elapsedNanos, long roundTripNanos, long drainNanos) {
+    long drainable = ReceiveWindows.forRate(receivedBytes, elapsedNanos, drainNanos);
+    long needed =
+        ReceiveWindows.forRate(
+            receivedBytes, elapsedNanos, ROUND_TRIPS_PER_WINDOW * roundTripNanos);
+    long useful = Math.min(Math.max(NEAR_WINDOW_BYTES_MAX, needed), FAR_WINDOW_BYTES_MAX);
+    return (int) Math.min(drainable, useful);
   }
 }

@@ -56,6 +56,33 @@ class KeysResourceTest {
     assertThat(client.send("GET", "/v1/kv").json().getLong("count")).isEqualTo(3);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "*/*                                                            | application/json",
+        "text/html                                                      | application/json",
+        "application/json, application/vnd.balsa.page+protobuf;q=0.5    | application/json",
+        "application/vnd.balsa.page+protobuf                            | application/vnd.balsa.page+protobuf",
+        "text/html, Application/Vnd.Balsa.Page+Protobuf; Limit=\"99999\" | application/vnd.balsa.page+protobuf",
+      })
+  void sendsABinaryPageOnlyOnRequest(String accept, String contentType) {
+    RawHttp.Answer answer = client.send("GET", "/v1/kv", "Accept: " + accept);
+
+    assertThat(answer.status()).isEqualTo(200);
+    assertThat(answer.header("content-type")).isEqualTo(contentType);
+  }
+
+  @Test
+  void refusesABadSizeOfABinaryPage() {
+    String accept = "Accept: application/vnd.balsa.page+protobuf;limit=0";
+
+    assertProblem(
+        client.send("GET", "/v1/kv", accept),
+        400,
+        "Accept: limit: found '0', expected a whole number from 1 to 9223372036854775807");
+  }
+
   @Test
   void writesBytesThatAreNoTextAsBase64() {
     client.send("PUT", "/v1/kv/%ff", new byte[] {(byte) 0xfe, 0});

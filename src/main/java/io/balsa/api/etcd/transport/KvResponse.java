@@ -6,6 +6,7 @@ import io.balsa.engine.request.Answers;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import io.balsa.protocol.ItemProto;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -177,14 +178,7 @@ public final class KvResponse {
 
   /** Writes a pair as a message in a field. */
   public static void item(ProtoWriter out, int field, KeyValue item) {
-    int before = out.size();
-    out.number(6, item.lease())
-        .bytes(5, item.value())
-        .number(4, item.version())
-        .number(3, item.modRevision())
-        .number(2, item.createRevision())
-        .bytes(1, item.key())
-        .message(field, before);
+    ItemProto.write(out, field, item, /* keysOnly= */ false);
   }
 
   /** The length that a pair takes in a field below 16. */

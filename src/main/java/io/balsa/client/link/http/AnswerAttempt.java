@@ -3,10 +3,12 @@ package io.balsa.client.link.http;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.data.Endpoint;
+import io.balsa.protocol.BinaryPages;
 import io.balsa.protocol.Problem;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
 
 /** An attempt that ends with one answer. */
 final class AnswerAttempt<T> extends Attempt<T> {
@@ -17,6 +19,7 @@ final class AnswerAttempt<T> extends Attempt<T> {
   private final Endpoint endpoint;
   private final boolean isPage;
   private final Reader<T> reader;
+  private long receivingNanosMax = Long.MAX_VALUE;
 
   /** Makes the result of an answer. An unchecked exception means that Balsa did not send it. */
   interface Reader<T> {
@@ -36,13 +39,26 @@ final class AnswerAttempt<T> extends Attempt<T> {
     this.reader = reader;
   }
 
+  /** Makes a page fail as too large once it has been arriving for longer than the given time. */
+  AnswerAttempt<T> receivingWithin(long nanos) {
+    receivingNanosMax = nanos;
+    return this;
+  }
+
   @Override
   void answered(HttpClientRequest sent, HttpClientResponse response) {
-    collect(response);
+    if (isPage && BinaryPages.isMediaType(response.getHeader(HttpHeaders.CONTENT_TYPE))) {
+      collectChunks(response);
+    } else {
+      collect(response);
+    }
   }
 
   @Override
   Fault checkLength(long bytes) {
+    if (transfer().receivingNanos() > receivingNanosMax) {
+      return Fault.of(Problem.tooLarge("page: arrives too slowly: read fewer keys"));
+    }
     return isPage && bytes > PAGE_BYTES_MAX
         ? Fault.of(
             Problem.tooLarge("page: more than " + PAGE_BYTES_MAX + " bytes: read fewer keys"))

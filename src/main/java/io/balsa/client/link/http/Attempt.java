@@ -8,6 +8,7 @@ import io.balsa.client.link.FaultException;
 import io.balsa.client.link.Transfer;
 import io.balsa.data.Endpoint;
 import io.balsa.port.netty.Http2Channel;
+import io.balsa.port.netty.JoinedBuffers;
 import io.netty.handler.codec.http2.Http2NoMoreStreamIdsException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -18,7 +19,10 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -200,14 +204,24 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   /** Reads the whole answer, or fails. */
   final void collect(HttpClientResponse response) {
     Buffer body = Buffer.buffer();
+    collect(response, chunk -> received(body.appendBuffer(chunk)), () -> body);
+  }
+
+  /** Reads the whole answer without copying its chunks. The body is then read-only. */
+  final void collectChunks(HttpClientResponse response) {
+    List<Buffer> chunks = new ArrayList<>();
+    collect(response, chunks::add, () -> JoinedBuffers.ofChunks(chunks));
+  }
+
+  private void collect(HttpClientResponse response, Consumer<Buffer> add, Supplier<Buffer> body) {
     response.handler(
         chunk -> {
           transfer.received(chunk.length(), System.nanoTime());
-          Fault tooLong = checkLength(body.appendBuffer(chunk).length());
+          Fault tooLong = checkLength(transfer.receivedBytes());
           if (tooLong != null) {
             fail(tooLong);
           } else if (!settled) {
-            received(body);
+            add.accept(chunk);
           }
         });
     response.exceptionHandler(
@@ -220,7 +234,7 @@ abstract class Attempt<T> implements HttpAttempt<T> {
         none -> {
           whole = true;
           if (!settled) {
-            ended(new HttpAnswer(response.statusCode(), response.headers(), body));
+            ended(new HttpAnswer(response.statusCode(), response.headers(), body.get()));
           }
         });
   }

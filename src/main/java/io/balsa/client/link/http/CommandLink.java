@@ -51,9 +51,9 @@ public final class CommandLink extends HttpLink {
 
   /** A command may read large values over a slow link, so only silence counts as a timeout. */
   @Override
-  <T> Attempt<T> attempt(
+  <T> AnswerAttempt<T> attempt(
       Endpoint member, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
-    Attempt<T> attempt = super.attempt(member, limitMillis, isPage, checked(member, reader));
+    AnswerAttempt<T> attempt = super.attempt(member, limitMillis, isPage, checked(member, reader));
     attempt.extendUntil(Deadline.NEVER);
     return attempt;
   }

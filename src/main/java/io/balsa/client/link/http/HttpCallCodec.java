@@ -3,14 +3,19 @@ package io.balsa.client.link.http;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.PageSize;
+import io.balsa.protocol.BinaryPages;
 import io.balsa.protocol.JsonField;
+import io.balsa.protocol.RangePage;
 import io.balsa.protocol.RequestKind;
+import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +69,30 @@ final class HttpCallCodec {
                   : Buffer.buffer(value.toString())));
     }
     return ask;
+  }
+
+  /**
+   * Builds the request for a page, preferably in binary. The query names a size that members before
+   * 0.10.0 accept, and that is small enough to parse as JSON.
+   */
+  static Ask askForPage(LinkCall<?> call, JsonObject document) {
+    int limit = document.getInteger("limit");
+    long maxBytes = document.getLong(RangePage.MAX_BYTES, Long.MAX_VALUE);
+    JsonObject query = new JsonObject(new LinkedHashMap<>(document.getMap()));
+    if (document.containsKey(RangePage.MAX_BYTES)) { // Otherwise the application chose the size.
+      query
+          .put("limit", Math.min(limit, Requests.LIMIT_MAX))
+          .put(RangePage.MAX_BYTES, Math.min(maxBytes, PageSize.BYTES_MAX));
+    }
+    return ask(call, query).header(HttpHeaders.ACCEPT, BinaryPages.accept(limit, maxBytes));
+  }
+
+  /** Returns a reader that decodes a page in the encoding that the member has chosen. */
+  static <T> AnswerAttempt.Reader<T> pageReader(LinkCall.Remote<T> remote) {
+    return reply ->
+        BinaryPages.isMediaType(reply.ok().headers().get(HttpHeaders.CONTENT_TYPE))
+            ? remote.page().apply(BinaryPageReader.read(reply.body()))
+            : remote.result().apply(new JsonObject(reply.body()));
   }
 
   /**

@@ -13,9 +13,11 @@ import io.balsa.client.link.Endpoints;
 import io.balsa.client.link.FailoverLink;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
+import io.balsa.client.link.LargePages;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.MemberInspector;
+import io.balsa.client.link.PageSize;
 import io.balsa.client.link.Repetition;
 import io.balsa.client.link.http.Connections.Traffic;
 import io.balsa.data.Endpoint;
@@ -23,6 +25,7 @@ import io.balsa.data.Refusal;
 import io.balsa.net.Http2Client;
 import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.Problem;
+import io.balsa.protocol.RangePage;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.SnapshotHeader;
 import io.vertx.core.Future;
@@ -157,7 +160,29 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
-    return exchange(call, call.remote().document().get()).map(call.remote().result());
+    JsonObject document = call.remote().document().get();
+    return call.remote().page() != null
+        ? readPage(call, document)
+        : exchange(call, document).map(call.remote().result());
+  }
+
+  @Override
+  public Optional<LargePages> largePages() {
+    return Optional.of(largePages);
+  }
+
+  private <T> Future<T> readPage(LinkCall<T> call, JsonObject document) {
+    Ask ask = HttpCallCodec.askForPage(call, document);
+    AnswerAttempt.Reader<T> reader = HttpCallCodec.pageReader(call.remote());
+    boolean isLarge = document.getLong(RangePage.MAX_BYTES, 0L) > PageSize.BYTES_MAX;
+    long receivingNanos = isLarge ? largePages.receivingNanosMax() : Long.MAX_VALUE;
+    return repeat(
+        call,
+        /* bytes= */ 0,
+        (endpoint, limitMillis) ->
+            notingToken(
+                startAlone(call, endpoint, ask, limitMillis, reader)
+                    .receivingWithin(receivingNanos)));
   }
 
   private Future<JsonObject> exchange(LinkCall<?> call, JsonObject document) {
@@ -201,12 +226,12 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
             notingToken(startAlone(call, endpoint, ask, limitMillis, reader)));
   }
 
-  private Attempt<JsonObject> startAlone(
+  private <T> AnswerAttempt<T> startAlone(
       LinkCall<?> call,
       Endpoint endpoint,
       Ask ask,
       long limitMillis,
-      AnswerAttempt.Reader<JsonObject> reader) {
+      AnswerAttempt.Reader<T> reader) {
     return start(
         connections.trafficOf(call.effect()),
         endpoint,
@@ -231,21 +256,22 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
             notingToken(start(Traffic.REQUEST, endpoint, ask, limitMillis, isPage, reader)));
   }
 
-  private <T> Attempt<T> start(
+  private <T> AnswerAttempt<T> start(
       Traffic traffic,
       Endpoint endpoint,
       Ask ask,
       long limitMillis,
       boolean isPage,
       AnswerAttempt.Reader<T> reader) {
-    Attempt<T> attempt = attempt(endpoint, limitMillis, isPage, reader);
+    AnswerAttempt<T> attempt = attempt(endpoint, limitMillis, isPage, reader);
     if (!ask.isRepeatableByProxy()) {
-      return attempt.start(timedRequest(traffic, endpoint, ask, limitMillis), ask.body());
+      attempt.start(timedRequest(traffic, endpoint, ask, limitMillis), ask.body());
+      return attempt;
     }
     // Members before 0.6.0 refuse the POST, so fall back to the real method. The fallback is not
     // remembered: behind a load balancer, the next write may reach a newer member.
     long startNanos = System.nanoTime();
-    return attempt
+    attempt
         .orElse(
             () -> {
               long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
@@ -253,6 +279,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
             },
             ask.body())
         .start(timedRequest(traffic, endpoint, ask.asPost(), limitMillis), ask.body());
+    return attempt;
   }
 
   /** Opens a request that tells the member how long it may wait. */
@@ -262,7 +289,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   /** Creates an attempt without starting it. */
-  <T> Attempt<T> attempt(
+  <T> AnswerAttempt<T> attempt(
       Endpoint endpoint, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
     return new AnswerAttempt<>(vertx, endpoint, limitMillis, isPage, reader);
   }
