@@ -703,6 +703,19 @@
         <version>3.6.2</version>
         <executions>
           <execution>
+            <!-- For IDEs, which do not run the two generators. -->
+            <id>generated</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.build.directory}/generated-sources/protobuf</source>
+                <source>${project.build.directory}/generated-sources/codegen</source>
+              </sources>
+            </configuration>
+          </execution>
+          <execution>
             <goals>
               <goal>add-test-source</goal>
             </goals>
@@ -763,9 +776,9 @@
           <execution>
             <!-- Generates the RxJava 3 API. A separate execution, because the warnings of the processor
                  cannot be disabled and would be errors; a separate folder, because compiling
-                 empties its own. -->
+                 empties its own. In this phase, because javadoc:javadoc runs no later one. -->
             <id>codegen</id>
-            <phase>process-sources</phase>
+            <phase>generate-sources</phase>
             <goals>
               <goal>compile</goal>
             </goals>
@@ -909,11 +922,12 @@
           </execution>
           <execution>
             <!-- Not bound to a phase: see .ci/lint. Later versions of Error Prone need Java 21. -->
-            <id>error-prone</id>
+            <id>linters</id>
             <configuration>
               <outputDirectory>${project.build.directory}/lint/tools</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.42.0</version><classifier>with-dependencies</classifier></artifactItem>
+                <artifactItem><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.40.0</version><outputDirectory>${project.build.directory}/lint/eclipse</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>3.41.0-eisop1</version></artifactItem>
                 <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></artifactItem>
                 <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></artifactItem>
@@ -1215,38 +1229,46 @@
               <version>${project.version}</version>
             </additionalDependency>
           </additionalDependencies>
+          <sourceFileIncludes>
+            <include>io/balsa/*.java</include>
+            <include>io/balsa/client/*.java</include>
+            <include>io/balsa/clustering/*.java</include>
+            <include>io/balsa/jdk/*.java</include>
+            <include>io/balsa/machine/*.java</include>
+            <include>io/balsa/micrometer/*.java</include>
+            <include>io/balsa/shedlock/*.java</include>
+            <include>io/balsa/spring/*.java</include>
+            <include>io/balsa/junit5/*.java</include>
+            <include>io/balsa/rxjava3/**/*.java</include>
+            <include>io/balsa/raft/*.java</include>
+            <include>io/balsa/raft/log/*.java</include>
+            <include>io/balsa/raft/message/*.java</include>
+            <include>io/balsa/raft/tracker/Progress.java</include>
+            <include>io/balsa/raft/tracker/ProgressState.java</include>
+            <include>io/balsa/raft/tracker/Inflights.java</include>
+            <include>io/balsa/data/Bytes.java</include>
+            <include>io/balsa/data/MalformedException.java</include>
+            <include>io/balsa/wire/MessageCodec.java</include>
+          </sourceFileIncludes>
+          <sourceFileExcludes>io/balsa/Main.java</sourceFileExcludes>
         </configuration>
         <executions>
+          <execution>
+            <!-- For mvn javadoc:javadoc, which builds no jar: it reads the internal classes' sources. -->
+            <id>default-cli</id>
+            <configuration>
+              <additionalDependencies combine.self="override"/>
+              <additionalOptions>
+                <option>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf'</option>
+              </additionalOptions>
+            </configuration>
+          </execution>
           <execution>
             <id>plain</id>
             <phase>install</phase>
             <goals>
               <goal>jar</goal>
             </goals>
-            <configuration>
-              <sourceFileIncludes>
-                <include>io/balsa/*.java</include>
-                <include>io/balsa/client/*.java</include>
-                <include>io/balsa/clustering/*.java</include>
-                <include>io/balsa/jdk/*.java</include>
-                <include>io/balsa/machine/*.java</include>
-                <include>io/balsa/micrometer/*.java</include>
-                <include>io/balsa/shedlock/*.java</include>
-                <include>io/balsa/spring/*.java</include>
-                <include>io/balsa/junit5/*.java</include>
-                <include>io/balsa/rxjava3/**/*.java</include>
-                <include>io/balsa/raft/*.java</include>
-                <include>io/balsa/raft/log/*.java</include>
-                <include>io/balsa/raft/message/*.java</include>
-                <include>io/balsa/raft/tracker/Progress.java</include>
-                <include>io/balsa/raft/tracker/ProgressState.java</include>
-                <include>io/balsa/raft/tracker/Inflights.java</include>
-                <include>io/balsa/data/Bytes.java</include>
-                <include>io/balsa/data/MalformedException.java</include>
-                <include>io/balsa/wire/MessageCodec.java</include>
-              </sourceFileIncludes>
-              <sourceFileExcludes>io/balsa/Main.java</sourceFileExcludes>
-            </configuration>
           </execution>
           <execution>
             <id>shaded</id>
@@ -1255,7 +1277,7 @@
               <goal>jar</goal>
             </goals>
             <configuration>
-              <sourceFileIncludes>${shaded.api}</sourceFileIncludes>
+              <sourceFileIncludes combine.self="override">${shaded.api}</sourceFileIncludes>
               <outputDirectory>${shaded.directory}</outputDirectory>
               <jarOutputDirectory>${shaded.directory}</jarOutputDirectory>
               <finalName>balsa-shaded-${project.version}</finalName>
@@ -1270,7 +1292,7 @@
             </goals>
             <configuration>
               <sourcepath>${testkit.sources}</sourcepath>
-              <sourceFileIncludes>io/balsa/machine/testkit/*.java</sourceFileIncludes>
+              <sourceFileIncludes combine.self="override">io/balsa/machine/testkit/*.java</sourceFileIncludes>
               <additionalDependencies combine.children="append">
                 <additionalDependency>
                   <groupId>${project.groupId}</groupId>
@@ -1530,7 +1552,7 @@
                  the sources without a current class, and writes no wrapper whose class exists.
                  So a change to one source outdates them all. -->
             <id>outdate-generated</id>
-            <phase>generate-sources</phase>
+            <phase>initialize</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -1547,7 +1569,7 @@
             <!-- Suppresses warnings in generated code, because warnings are errors. Then redirects the
                  RxJava API to the adapters in io.balsa.client.rx, which pass a disposal on. -->
             <id>rewrite-generated</id>
-            <phase>process-sources</phase>
+            <phase>generate-sources</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -1577,6 +1599,10 @@
                   <fileset refid="rx"/>
                 </replaceregexp>
                 <replaceregexp flags="g" match="ObservableHelper\.toObservable\(this\.getDelegate\(\)\)" replace="toFlowable().toObservable()">
+                  <fileset refid="rx"/>
+                </replaceregexp>
+                <!-- The generator describes an eager and a lazy method with the same words. -->
+                <replaceregexp match="NOTE: This class has been" replace="NOTE: A method with the prefix {@code rx} is lazy, and a disposal cancels its call. Its twin without the prefix is eager. See {@link io.balsa.rxjava3.client} for the rules. This class has been">
                   <fileset refid="rx"/>
                 </replaceregexp>
                 <!-- The generator cannot express a method that returns a Flowable. -->

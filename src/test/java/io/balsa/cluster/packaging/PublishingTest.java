@@ -59,6 +59,18 @@ class PublishingTest {
     }
   }
 
+  @Test
+  void theJavadocOfAFreshCloneHasOnlyThePublicApi() throws IOException {
+    MavenProject balsa = MavenRepository.copyOfSources(servers.directory());
+
+    balsa.maven("javadoc:javadoc");
+
+    Path pages = balsa.directory().resolve("target/reports/apidocs/io/balsa");
+    assertThat(pages.resolve("jdk/BalsaStore.html")).exists();
+    assertThat(pages.resolve("rxjava3/client/BalsaClient.html")).content().contains("disposal");
+    assertThat(pages.resolve("engine")).doesNotExist();
+  }
+
   private static void fillInAsTheOwner(Path pom) throws IOException {
     Files.writeString(
         pom,
