@@ -61,14 +61,19 @@ final class BaseLatency {
   /**
    * Records that a proposal of this member was applied.
    *
+   * @param laterBytes the size of the member's proposals that are still in flight
    * @param mayHaveAwaitedLeader whether the proposal's latency may include a change of leader
    */
-  void applied(Proposals.Pending proposal, boolean mayHaveAwaitedLeader, long nowNanos) {
+  void applied(
+      Proposals.Pending proposal, long laterBytes, boolean mayHaveAwaitedLeader, long nowNanos) {
     long latencyNanos = nowNanos - proposal.sentNanos();
     long aheadBytes = logBytes - proposal.logBytesWhenSent;
-    // A large proposal may be slow because of its own size.
+    // A proposal may also be slow because of its own size, or because later batches have shared a
+    // write with it.
     boolean hadNoQueue =
-        aheadBytes + proposal.behindBytes < FEW_BYTES && proposal.bytes() <= DrainRate.BYTES_MIN;
+        aheadBytes + proposal.behindBytes < FEW_BYTES
+            && proposal.bytes() <= DrainRate.BYTES_MIN
+            && laterBytes <= 2 * DrainRate.BYTES_MIN;
     logBytes += proposal.bytes();
     if (newerMark == null) {
       newerMark = new Mark(proposal.sentNanos(), proposal.logBytesWhenSent);

@@ -18,6 +18,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Each new limit also gets {@link #BYTES_MIN} added. Members that share a bottleneck thereby
  * converge on equal limits, and a delay that a smaller backlog cannot reduce does not stop writes.
+ *
+ * <p>A <i>stall</i> is an unusually long time in which no proposal in flight is applied. It resets
+ * the limit to the minimum. The backlogs that waited through it understate the rate, so they can
+ * only raise the limit, and start no probe of the base latency.
  */
 final class DrainRate {
   /** An idle member returns to this limit, because the capacity may have changed meanwhile. */
@@ -40,6 +44,7 @@ final class DrainRate {
   // The last proposal was applied at this time.
   private long appliedNanos;
   private long firstAppliedNanos;
+  private long stallEndNanos; // Until a stall has happened, this is when the first backlog began.
   private long lastLatencyNanos; // It is 0 until a proposal is applied.
   // A round lasts until a proposal that was sent in it is applied. A stall affects only one round.
   private long roundStartNanos;
@@ -75,12 +80,22 @@ final class DrainRate {
     return lastLatencyNanos != 0 && nowNanos - appliedNanos <= patienceNanos();
   }
 
-  /** Records that a proposal of this member was applied. */
-  void applied(Proposals.Pending proposal, long nowNanos) {
+  /**
+   * Records that a proposal of this member was applied.
+   *
+   * @param laterBytes the size of the member's proposals that are still in flight
+   */
+  void applied(Proposals.Pending proposal, long laterBytes, long nowNanos) {
     long sentNanos = proposal.sentNanos();
     long latencyNanos = Math.max(1, nowNanos - sentNanos);
     boolean isFirst = lastLatencyNanos == 0;
     firstAppliedNanos = isFirst ? nowNanos : firstAppliedNanos;
+    if (!isDraining(nowNanos) && latencyNanos > patienceNanos()) {
+      stallEndNanos = nowNanos;
+      bytesMax = BYTES_MIN; // No tick has done this if the whole process was paused.
+    } else if (isFirst) {
+      stallEndNanos = proposal.backlogSinceNanos;
+    }
     lastLatencyNanos = latencyNanos;
     appliedNanos = nowNanos;
     if (isFirst || sentNanos - roundStartNanos >= 0) {
@@ -90,12 +105,11 @@ final class DrainRate {
     }
 
     boolean wasProbing = base.isProbing();
-    base.applied(proposal, sentNanos - firstAppliedNanos < 0, nowNanos);
+    base.applied(proposal, laterBytes, sentNanos - firstAppliedNanos < 0, nowNanos);
     if (wasProbing) {
       measuredNanos = nowNanos; // The limit outlasts a probe.
     } else {
-      adjustLimit(
-          proposal.backlogBytes, Math.max(1, nowNanos - proposal.backlogSinceNanos), nowNanos);
+      adjustLimit(proposal.backlogBytes, proposal.backlogSinceNanos, nowNanos);
     }
   }
 
@@ -106,12 +120,18 @@ final class DrainRate {
     return Math.min(nanos, ALLOWED_NANOS_MAX);
   }
 
-  private void adjustLimit(long backlogBytes, long backlogNanos, long nowNanos) {
+  private void adjustLimit(long backlogBytes, long backlogSinceNanos, long nowNanos) {
+    long backlogNanos = Math.max(1, nowNanos - backlogSinceNanos);
     double factor = Math.min(GROWTH_MAX, (double) allowedNanos() / backlogNanos);
     // A backlog that is sent at once takes only one latency, and is one long write for a disk.
     long latencyNanosMax = Math.max(TARGET_NANOS + base.nanos(), allowedNanos() / 2);
     factor = Math.min(factor, (double) latencyNanosMax / lastLatencyNanos);
     long fitting = BYTES_MIN + (long) (backlogBytes * factor);
+    if (backlogSinceNanos - stallEndNanos < 0) {
+      bytesMax = Math.max(bytesMax, fitting);
+      measuredNanos = nowNanos;
+      return;
+    }
     // A small backlog that drained quickly does not refute a higher limit that is still fresh.
     if (fitting >= bytesMax || factor < 1 || nowNanos - measuredNanos > allowedNanos()) {
       bytesMax = fitting;

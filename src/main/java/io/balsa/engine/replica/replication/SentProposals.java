@@ -161,10 +161,7 @@ final class SentProposals {
   /** Removes the oldest proposal, because it was applied. */
   Proposals.Pending removeApplied(long nowNanos) {
     Proposals.Pending oldest = remove();
-    if (bytes > 2 * DrainRate.BYTES_MIN) { // Later batches may have shared a write with it.
-      oldest.behindBytes = bytes;
-    }
-    drain.applied(oldest, nowNanos);
+    drain.applied(oldest, bytes, nowNanos);
     applied++;
     mayProbe = false;
     return oldest;
