@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.data.LargeWrites;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,6 @@ final class Flight {
   // The window starts wide open. Without this limit, the large requests of a burst would share the
   // connection until all of them time out.
   private static final long FLYING_BYTES_MAX = 8 << 20;
-  private static final long LARGE_BYTES_MIN = 16 << 10;
 
   private final int waitingMax;
   private final long neededNanosMin;
@@ -93,7 +93,7 @@ final class Flight {
 
   /** Returns whether a request of this size counts as large. */
   static boolean isLarge(long bytes) {
-    return bytes >= LARGE_BYTES_MIN;
+    return bytes >= LargeWrites.BYTES_MIN;
   }
 
   /** Returns how long a response takes now, or 0 if that is unknown. */

@@ -2,6 +2,7 @@ package io.balsa.client.recipe;
 
 import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Names;
+import io.balsa.data.OwnKeys;
 import io.balsa.names.NameEscaping;
 
 /**
@@ -10,16 +11,16 @@ import io.balsa.names.NameEscaping;
  */
 public final class RecipeKeys {
   /** The prefix of all locks. */
-  public static final String LOCKS = "balsa/lock/";
+  public static final String LOCKS = OwnKeys.PREFIX + "lock/";
 
   /** The prefix of all semaphores. */
-  public static final String SEMAPHORES = "balsa/semaphore/";
+  public static final String SEMAPHORES = OwnKeys.PREFIX + "semaphore/";
 
   /** The prefix of all elections. */
-  public static final String ELECTIONS = "balsa/election/";
+  public static final String ELECTIONS = OwnKeys.PREFIX + "election/";
 
   /** The prefix of all jobs. */
-  public static final String JOBS = "balsa/job/";
+  public static final String JOBS = OwnKeys.PREFIX + "job/";
 
   private RecipeKeys() {}
 
@@ -54,16 +55,16 @@ public final class RecipeKeys {
   }
 
   public static String counter(String name) {
-    return "balsa/counter/" + mapped("counter", name);
+    return OwnKeys.PREFIX + "counter/" + mapped("counter", name);
   }
 
   public static String latch(String name) {
-    return "balsa/latch/" + mapped("latch", name);
+    return OwnKeys.PREFIX + "latch/" + mapped("latch", name);
   }
 
   /** The prefix of the keys of all instances. */
   public static String service(String name) {
-    return "balsa/service/" + checked("service", name) + "/";
+    return OwnKeys.PREFIX + "service/" + checked("service", name) + "/";
   }
 
   /** The key of an instance, in the prefix of its service. */

@@ -37,8 +37,7 @@ final class FairQueue<T> {
     // turns.
     private long excessBytes;
     // This is the most open items since wasUneven() was called. The current number would mislead,
-    // because
-    // a busy client also has few open items for a moment after many answers.
+    // because a busy client also has few open items for a moment after many answers.
     private int peak;
     private boolean hasAdded;
   }

@@ -1,6 +1,7 @@
 package io.balsa.engine.replica.replication;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.LargeWrites;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.request.Trace;
 import io.balsa.engine.request.WriteKind;
@@ -183,7 +184,6 @@ public final class Proposals {
   /** Stands for all clients whose releases of locks overtake their large proposals. */
   public static final Client RELEASES = new Client("releases of locks", 0);
 
-  private static final int LARGE_BYTES_MIN = 16 << 10;
   private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
   private static final long DEFERRED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   // A proposal that has waited longer than this gets a corrected timeout.
@@ -343,7 +343,9 @@ public final class Proposals {
    * all of them are large. A small write may be one that the lock protects, so it keeps its order.
    */
   public boolean mayReleaseOvertake(Client client) {
-    return !isDeferring && deferred.isEmpty() && waiting.hasOnlyItemsOf(client, LARGE_BYTES_MIN);
+    return !isDeferring
+        && deferred.isEmpty()
+        && waiting.hasOnlyItemsOf(client, LargeWrites.BYTES_MIN);
   }
 
   /** Adds the release of a lock that {@linkplain #mayReleaseOvertake overtakes} its client. */

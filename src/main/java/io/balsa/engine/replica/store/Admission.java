@@ -1,6 +1,7 @@
 package io.balsa.engine.replica.store;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.OwnKeys;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
@@ -42,8 +43,7 @@ import java.util.random.RandomGenerator;
  * refusal.
  */
 public final class Admission {
-  // The keys of locks, semaphores and elections have this prefix.
-  private static final Bytes CLIENT_KEYS = Bytes.utf8("balsa/");
+  private static final Bytes OWN_KEYS = Bytes.utf8(OwnKeys.PREFIX);
   // The store counts this size for a lease.
   private static final long LEASE_BYTES = 320;
   // This limits the puts that keep a value. Even a short value may be long by the time they are
@@ -205,8 +205,15 @@ public final class Admission {
     if (refusal != null) {
       return refusal;
     }
+    Client client = asked.caller().client();
+    long inputBytes =
+        entry instanceof MachineEntry.Submission submission ? submission.input().length() : 0;
+    refusal = overload(client, inputBytes, into, bytesMax);
+    if (refusal != null) {
+      return refusal; // Under overload, a command that will be refused is not even encoded.
+    }
     Bytes payload = Envelope.encode(entry);
-    refusal = overload(asked.caller().client(), payload.length(), into, bytesMax);
+    refusal = overload(client, payload.length(), into, bytesMax);
     return refusal != null
         ? refusal
         : enqueue(pending(asked, payload, Cost.NONE, null, kind), into);
@@ -349,7 +356,7 @@ public final class Admission {
     }
     return op instanceof Op.DeleteRange delete
         && delete.keys().isSingle()
-        && delete.keys().key().startsWith(CLIENT_KEYS);
+        && delete.keys().key().startsWith(OWN_KEYS);
   }
 
   private Reply enqueue(Proposals.Pending pending, Proposals into) {
