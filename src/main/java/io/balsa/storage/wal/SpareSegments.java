@@ -87,7 +87,7 @@ final class SpareSegments {
   synchronized boolean prepare(SpaceReserve reserve) throws StorageException {
     try {
       if (file != null || ready.isEmpty()) {
-        fill(reserve);
+        fill(reserve, STEP_BYTES);
       }
       return file == null;
     } catch (IOException e) {
@@ -95,9 +95,9 @@ final class SpareSegments {
     }
   }
 
-  private void fill(SpaceReserve reserve) throws IOException, DiskFullException {
+  private void fill(SpaceReserve reserve, long stepBytes) throws IOException, DiskFullException {
     try {
-      fillStep(reserve);
+      fillStep(reserve, stepBytes);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException e) {
@@ -111,7 +111,8 @@ final class SpareSegments {
     }
   }
 
-  private void fillStep(SpaceReserve reserve) throws IOException, DiskFullException {
+  private void fillStep(SpaceReserve reserve, long stepBytes)
+      throws IOException, DiskFullException {
     Path path = directory.resolve(NEW);
     reserve.need(file == null ? segmentBytes : segmentBytes - filledBytes);
     if (file == null) {
@@ -121,7 +122,7 @@ final class SpareSegments {
       file = files.create(path);
       filledBytes = 0;
     }
-    long end = Math.min(filledBytes + STEP_BYTES, segmentBytes);
+    long end = Math.min(filledBytes + stepBytes, segmentBytes);
     while (filledBytes < end) {
       int count = (int) Math.min(WRITE_BYTES, end - filledBytes);
       file.write(zeros.clear().limit(count), filledBytes);
@@ -152,8 +153,8 @@ final class SpareSegments {
    */
   synchronized StoreFile promote(Path name, ByteBuffer head, SpaceReserve reserve)
       throws IOException, DiskFullException {
-    while (ready.isEmpty()) {
-      fill(reserve);
+    if (ready.isEmpty()) {
+      fill(reserve, segmentBytes); // In one step with one sync, because appends are waiting.
     }
     Path spare = ready.peekFirst();
     try {
