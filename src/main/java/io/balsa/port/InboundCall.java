@@ -10,6 +10,7 @@ import io.balsa.port.netty.ConnectionMemory;
 import io.balsa.port.netty.ReceiveWindows;
 import io.balsa.port.netty.RequestHead;
 import io.balsa.port.netty.SecretClients;
+import io.balsa.port.netty.WriteBursts;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
@@ -62,6 +63,7 @@ public abstract class InboundCall {
   private long slowBytes; // Included in heldBytes: the rest of the request has yet to arrive.
   private long answerBytes; // Held in the ResponsePool until the call is over.
   private BodyCredit credit; // Null unless a large body has begun to arrive over HTTP/2.
+  private WriteBursts bursts; // Null until a part of the answer is sent.
   private Awaited awaited = Awaited.NOTHING;
   private long awaitedSinceNanos;
   private Runnable atEnd; // Null for none.
@@ -492,7 +494,10 @@ public abstract class InboundCall {
    * it in time is cut off.
    */
   protected final Future<Void> send(Buffer part) {
-    return inTime(response.write(part));
+    if (bursts == null) {
+      bursts = WriteBursts.of(request.connection());
+    }
+    return inTime(bursts.write(part.length(), () -> response.write(part)));
   }
 
   /**

@@ -13,7 +13,8 @@
  *   <li>Little direct memory, on all ports and in clients: {@code HeapSockets}, {@code
  *       PiecewiseWrites}.
  *   <li>Clients that come to the peer port: {@code SecretClients}, {@code PortlessServerChannel}.
- *   <li>Speed: {@code ShortAnswers}, {@code JoinedBuffers}, and {@code ResponseWindows} in clients.
+ *   <li>Speed: {@code ShortAnswers}, {@code JoinedBuffers}, {@code WriteBursts}, and {@code
+ *       ResponseWindows} in clients.
  *   <li>Not for the client port: {@code PeerRequest}, {@code OptionalTlsServer}, {@code
  *       ConnectedGrpcClient}, {@code DefaultDiscovery}.
  * </ul>
