@@ -73,7 +73,6 @@ public final class JobKeys {
         .compose(
             page -> {
               keys.addAll(page.items());
-              pages.release();
               return page.next() == null
                   ? Future.succeededFuture(keys)
                   : readRemainingPages(pages, keys);

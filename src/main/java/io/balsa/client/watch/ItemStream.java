@@ -36,7 +36,7 @@ public final class ItemStream extends PlainStream<KeyValue> {
 
   @Override
   protected void stopped() {
-    pages.release();
+    pages.close();
   }
 
   private void read() {
@@ -46,10 +46,6 @@ public final class ItemStream extends PlainStream<KeyValue> {
   }
 
   private void take(RangeResult page) {
-    if (isOver) {
-      pages.release();
-      return;
-    }
     unread = page.items().size();
     hasNext = page.next() != null;
     page.items().forEach(this::add);
@@ -60,11 +56,8 @@ public final class ItemStream extends PlainStream<KeyValue> {
 
   @Override
   protected KeyValue deliver(KeyValue item) {
-    if (--unread == 0) {
-      pages.release();
-      if (hasNext) {
-        scheduler.later(() -> read());
-      }
+    if (--unread == 0 && hasNext) {
+      scheduler.later(() -> read());
     }
     return item;
   }

@@ -6,6 +6,7 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LargePages;
 import io.balsa.client.link.LinkCalls;
@@ -16,6 +17,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Reads a key range page by page, with all pages at the revision of the first page.
@@ -24,8 +26,8 @@ import java.util.function.LongSupplier;
  * of the network. Members before 0.6.0 cannot do that. The reader then starts with a single key,
  * and chooses the number of keys for each page from the sizes in the previous page.
  *
- * <p>Call {@link #release} when a page's items have been passed on, because only one reader of a
- * link at a time gets {@link LargePages}.
+ * <p>The reader keeps a {@linkplain LargePages large page}, and returns it in {@link PageSlices}.
+ * Call {@link #close} if you stop before the last page, so that other readers get large pages.
  *
  * <p>An instance must be used from one context only.
  */
@@ -47,6 +49,9 @@ public final class PageReader {
   private final int keysMax;
   private final LongSupplier pageBytes;
   private final LargePages largePages; // Null if the source has none.
+  private final Supplier<Scheduler> scheduler; // The caller's. Null without large pages.
+  private PageSlices slices; // Null unless a part of a large page is left.
+  private boolean isClosed;
   private boolean mayBeLarge = true; // Whether the next page may be a large page.
   private boolean limitsBytes = true; // Whether the source can limit a page's bytes.
 
@@ -55,7 +60,7 @@ public final class PageReader {
    * have a limit, it is the maximum number of keys per page.
    */
   public PageReader(Source source, RangeOptions options) {
-    this(source, () -> PageSize.BYTES_MAX, null, options);
+    this(source, () -> PageSize.BYTES_MAX, null, null, options);
   }
 
   /** Creates a reader whose pages adapt to the speed of the channel's link. */
@@ -64,14 +69,20 @@ public final class PageReader {
         (page, bytes) -> channel.send(LinkCalls.range(page, bytes)),
         channel.link()::pageBytes,
         channel.link().largePages().orElse(null),
+        channel.context()::schedulerOfCaller,
         options);
   }
 
   private PageReader(
-      Source source, LongSupplier pageBytes, LargePages largePages, RangeOptions options) {
+      Source source,
+      LongSupplier pageBytes,
+      LargePages largePages,
+      Supplier<Scheduler> scheduler,
+      RangeOptions options) {
     this.source = source;
     this.pageBytes = pageBytes;
     this.largePages = largePages;
+    this.scheduler = scheduler;
     int sourceKeysMax = largePages == null ? RangeOptions.LIMIT_MAX : BinaryPages.ITEMS_MAX;
     this.keysMax = options.hasLimit() ? Math.min(options.getLimit(), sourceKeysMax) : sourceKeysMax;
     this.options = new RangeOptions(options).setLimit(keysMax);
@@ -102,6 +113,23 @@ public final class PageReader {
    * page.
    */
   public Future<RangeResult> next() {
+    if (slices == null) {
+      return read();
+    }
+    RangeResult slice = take(slices);
+    return Future.future(promise -> scheduler.get().later(() -> promise.complete(slice)));
+  }
+
+  private RangeResult take(PageSlices page) {
+    RangeResult slice = page.next();
+    slices = page.hasNext() && !isClosed ? page : null;
+    if (slices == null) {
+      release();
+    }
+    return slice;
+  }
+
+  private Future<RangeResult> read() {
     boolean isClaimed = largePages != null && mayBeLarge && limitsBytes;
     long maxBytes = isClaimed ? largePages.claim(this) : pageBytes.getAsLong();
     options.setLimit((int) Math.min(options.getLimit(), maxBytes / ITEM_OVERHEAD_BYTES));
@@ -112,10 +140,7 @@ public final class PageReader {
               options.setAfter(page.next());
               options.setLimit(nextPageLimit(page.items()));
               mayBeLarge = true;
-              if (heapBytes(page.items()) <= PageSize.BYTES_MAX) {
-                release();
-              }
-              return page;
+              return largePages == null ? page : take(new PageSlices(page, options.getPrefix()));
             })
         .recover(
             failure -> {
@@ -124,7 +149,7 @@ public final class PageReader {
               if (limitsBytes && isMaxBytesUnsupported(failure)) {
                 boundByKeys();
               } else if (ClientErrors.isTooLarge(failure) && maxBytes > PageSize.BYTES_MAX) {
-                return next(); // The network has become too slow for a large page.
+                return read(); // The network has become too slow for a large page.
               } else if (ClientErrors.isTooLarge(failure) && options.getLimit() > 1) {
                 options.setLimit(options.getLimit() / 2);
               } else if (wasTooSlow(failure, maxBytes)) {
@@ -132,12 +157,18 @@ public final class PageReader {
               } else {
                 return Future.failedFuture(failure);
               }
-              return next();
+              return read();
             });
   }
 
-  /** Reports that the caller no longer holds the last page. */
-  public void release() {
+  /** Drops the rest of the current page. The caller must read no further page. */
+  public void close() {
+    isClosed = true;
+    slices = null;
+    release();
+  }
+
+  private void release() {
     if (largePages != null) {
       largePages.release(this);
     }
@@ -166,10 +197,6 @@ public final class PageReader {
     long fitting = items.size() * pageBytes.getAsLong() / (1 + bytes(items));
     int grown = Math.min(options.getLimit() * GROWTH_BY_KEYS, RangeOptions.LIMIT_MAX);
     return (int) Math.max(1, Math.min(fitting, Math.min(keysMax, grown)));
-  }
-
-  private static long heapBytes(List<KeyValue> items) {
-    return bytes(items) + (long) items.size() * ITEM_OVERHEAD_BYTES;
   }
 
   private static long bytes(List<KeyValue> items) {

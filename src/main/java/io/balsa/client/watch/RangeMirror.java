@@ -144,7 +144,6 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   private void report(RangeResult page) {
     if (isOver) {
-      releasePage();
       return;
     }
     List<Change> changes = known.compare(page);
@@ -154,16 +153,15 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     whenTaken(page.next() == null ? () -> watch(page.revision() + 1) : this::readPage);
   }
 
-  private void releasePage() {
+  private void closePages() {
     if (pages != null) {
-      pages.release();
+      pages.close();
     }
   }
 
   // ---- Watching
 
   private void watch(long from) {
-    releasePage();
     synced.tryComplete();
     boolean mayHaveBacklog = readRevision != NOW;
     readRevision = from - 1;
@@ -283,7 +281,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
       return;
     }
     isOver = true;
-    releasePage();
+    closePages();
     if (watch != null) {
       watch.close();
     }
@@ -306,7 +304,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     scheduler.later(
         () -> {
           isOver = true;
-          releasePage();
+          closePages();
           synced.tryFail(ClientErrors.streamClosed());
           (watch == null ? Future.<Void>succeededFuture() : watch.close()).onComplete(closed);
         });

@@ -14,6 +14,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.Txn;
+import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.kit.FaultyProxy;
@@ -24,12 +25,17 @@ import io.balsa.kit.TestMember;
 import io.balsa.protocol.BinaryPages;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -249,21 +255,65 @@ class GrowingPagesTest {
   }
 
   @Test
-  void aMirrorLoadsInLargePagesAndThenLeavesThemToOthers() {
-    BalsaClient client = connect(network.url());
-    List<Integer> events = new CopyOnWriteArrayList<>();
+  void aMirrorLoadsALargePageInEventsOfOrdinarySize() {
+    BalsaClient client = connect(proxy.url());
+    awaitLargePage(client);
+    List<WatchEvent> events = new CopyOnWriteArrayList<>();
 
-    // Each mirror stays open, so the second large page shows that the first was released.
-    until(
-        "two mirrors have read all keys in one page",
-        () -> {
-          await(
-              client
-                  .mirror(WatchOptions.ofPrefix("small/"))
-                  .handler(event -> events.add(event.changes().size()))
-                  .synced());
-          return events.stream().filter(keys -> keys == SMALL_KEYS).count() >= 2;
-        });
+    List<Integer> pageSizes =
+        pageSizesOf(
+            () ->
+                await(
+                    client.mirror(WatchOptions.ofPrefix("small/")).handler(events::add).synced()));
+
+    assertThat(pageSizes.get(0)).isGreaterThan(MIB);
+    assertThat(events).allMatch(event -> event.changes().size() <= 1_000);
+    assertThat(
+            events.stream()
+                .flatMap(event -> event.changes().stream())
+                .map(change -> change.item().keyText())
+                .toList())
+        .isEqualTo(IntStream.range(0, SMALL_KEYS).mapToObj(i -> smallKey("small/", i)).toList());
+    awaitLargePage(client); // The mirror is still open, but has released its page.
+  }
+
+  @Test
+  void otherTasksOfTheEventLoopRunBetweenTheItemsOfALargePage() {
+    BalsaClient client = connect(proxy.url());
+    awaitLargePage(client);
+    List<Integer> itemsPerTask = new CopyOnWriteArrayList<>();
+    AtomicInteger items = new AtomicInteger();
+    Function<KeyValue, KeyValue> counted =
+        item -> {
+          if (items.getAndIncrement() == 0) {
+            Vertx.currentContext().runOnContext(none -> itemsPerTask.add(items.getAndSet(0)));
+          }
+          return item;
+        };
+
+    await(client.scan("small/").collect(Collectors.mapping(counted, Collectors.counting())));
+
+    assertThat(itemsPerTask).isNotEmpty().allMatch(count -> count <= 1_000);
+  }
+
+  @Test
+  void allItemsOfALargePageArriveOnTheReadersThread() {
+    BalsaClient client = connect(proxy.url());
+    awaitLargePage(client);
+    Collector<KeyValue, ?, Set<Thread>> threads =
+        Collectors.mapping(item -> Thread.currentThread(), Collectors.toSet());
+
+    for (int i = 0; i < 2; i++) { // At least one of the two event loops is not the client's.
+      await(
+          member
+              .vertx()
+              .deployVerticle(
+                  context ->
+                      client
+                          .scan("small/")
+                          .collect(threads)
+                          .map(used -> assertThat(used).containsExactly(Thread.currentThread()))));
+    }
   }
 
   @Test
