@@ -161,7 +161,8 @@ public record Envelope(long origin, long number, Payload payload) {
 
   /** The payload alone; {@link #seal} puts it under a number. */
   public static Bytes encode(Payload payload) {
-    ByteWriter writer = new ByteWriter(capacity(payload));
+    int capacity = capacity(payload);
+    ByteWriter writer = new ByteWriter(capacity);
     if (payload instanceof KeyValueCommand kv) {
       if (kv.by().kind() == Credentials.Kind.NOBODY) {
         writer.u8(COMMAND);
@@ -193,7 +194,8 @@ public record Envelope(long origin, long number, Payload payload) {
     } else {
       encode((Notice) payload, writer);
     }
-    return writer.finish();
+    // A writer that has grown may be half empty, and the memory budget counts only the payload.
+    return writer.size() > capacity ? writer.toBytes() : writer.finish();
   }
 
   private static void encode(Notice notice, ByteWriter writer) {
@@ -225,8 +227,11 @@ public record Envelope(long origin, long number, Payload payload) {
   }
 
   private static int capacity(Payload payload) {
-    return CREDENTIALS_BYTES
-        + (payload instanceof KeyValueCommand kv ? CommandCodec.capacity(kv.command()) : 128);
+    if (payload instanceof KeyValueCommand kv) {
+      return CREDENTIALS_BYTES + CommandCodec.capacity(kv.command());
+    }
+    int inputBytes = payload instanceof MachineEntry.Submission sent ? sent.input().length() : 0;
+    return CREDENTIALS_BYTES + 128 + inputBytes;
   }
 
   /** An entry's data, or a configuration change's context. */
