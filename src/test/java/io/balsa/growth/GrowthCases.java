@@ -16,6 +16,7 @@ import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -106,8 +107,15 @@ abstract class GrowthCases {
    * each of them.
    */
   static void assertNoGrowth(int n, Pattern ignoredClasses, Executable... round) throws Throwable {
+    assertNoGrowth(n, ignoredClasses, Duration.ZERO, round);
+  }
+
+  /** Like the method above, but allows objects that go away by themselves within the grace time. */
+  static void assertNoGrowth(int n, Pattern ignoredClasses, Duration grace, Executable... round)
+      throws Throwable {
     repeat(n, round);
     Census before = Census.take();
+    Census beforeLast = before;
     Map<String, Long> suspects = Map.of();
     for (int period = 0; period < PERIODS_MAX; period++) {
       repeat(9 * n, round);
@@ -121,9 +129,16 @@ abstract class GrowthCases {
         return;
       }
       suspects = growth;
+      beforeLast = before;
       before = after;
     }
-    fail("each %d rounds left this many objects behind: %s", 9 * n, suspects);
+    long graceEndNanos = System.nanoTime() + grace.toNanos();
+    while (!suspects.isEmpty() && System.nanoTime() - graceEndNanos < 0) {
+      suspects.keySet().retainAll(Census.take().growthSince(beforeLast, 9 * n / 2).keySet());
+    }
+    if (!suspects.isEmpty()) {
+      fail("each %d rounds left this many objects behind: %s", 9 * n, suspects);
+    }
   }
 
   private static void repeat(int rounds, Executable... round) throws Throwable {

@@ -1,6 +1,7 @@
 package io.balsa.growth;
 
 import io.balsa.kit.TestMember;
+import java.time.Duration;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,13 @@ class RequestGrowthTest extends GrowthCases {
     TestMember member = TestMember.start(vertx, TestMember.options(directory));
     try {
       member.awaitReady();
-      checkRequests(() -> VertxCalls.briefClients(vertx, member.url()));
+      // Vert.x sometimes fails to cancel the timer of a connection attempt. That timer keeps its
+      // client until the request timeout.
+      assertNoGrowth(
+          ROUNDS,
+          HISTORY_AND_CODE,
+          Duration.ofSeconds(15),
+          () -> VertxCalls.briefClients(vertx, member.url()));
       checkRequests(() -> JdkCalls.briefClients(member.url()));
     } finally {
       member.stop();
