@@ -305,12 +305,12 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     }
   }
 
-  /** Sends JSON in chunks, unless the resource has set the length and type of the whole. */
   /** Sets the content type of a response that is sent in parts. The default is JSON. */
   void setPartType(CharSequence contentType) {
     partType = contentType;
   }
 
+  /** Sends a chunk, unless the resource has set the length and type of the whole response. */
   @Override
   public Future<Void> sendPart(Buffer part) {
     if (!response.headWritten() && !response.headers().contains(HttpHeaders.CONTENT_LENGTH)) {

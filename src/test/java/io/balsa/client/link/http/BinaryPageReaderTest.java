@@ -43,7 +43,7 @@ class BinaryPageReaderTest {
                 random.nextBoolean() ? 0 : random.nextLong()));
       }
       boolean hasMore = !items.isEmpty() && random.nextBoolean();
-      long count = items.size() + (hasMore ? random.nextInt(1_000_000) : 0);
+      int count = items.size() + (hasMore ? random.nextInt(1_000_000) : 0);
       return new Page(
           new PageRead(RangePage.of(Bytes.EMPTY, null, 0), 10, 1, random.nextInt(4) == 0, false),
           new Reply.Done(positive(random), new OpResult.Ranged(items, count, hasMore)));
