@@ -8,6 +8,10 @@ import java.util.Arrays;
  * One thread only.
  */
 public final class ByteWriter {
+  // The spare room that a result may keep: these bytes, and this fraction of its size.
+  private static final int SPARE_BYTES = 256;
+  private static final int SPARE_DIVISOR = 16;
+
   private byte[] buffer;
   private int size;
 
@@ -105,11 +109,12 @@ public final class ByteWriter {
   }
 
   /**
-   * Everything written; the writer must not be used afterwards. A copy only where much room is
-   * left.
+   * Returns everything written; the writer must not be used afterwards. The result is a copy if
+   * much room is left, because memory budgets count the length of a result and not its array.
    */
   public Bytes finish() {
-    return Bytes.wrap(buffer).slice(0, size);
+    boolean isWasteful = buffer.length - size > SPARE_BYTES + size / SPARE_DIVISOR;
+    return isWasteful ? toBytes() : Bytes.wrap(buffer).slice(0, size);
   }
 
   /** Everything written; the writer must not be used afterwards. Copies only where it must. */

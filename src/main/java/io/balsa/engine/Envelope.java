@@ -161,8 +161,7 @@ public record Envelope(long origin, long number, Payload payload) {
 
   /** The payload alone; {@link #seal} puts it under a number. */
   public static Bytes encode(Payload payload) {
-    int capacity = capacity(payload);
-    ByteWriter writer = new ByteWriter(capacity);
+    ByteWriter writer = new ByteWriter(capacity(payload));
     if (payload instanceof KeyValueCommand kv) {
       if (kv.by().kind() == Credentials.Kind.NOBODY) {
         writer.u8(COMMAND);
@@ -194,8 +193,7 @@ public record Envelope(long origin, long number, Payload payload) {
     } else {
       encode((Notice) payload, writer);
     }
-    // A writer that has grown may be half empty, and the memory budget counts only the payload.
-    return writer.size() > capacity ? writer.toBytes() : writer.finish();
+    return writer.finish();
   }
 
   private static void encode(Notice notice, ByteWriter writer) {

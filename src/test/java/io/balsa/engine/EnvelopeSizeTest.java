@@ -24,7 +24,7 @@ class EnvelopeSizeTest {
   }
 
   @Test
-  void soDoesAnEntryWhoseSizeIsNotEstimated() {
+  void anEntryWhoseSizeIsNotEstimatedLeavesLittleSpareRoom() {
     assertThat(retainedBytes(new MachineEntry.Trial("m", LARGE, 1))).isBetween(12_000, 12_300);
   }
 }
