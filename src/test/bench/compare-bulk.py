@@ -52,7 +52,7 @@ import h2load
 from clusters import Balsa, Cluster, Etcd, Loopback, alternating, call, require, spread, work_directory
 from links import Link, compile_forwarder, connected
 from machine import cpu_seconds
-from programs import Application, Programs, add_jar_options, describe, positive, prepare
+from programs import Application, Programs, add_jar_options, add_rows_option, describe, positive, prepare
 
 MB = 1_000_000
 ROUND_TRIP_MILLIS = 40
@@ -247,14 +247,12 @@ def table_line(cells: list[str]) -> str:
 def parse_arguments() -> argparse.Namespace:
     names = [row.name for group in GROUPS for row in group.rows]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rows", type=lambda text: text.split(","), default=names, help="comma-separated")
+    add_rows_option(parser, names)
     parser.add_argument("--rounds", type=positive, default=3)
     parser.add_argument("--seconds", type=positive, default=2, help="of one row, in each round")
     parser.add_argument("--warm-up", type=positive, default=14, help="seconds for each cluster of a group")
     add_jar_options(parser)
     args = parser.parse_args()
-    if not set(args.rows) <= set(names):
-        parser.error("--rows: found %s, expected some of %s" % (",".join(args.rows), ",".join(names)))
     chosen = (group._replace(rows=[row for row in group.rows if row.name in args.rows]) for group in GROUPS)
     args.groups = [group for group in chosen if group.rows]
     args.systems = [args.only] if args.only else ["balsa", "etcd"]

@@ -50,7 +50,7 @@ from typing import Callable, Iterator, NamedTuple, Tuple
 from clusters import Balsa, Cluster, Etcd, alternating, call, require, work_directory
 from grpc_calls import Call, Load, median_seconds
 from links import TIED, Link, background, compile_forwarder, connected
-from programs import Programs, add_jar_options, describe, positive, prepare
+from programs import Programs, add_jar_options, add_rows_option, describe, positive, prepare
 
 MB = 1_000_000
 NARROW_MEGABITS = 20
@@ -253,15 +253,13 @@ def cell(values: list[float]) -> str:
 def parse_arguments() -> argparse.Namespace:
     rows = [name for scenario in scenarios(0) for name in scenario.measurements]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rows", type=lambda text: text.split(","), default=rows, help="comma-separated")
+    add_rows_option(parser, rows)
     parser.add_argument("--rounds", type=positive, default=3)
     parser.add_argument("--warm-up", type=positive, default=15, help="seconds, of the row throughput")
     parser.add_argument("--seconds", type=positive, default=5, help="of the row throughput")
     parser.add_argument("--round-trip", type=float, default=40, help="in milliseconds")
     add_jar_options(parser)
     args = parser.parse_args()
-    if not set(args.rows) <= set(rows):
-        parser.error("--rows: found %s, expected some of %s" % (",".join(args.rows), ",".join(rows)))
     if not 1 <= args.round_trip <= 500:
         parser.error("--round-trip: found %g, expected 1 to 500" % args.round_trip)
     for program, package in (("cc", "gcc"), ("ip", "iproute2"), ("nsenter", "util-linux"), ("setpriv", "util-linux"),

@@ -9,7 +9,7 @@ import shlex
 import shutil
 import subprocess
 import sys
-from typing import NamedTuple
+from typing import List, NamedTuple
 
 from clusters import ROOT
 
@@ -51,6 +51,16 @@ def add_jar_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--classpath", type=built, default=os.path.join(ROOT, "target", "test-classes.classpath"),
                         help="file with the class path of the tests, which has jetcd")
     parser.add_argument("--work", type=os.path.abspath, default=os.path.join(ROOT, "target", "bench"))
+
+
+def add_rows_option(parser: argparse.ArgumentParser, names: List[str]) -> None:
+    """Adds --rows, which chooses some of these names. The default is all of them."""
+    def rows(text: str) -> List[str]:
+        if not set(text.split(",")) <= set(names):
+            raise argparse.ArgumentTypeError("found %s, expected some of %s" % (text, ",".join(names)))
+        return text.split(",")
+
+    parser.add_argument("--rows", type=rows, default=names, help="comma-separated")
 
 
 def built(path: str) -> str:

@@ -135,7 +135,7 @@ public final class TimedLists {
       return new Result(() -> checksum(items), () -> {});
     }
 
-    /** Unlike Balsa's mirror, this one builds no map of the items: the best case for jetcd. */
+    /** Builds no map of the items, although Balsa's mirror does. That is jetcd's best case. */
     @Override
     public Result mirror(String prefix) throws Exception {
       GetResponse found = get(prefix);
