@@ -10,23 +10,16 @@ import java.util.List;
 
 /** Writes one page in the encoding of {@link BinaryPages}, at once or in parts. */
 public final class BinaryPageWriter {
-  // An estimate of an item's tags, lengths and revisions. The writer grows if it is too low.
-  private static final int ITEM_FIELD_BYTES = 24;
   private static final int END_BYTES = 128;
 
   private final PageRead read;
-  private final long revision;
-  private final long count;
-  private final boolean hasMore;
+  private final Reply.Done reply;
   private Bytes lastKey = Bytes.EMPTY;
 
   /** Creates a writer for the reply to a read. The items in that reply are ignored. */
   public BinaryPageWriter(PageRead read, Reply.Done reply) {
-    OpResult.Ranged ranged = (OpResult.Ranged) reply.result();
     this.read = read;
-    this.revision = read.page().revision(reply);
-    this.count = read.page().count(ranged);
-    this.hasMore = ranged.more();
+    this.reply = reply;
   }
 
   /** Encodes the page's next items, without copying large values. */
@@ -34,14 +27,10 @@ public final class BinaryPageWriter {
     if (!items.isEmpty()) {
       lastKey = items.get(items.size() - 1).key();
     }
-    ProtoWriter out = ProtoWriter.sharing(capacity(items));
+    int endBytes = END_BYTES + 2 * lastKey.length();
+    ProtoWriter out = ProtoWriter.sharing(endBytes + ItemProto.capacity(items, read.keysOnly()));
     if (isLast) { // A ProtoWriter writes from the end of the message to its beginning.
-      out.number(BinaryPages.REVISION, revision).number(BinaryPages.COUNT, count);
-      if (hasMore) {
-        out.text(
-            BinaryPages.NEXT,
-            new PageToken(revision, count, read.page().prefix(), lastKey).encode());
-      }
+      writeEnd(out);
     }
     for (int i = items.size() - 1; i >= 0; i--) {
       ItemProto.write(out, BinaryPages.ITEMS, items.get(i), read.keysOnly());
@@ -49,14 +38,13 @@ public final class BinaryPageWriter {
     return out.toBuffers();
   }
 
-  private int capacity(List<KeyValue> items) {
-    int bytes = END_BYTES + 2 * lastKey.length();
-    for (KeyValue item : items) {
-      bytes += ITEM_FIELD_BYTES + item.key().length();
-      if (!read.keysOnly()) {
-        bytes += item.value().length() - ProtoWriter.sharedBytes(item.value());
-      }
+  private void writeEnd(ProtoWriter out) {
+    RangePage page = read.page();
+    OpResult.Ranged ranged = (OpResult.Ranged) reply.result();
+    out.number(BinaryPages.REVISION, page.revision(reply))
+        .number(BinaryPages.COUNT, page.count(ranged));
+    if (ranged.more()) {
+      out.text(BinaryPages.NEXT, page.nextToken(reply, lastKey));
     }
-    return bytes;
   }
 }

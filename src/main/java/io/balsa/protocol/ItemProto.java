@@ -1,8 +1,10 @@
 package io.balsa.protocol;
 
+import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
 import io.balsa.mvcc.command.KeyValue;
+import java.util.List;
 
 /** Writes a key with its value as etcd's protobuf message {@code mvccpb.KeyValue}. */
 public final class ItemProto {
@@ -26,5 +28,31 @@ public final class ItemProto {
         .number(CREATE_REVISION, item.createRevision())
         .bytes(KEY, item.key())
         .message(field, before);
+  }
+
+  /**
+   * Returns how many bytes {@link #write} produces in a field with a number below 16. The item's
+   * own value is ignored, so that a caller can measure an item before it has read the value from
+   * disk.
+   */
+  public static long bytes(KeyValue item, int valueLength) {
+    long bytes =
+        ProtoWriter.numberBytes(item.lease())
+            + ProtoWriter.bytesBytes(valueLength)
+            + ProtoWriter.numberBytes(item.version())
+            + ProtoWriter.numberBytes(item.modRevision())
+            + ProtoWriter.numberBytes(item.createRevision())
+            + ProtoWriter.bytesBytes(item.key().length());
+    return 1 + ByteWriter.varintBytes(bytes) + bytes;
+  }
+
+  /** Returns the room that the items need in a writer that shares large values. */
+  public static int capacity(List<KeyValue> items, boolean keysOnly) {
+    int bytes = 0;
+    for (KeyValue item : items) {
+      Bytes value = keysOnly ? Bytes.EMPTY : item.value();
+      bytes += (int) bytes(item, value.length()) - ProtoWriter.sharedBytes(value);
+    }
+    return bytes;
   }
 }

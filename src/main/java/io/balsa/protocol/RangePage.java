@@ -53,4 +53,10 @@ public record RangePage(Bytes prefix, PageToken after, long revision) {
   public long count(OpResult.Ranged page) {
     return after == null ? page.count() : after.count();
   }
+
+  /** Returns the token with which a client asks for the keys after this page's last key. */
+  public String nextToken(Reply.Done read, Bytes lastKey) {
+    long count = count((OpResult.Ranged) read.result());
+    return new PageToken(revision(read), count, prefix, lastKey).encode();
+  }
 }

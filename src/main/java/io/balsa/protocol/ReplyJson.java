@@ -88,8 +88,7 @@ public final class ReplyJson {
     parts.add(
         json -> {
           if (ranged.more()) {
-            json.text(
-                "next", new PageToken(revision, count, page.prefix(), items.lastKey()).encode());
+            json.text("next", page.nextToken(reply, items.lastKey()));
           }
           json.endObject();
         });

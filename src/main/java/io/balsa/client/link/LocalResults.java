@@ -16,7 +16,6 @@ import io.balsa.mvcc.command.WatchEvent.Compacted;
 import io.balsa.mvcc.command.WatchEvent.Progress;
 import io.balsa.mvcc.command.WatchEvent.Slow;
 import io.balsa.protocol.HexId;
-import io.balsa.protocol.PageToken;
 import io.balsa.protocol.RangePage;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -45,14 +44,9 @@ public final class LocalResults {
   static RangeResult page(Reply reply, RangePage page, boolean keysOnly) {
     Reply.Done done = (Reply.Done) reply;
     OpResult.Ranged ranged = (OpResult.Ranged) done.result();
-    long revision = page.revision(done);
-    long count = page.count(ranged);
     int last = ranged.items().size() - 1;
-    String next =
-        ranged.more()
-            ? new PageToken(revision, count, page.prefix(), ranged.items().get(last).key()).encode()
-            : null;
-    return new RangeResult(revision, count, items(ranged, keysOnly), next);
+    String next = ranged.more() ? page.nextToken(done, ranged.items().get(last).key()) : null;
+    return new RangeResult(page.revision(done), page.count(ranged), items(ranged, keysOnly), next);
   }
 
   static TxnResult txn(Reply reply) {

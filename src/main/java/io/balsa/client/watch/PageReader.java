@@ -6,7 +6,6 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LargePages;
 import io.balsa.client.link.LinkCalls;
@@ -17,7 +16,6 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Reads a key range page by page, with all pages at the revision of the first page.
@@ -48,10 +46,7 @@ public final class PageReader {
   private final RangeOptions options;
   private final int keysMax;
   private final LongSupplier pageBytes;
-  private final LargePages largePages; // Null if the source has none.
-  private final Supplier<Scheduler> scheduler; // The caller's. Null without large pages.
-  private PageSlices slices; // Null unless a part of a large page is left.
-  private boolean isClosed;
+  private final LargePageBuffer largePage; // Null if the source has no large pages.
   private boolean mayBeLarge = true; // Whether the next page may be a large page.
   private boolean limitsBytes = true; // Whether the source can limit a page's bytes.
 
@@ -60,7 +55,7 @@ public final class PageReader {
    * have a limit, it is the maximum number of keys per page.
    */
   public PageReader(Source source, RangeOptions options) {
-    this(source, () -> PageSize.BYTES_MAX, null, null, options);
+    this(source, () -> PageSize.BYTES_MAX, null, options);
   }
 
   /** Creates a reader whose pages adapt to the speed of the channel's link. */
@@ -68,22 +63,20 @@ public final class PageReader {
     this(
         (page, bytes) -> channel.send(LinkCalls.range(page, bytes)),
         channel.link()::pageBytes,
-        channel.link().largePages().orElse(null),
-        channel.context()::schedulerOfCaller,
+        channel
+            .link()
+            .largePages()
+            .map(pages -> new LargePageBuffer(pages, channel.context()::schedulerOfCaller))
+            .orElse(null),
         options);
   }
 
   private PageReader(
-      Source source,
-      LongSupplier pageBytes,
-      LargePages largePages,
-      Supplier<Scheduler> scheduler,
-      RangeOptions options) {
+      Source source, LongSupplier pageBytes, LargePageBuffer largePage, RangeOptions options) {
     this.source = source;
     this.pageBytes = pageBytes;
-    this.largePages = largePages;
-    this.scheduler = scheduler;
-    int sourceKeysMax = largePages == null ? RangeOptions.LIMIT_MAX : BinaryPages.ITEMS_MAX;
+    this.largePage = largePage;
+    int sourceKeysMax = largePage == null ? RangeOptions.LIMIT_MAX : BinaryPages.ITEMS_MAX;
     this.keysMax = options.hasLimit() ? Math.min(options.getLimit(), sourceKeysMax) : sourceKeysMax;
     this.options = new RangeOptions(options).setLimit(keysMax);
   }
@@ -113,25 +106,12 @@ public final class PageReader {
    * page.
    */
   public Future<RangeResult> next() {
-    if (slices == null) {
-      return read();
-    }
-    RangeResult slice = take(slices);
-    return Future.future(promise -> scheduler.get().later(() -> promise.complete(slice)));
-  }
-
-  private RangeResult take(PageSlices page) {
-    RangeResult slice = page.next();
-    slices = page.hasNext() && !isClosed ? page : null;
-    if (slices == null) {
-      release();
-    }
-    return slice;
+    return largePage == null || largePage.isEmpty() ? read() : largePage.nextSlice();
   }
 
   private Future<RangeResult> read() {
-    boolean isClaimed = largePages != null && mayBeLarge && limitsBytes;
-    long maxBytes = isClaimed ? largePages.claim(this) : pageBytes.getAsLong();
+    boolean isClaimed = largePage != null && mayBeLarge && limitsBytes;
+    long maxBytes = isClaimed ? largePage.claim() : pageBytes.getAsLong();
     options.setLimit((int) Math.min(options.getLimit(), maxBytes / ITEM_OVERHEAD_BYTES));
     return source
         .read(options, limitsBytes ? maxBytes : null)
@@ -140,11 +120,13 @@ public final class PageReader {
               options.setAfter(page.next());
               options.setLimit(nextPageLimit(page.items()));
               mayBeLarge = true;
-              return largePages == null ? page : take(new PageSlices(page, options.getPrefix()));
+              return largePage == null ? page : largePage.firstSlice(page, options.getPrefix());
             })
         .recover(
             failure -> {
-              release();
+              if (largePage != null) {
+                largePage.release();
+              }
               mayBeLarge = false;
               if (limitsBytes && isMaxBytesUnsupported(failure)) {
                 boundByKeys();
@@ -163,14 +145,8 @@ public final class PageReader {
 
   /** Drops the rest of the current page. The caller must read no further page. */
   public void close() {
-    isClosed = true;
-    slices = null;
-    release();
-  }
-
-  private void release() {
-    if (largePages != null) {
-      largePages.release(this);
+    if (largePage != null) {
+      largePage.close();
     }
   }
 

@@ -40,6 +40,9 @@ final class PageSlices {
       }
       taken++;
     }
+    if (from == 0 && !hasNext()) {
+      return page;
+    }
     String next = hasNext() ? tokenAfter(items.get(taken - 1)) : page.next();
     return new RangeResult(page.revision(), page.count(), items.subList(from, taken), next);
   }

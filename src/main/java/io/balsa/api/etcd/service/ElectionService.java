@@ -10,7 +10,6 @@ import io.balsa.api.etcd.proto.v3electionpb.ProclaimRequest;
 import io.balsa.api.etcd.proto.v3electionpb.ResignRequest;
 import io.balsa.api.etcd.transport.Errors;
 import io.balsa.api.etcd.transport.EtcdCall;
-import io.balsa.api.etcd.transport.KvResponse;
 import io.balsa.api.etcd.transport.StatusException;
 import io.balsa.api.etcd.transport.UnaryCall;
 import io.balsa.api.etcd.transport.UnaryMethod;
@@ -23,6 +22,7 @@ import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.protocol.GrpcCode;
+import io.balsa.protocol.ItemProto;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -146,7 +146,7 @@ public final class ElectionService {
   static ProtoWriter leaderResponse(EtcdCall call, KeyValue leader, long revision) {
     int bytes = ANSWER_BYTES + leader.key().length() + leader.value().length();
     ProtoWriter out = new ProtoWriter(bytes);
-    KvResponse.item(out, 2, leader);
+    ItemProto.write(out, 2, leader, /* keysOnly= */ false);
     return call.withHeader(out, revision);
   }
 }

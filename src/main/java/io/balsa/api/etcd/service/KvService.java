@@ -17,6 +17,7 @@ import io.balsa.mvcc.command.Precondition;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.LongAnswer;
 import io.balsa.protocol.GrpcCode;
+import io.balsa.protocol.ItemProto;
 import java.util.Map;
 
 /** The service {@code etcdserverpb.KV}. */
@@ -24,10 +25,10 @@ public final class KvService {
   private static final String NAME = "/etcdserverpb.KV/";
 
   private static final Request.InParts SHORT_READ =
-      new Request.InParts(LongAnswer.WHOLE_READ_BYTES, KvResponse::itemBytes);
+      new Request.InParts(LongAnswer.WHOLE_READ_BYTES, ItemProto::bytes);
   private static final Request.InParts SHORT_WRITE =
-      new Request.InParts(LongAnswer.BYTES_MIN, KvResponse::itemBytes);
-  private static final Request.InParts ALWAYS = new Request.InParts(-1, KvResponse::itemBytes);
+      new Request.InParts(LongAnswer.BYTES_MIN, ItemProto::bytes);
+  private static final Request.InParts ALWAYS = new Request.InParts(-1, ItemProto::bytes);
 
   private final EventLoopState loop;
 

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd.service;
 
-import io.balsa.api.etcd.transport.KvResponse;
 import io.balsa.api.etcd.transport.StreamMethod;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.ProtoWriter;
@@ -9,6 +8,7 @@ import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.port.EncodedEvents;
 import io.balsa.port.EventLoopState;
+import io.balsa.protocol.ItemProto;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -52,9 +52,9 @@ public final class WatchService {
       if (isWanted(change, unwanted)) {
         int before = out.size();
         if (change.previous() != null) {
-          KvResponse.item(out, 3, change.previous());
+          ItemProto.write(out, 3, change.previous(), /* keysOnly= */ false);
         }
-        KvResponse.item(out, 2, change.item());
+        ItemProto.write(out, 2, change.item(), /* keysOnly= */ false);
         out.bool(1, change.deletion()).message(11, before);
       }
     }
@@ -73,10 +73,10 @@ public final class WatchService {
       }
       long bytes =
           ProtoWriter.numberBytes(change.deletion() ? 1 : 0)
-              + KvResponse.itemBytes(change.item(), valueLength)
+              + ItemProto.bytes(change.item(), valueLength)
               + (change.previous() == null
                   ? 0
-                  : KvResponse.itemBytes(change.previous(), previousLength));
+                  : ItemProto.bytes(change.previous(), previousLength));
       return 1 + ByteWriter.varintBytes(bytes) + bytes;
     };
   }

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd.transport;
 
-import io.balsa.data.ByteWriter;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Answers;
 import io.balsa.mvcc.command.KeyValue;
@@ -172,25 +171,8 @@ public final class KvResponse {
 
   private static void items(ProtoWriter out, int field, List<KeyValue> items) {
     for (int i = items.size() - 1; i >= 0; i--) {
-      item(out, field, items.get(i));
+      ItemProto.write(out, field, items.get(i), /* keysOnly= */ false);
     }
-  }
-
-  /** Writes a pair as a message in a field. */
-  public static void item(ProtoWriter out, int field, KeyValue item) {
-    ItemProto.write(out, field, item, /* keysOnly= */ false);
-  }
-
-  /** The length that a pair takes in a field below 16. */
-  public static long itemBytes(KeyValue withoutValue, int valueLength) {
-    long bytes =
-        ProtoWriter.numberBytes(withoutValue.lease())
-            + ProtoWriter.bytesBytes(valueLength)
-            + ProtoWriter.numberBytes(withoutValue.version())
-            + ProtoWriter.numberBytes(withoutValue.modRevision())
-            + ProtoWriter.numberBytes(withoutValue.createRevision())
-            + ProtoWriter.bytesBytes(withoutValue.key().length());
-    return 1 + ByteWriter.varintBytes(bytes) + bytes;
   }
 
   private static int capacity(OpResult result) {
@@ -212,10 +194,6 @@ public final class KvResponse {
 
   /** Counts the items exactly, because a response retains its spare room until it is sent. */
   private static int capacity(List<KeyValue> items) {
-    int bytes = RESULT_BYTES;
-    for (KeyValue item : items) {
-      bytes += (int) itemBytes(item, item.value().length()) - ProtoWriter.sharedBytes(item.value());
-    }
-    return bytes;
+    return RESULT_BYTES + ItemProto.capacity(items, /* keysOnly= */ false);
   }
 }

@@ -61,6 +61,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   private static final long BACKUP_IDLE_MILLIS = 30_000;
   private static final long CLUSTER_ID_MILLIS = 2_000;
   private static final long MEMBERS_MILLIS = 5_000;
+  private static final long NO_LIMIT = Long.MAX_VALUE;
 
   final Vertx vertx;
   final Connections connections;
@@ -175,14 +176,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     Ask ask = HttpCallCodec.askForPage(call, document);
     AnswerAttempt.Reader<T> reader = HttpCallCodec.pageReader(call.remote());
     boolean isLarge = document.getLong(RangePage.MAX_BYTES, 0L) > PageSize.BYTES_MAX;
-    long receivingNanos = isLarge ? largePages.receivingNanosMax() : Long.MAX_VALUE;
-    return repeat(
-        call,
-        /* bytes= */ 0,
-        (endpoint, limitMillis) ->
-            notingToken(
-                startAlone(call, endpoint, ask, limitMillis, reader)
-                    .receivingWithin(receivingNanos)));
+    long receivingNanos = isLarge ? largePages.receivingNanosMax() : NO_LIMIT;
+    return sendAlone(call, ask, reader, receivingNanos);
   }
 
   private Future<JsonObject> exchange(LinkCall<?> call, JsonObject document) {
@@ -193,7 +188,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       Future<JsonObject> result =
           line != null
               ? sendInBatch(call, line, () -> HttpCallCodec.ask(call, document), reader)
-              : sendAlone(call, HttpCallCodec.ask(call, document), reader);
+              : sendAlone(call, HttpCallCodec.ask(call, document), reader, NO_LIMIT);
       return kind == RequestKind.GET ? result.recover(HttpCallCodec::notFound) : result;
     } catch (IllegalArgumentException e) {
       return Future.failedFuture(ClientErrors.invalid(e.getMessage()));
@@ -217,13 +212,16 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
                     millis -> startAlone(call, endpoint, ask.get(), millis, reader))));
   }
 
-  private Future<JsonObject> sendAlone(
-      LinkCall<?> call, Ask ask, AnswerAttempt.Reader<JsonObject> reader) {
+  /** Sends a call as its own request, whose response may be arriving for the given time. */
+  private <T> Future<T> sendAlone(
+      LinkCall<?> call, Ask ask, AnswerAttempt.Reader<T> reader, long receivingNanosMax) {
     return repeat(
         call,
         ask.body() == null ? 0 : ask.body().length(),
         (endpoint, limitMillis) ->
-            notingToken(startAlone(call, endpoint, ask, limitMillis, reader)));
+            notingToken(
+                startAlone(call, endpoint, ask, limitMillis, reader)
+                    .receivingWithin(receivingNanosMax)));
   }
 
   private <T> AnswerAttempt<T> startAlone(

@@ -12,6 +12,7 @@ import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import io.balsa.protocol.ItemProto;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,7 +85,7 @@ class AnswerFormatTest {
 
   private static Result.InParts inParts(List<KeyValue> items) {
     long bytes =
-        items.stream().mapToLong(item -> KvResponse.itemBytes(item, item.value().length())).sum();
+        items.stream().mapToLong(item -> ItemProto.bytes(item, item.value().length())).sum();
     return new Result.InParts(
         8,
         new OpResult.Ranged(List.of(), items.size(), false),
