@@ -70,7 +70,8 @@
  * io.balsa.raft.RawNode#transferLeader}, wait until another member leads, and propose the change
  * there. A leader that applies its own removal steps down and never campaigns again. If its last
  * messages are lost, the others may still need its vote, which it refuses because its log is
- * longer. The cluster then stays without a leader, even after restarts.
+ * longer. The cluster then stays without a leader, even after restarts. After a transfer, this can
+ * happen only if the former leader is elected again before its removal is committed.
  *
  * <h2>Snapshots</h2>
  *

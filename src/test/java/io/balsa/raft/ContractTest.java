@@ -7,6 +7,7 @@ import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.OperationType;
 import io.balsa.raft.message.Message;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,5 +78,36 @@ class ContractTest {
     assertThat(group.core(1).node.isLeader()).isFalse();
     assertThat(group.core(2).node.isLeader()).isEqualTo(transfers);
     assertThat(group.core(2).appliedTexts()).isEqualTo(transfers ? List.of("later") : List.of());
+  }
+
+  /** Shows the limit of the second rule, which {@code docs/raft.md} describes. */
+  @Test
+  void aTransferDoesNotHelpIfTheFormerLeaderIsElectedAgainBeforeItsRemovalCommits() {
+    Group group = Group.ofVoters(2, o -> o.preVote(true).checkQuorum(true).stepDownOnRemoval(true));
+    group.elect(1);
+    group.core(1).node.transferLeader(2);
+    group.settle();
+    // The first failure: member 1 stores its removal, but no acknowledgement arrives.
+    group.lose(m -> m.from() == 1);
+    group.core(2).propose(ConfChange.of(OperationType.REMOVE, 1));
+    group.tick(5 * Core.ELECTION_TICKS);
+
+    // Member 1 wins the election, and appends a write before member 2's acknowledgement arrives.
+    Core former = group.core(1);
+    long change = former.node.lastIndex();
+    group.lose(m -> m instanceof Message.AppendResponse);
+    group.elect(1);
+    former.propose("later");
+    // The second failure: member 2 receives neither the write nor the commit index.
+    group.isolate(2);
+    former.step(former.acknowledge(2, change + 1));
+    group.settle();
+    group.heal();
+    group.tick(20 * Core.ELECTION_TICKS);
+
+    assertThat(group.core(2).node.lastIndex()).isEqualTo(change + 1);
+    assertThat(former.node.commit()).isEqualTo(change + 1);
+    assertThat(group.core(1).node.isLeader()).isFalse();
+    assertThat(group.core(2).node.isLeader()).isFalse();
   }
 }
