@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.link.Link;
 import io.balsa.client.spi.InternalClient;
@@ -136,6 +137,11 @@ public final class ClientCluster {
   /** Returns a client with the default request timeout and the given round-trip time. */
   public BalsaClient distantClient(long roundTripMillis) {
     return client(link(roundTripMillis, 0));
+  }
+
+  /** Returns the scheduler of the ordinary clients, for a test that builds only a part of one. */
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   public FaultyLink faultyLink() {

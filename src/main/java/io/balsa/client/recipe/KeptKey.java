@@ -240,7 +240,7 @@ public final class KeptKey {
   /** Waits until the key, which existed at this revision, is deleted. */
   private void watch(long revision, Backoff backoff) {
     DeletionWatch mine =
-        new DeletionWatch(watches, Buffer.buffer(key), revision + 1, Outage.ENDLESS);
+        DeletionWatch.orPolling(watches, Buffer.buffer(key), revision + 1, Outage.ENDLESS);
     deletion = mine;
     mine.deleted()
         .onComplete(
@@ -250,9 +250,9 @@ public final class KeptKey {
               }
               if (outcome.succeeded()) {
                 deletion = null;
-                mayBeDeleted();
+                mayBeDeleted(/* isCertain= */ outcome.result());
               } else if (ClientErrors.isDenied(outcome.cause())) {
-                LOG.warn("no permission to read, a deletion will go unnoticed key={}", key);
+                warnOfDenial();
               } else {
                 channel
                     .scheduler()
@@ -267,6 +267,10 @@ public final class KeptKey {
             });
   }
 
+  private void warnOfDenial() {
+    LOG.warn("no permission to read, a deletion will go unnoticed key={}", key);
+  }
+
   private void unwatch() {
     DeletionWatch ended = deletion;
     deletion = null;
@@ -275,13 +279,58 @@ public final class KeptKey {
     }
   }
 
-  private void mayBeDeleted() {
-    if (unpublished == null) {
-      isSettled = false;
-      restore();
-    } else if (lease != null) {
-      inTurn(this::removeIfUnpublished);
+  /**
+   * Handles the end of the watch.
+   *
+   * @param isCertain false if the watch has not seen a deletion, but was compacted or refused
+   */
+  private void mayBeDeleted(boolean isCertain) {
+    if (unpublished != null) {
+      if (lease != null) {
+        inTurn(this::removeIfUnpublished);
+      }
+    } else if (isCertain) {
+      rewrite();
+    } else {
+      inTurn(this::rewriteIfChanged)
+          .onFailure(
+              failure -> {
+                if (ClientErrors.isDenied(failure)) {
+                  warnOfDenial();
+                } else {
+                  rewrite();
+                }
+              });
     }
+  }
+
+  private void rewrite() {
+    isSettled = false;
+    restore();
+  }
+
+  /** Reads before it writes, because a write in each poll would wake all observers of the key. */
+  private Future<Void> rewriteIfChanged() {
+    KeptLease living = lease;
+    if (living == null || deletion != null) { // It is written again, or has been.
+      return Future.succeededFuture();
+    }
+    Txn isUnchanged = new Txn().when(Condition.exists(key));
+    if (!isReplaced) {
+      isUnchanged.when(Condition.valueIs(key, value));
+    }
+    return channel
+        .context()
+        .retry(() -> channel.send(LinkCalls.txn(isUnchanged)), () -> isCurrent(living))
+        .onSuccess(
+            found -> {
+              if (!found.succeeded()) {
+                rewrite();
+              } else if (isCurrent(living)) {
+                watch(found.revision(), Backoff.ofFailures());
+              }
+            })
+        .mapEmpty();
   }
 
   /** A key that is missing while its lease lives was deleted on purpose. */
@@ -325,8 +374,7 @@ public final class KeptKey {
             lost -> {
               if (lease == granted) {
                 lease = null;
-                isSettled = false;
-                restore();
+                rewrite();
               }
             });
   }

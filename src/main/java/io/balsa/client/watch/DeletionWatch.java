@@ -9,7 +9,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -26,29 +25,14 @@ public final class DeletionWatch {
   private boolean isClosing;
 
   /**
-   * Starts waiting for the key's deletion. If the members have no room for the watch, it keeps
-   * trying.
+   * Waits for the key's deletion, or lets the caller poll if the members have no room.
    *
    * @param from the first revision at which the key may have been deleted
    * @param outageMillis how long to keep retrying during an outage; see {@link Outage}
    */
-  public DeletionWatch(Watches watches, Buffer key, long from, long outageMillis) {
-    this(
-        watches,
-        watches::watch,
-        new WatchOptions().setKey(key).setFrom(from),
-        outageMillis,
-        DeletionWatch::hasDeletion);
-  }
-
-  /** Waits for the key's deletion, or lets the caller poll if the members have no room. */
-  public static DeletionWatch orPolling(Watches watches, Buffer key, long from) {
-    return new DeletionWatch(
-        watches,
-        watches::watchOrPoll,
-        new WatchOptions().setKey(key).setFrom(from),
-        Outage.USUAL,
-        DeletionWatch::hasDeletion);
+  public static DeletionWatch orPolling(Watches watches, Buffer key, long from, long outageMillis) {
+    WatchOptions options = new WatchOptions().setKey(key).setFrom(from);
+    return new DeletionWatch(watches, options, outageMillis, DeletionWatch::hasDeletion);
   }
 
   private static boolean hasDeletion(WatchEvent event) {
@@ -69,7 +53,6 @@ public final class DeletionWatch {
       Watches watches, WatchOptions keys, long from, Consumer<WatchEvent> listener) {
     return new DeletionWatch(
         watches,
-        watches::watchOrPoll,
         keys.setFrom(from),
         Outage.ENDLESS,
         event -> {
@@ -79,14 +62,11 @@ public final class DeletionWatch {
   }
 
   private DeletionWatch(
-      Watches watches,
-      Function<WatchOptions, Future<WatchStream>> open,
-      WatchOptions options,
-      long outageMillis,
-      Predicate<WatchEvent> isAwaited) {
+      Watches watches, WatchOptions options, long outageMillis, Predicate<WatchEvent> isAwaited) {
     this.isAwaited = isAwaited;
     options.setOutageMillis(outageMillis);
-    Outage.retry(watches.channel(), outageMillis, () -> open.apply(options), () -> !isOver())
+    Outage.retry(
+            watches.channel(), outageMillis, () -> watches.watchOrPoll(options), () -> !isOver())
         .onSuccess(this::opened)
         .onFailure(this::failed);
   }

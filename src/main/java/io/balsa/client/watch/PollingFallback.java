@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a client's waiters poll while the members refuse watches, for example because another
- * client has filled their memory for watches. A waiter is a lock, latch, job or leader observer
- * that reads some keys and then watches them.
+ * client has filled their memory for watches. A waiter is a lock, latch, job, registration or
+ * leader observer that reads some keys and then watches them.
  *
  * <p>After one refusal, the waiters' watches are no longer sent. Each fails with a {@link
  * WatchRefusedException} after a short delay, and its waiter reads the keys again. Meanwhile, one
@@ -87,7 +87,7 @@ final class PollingFallback {
   private void onRefusal(WatchOptions options, Throwable refusal) {
     if (nextWarning == null || (refused == null && nextWarning.hasPassed())) {
       LOG.warn(
-          "the cluster refuses watches; locks, elections, latches and jobs poll instead, and react more slowly reason=\"{}\"",
+          "the cluster refuses watches; locks, elections, latches, jobs and registrations poll instead, and react more slowly reason=\"{}\"",
           refusal.getMessage());
     }
     refused = new WatchOptions(options).setFrom(0);
