@@ -5,7 +5,6 @@ import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
-import io.vertx.core.internal.deployment.DeploymentManager;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -15,17 +14,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Undeploys the verticles of a closing Vert.x instance, except those of its members.
  *
- * <p>This class calls Vert.x's deployment manager, as {@code Vertx.close} does. {@code
+ * <p>This class calls Vert.x's deployments directly, as {@code Vertx.close} does. {@code
  * Vertx.undeploy} would also withdraw the verticles from high availability.
  */
 final class ApplicationVerticles {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationVerticles.class);
 
-  private final DeploymentManager manager;
+  private final VertxInternal vertx;
   private boolean hasStopFailed;
 
   ApplicationVerticles(VertxInternal vertx) {
-    this.manager = vertx.deploymentManager();
+    this.vertx = vertx;
   }
 
   boolean isEmpty() {
@@ -51,13 +50,13 @@ final class ApplicationVerticles {
   }
 
   private Future<Void> undeployTree(DeploymentContext root) {
-    Future<Void> undeployed = manager.undeploy(root.id());
+    Future<Void> undeployed = root.undeploy(vertx.getOrCreateContext());
     return hadAlreadyBegun(undeployed) ? Future.succeededFuture() : logFailure(root, undeployed);
   }
 
   /** Undeploys a child that was left behind, or waits for the child if it is still stopping. */
   private Future<Void> finish(DeploymentContext child) {
-    Future<Void> undeployed = manager.undeploy(child.id());
+    Future<Void> undeployed = child.undeploy(vertx.getOrCreateContext());
     if (!hadAlreadyBegun(undeployed)) {
       return logFailure(child, undeployed);
     }
@@ -68,9 +67,13 @@ final class ApplicationVerticles {
         .mapEmpty();
   }
 
-  /** Vert.x refuses a second undeployment at once, whereas a failed stop is reported later. */
+  /**
+   * Returns whether Vert.x has refused a second undeployment. It does so at once, but a {@code
+   * stop} on another event loop can fail just as quickly, so the exception must be checked too.
+   */
   private static boolean hadAlreadyBegun(Future<Void> undeployment) {
-    return undeployment.failed();
+    return undeployment.cause() instanceof IllegalStateException refusal
+        && "Already undeployed".equals(refusal.getMessage());
   }
 
   private Future<Void> logFailure(DeploymentContext deployment, Future<Void> undeployed) {
@@ -91,7 +94,7 @@ final class ApplicationVerticles {
   }
 
   private List<DeploymentContext> deployed(Predicate<DeploymentContext> filter) {
-    return manager.deployments().stream()
+    return vertx.deploymentManager().deployments().stream()
         .filter(
             each ->
                 each.deployment().instances().stream()

@@ -16,6 +16,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.deployment.DeploymentContext;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -171,14 +175,50 @@ class UndeployAtCloseTest {
 
   @Test
   void aChildThatFailsToStopKeepsNeitherItsSiblingNorItsAncestorsFromTheMember() {
+    Verticle failing = new Verticle(NOTHING, () -> Future.failedFuture("a planted failure"));
+
+    assertRelativesCanWriteAtClose(() -> closing.deployVerticle(failing));
+  }
+
+  /** The second message is what a {@code stop} gets if it undeploys a child that is gone. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a planted failure", "Unknown deployment"})
+  void aStopThatFailsAtOnceIsNotMistakenForAnUndeploymentThatHadAlreadyBegun(String message) {
+    DeploymentContext failing = childThatFailsAtOnce(new IllegalStateException(message));
+
+    assertRelativesCanWriteAtClose(
+        () -> {
+          VertxInternal vertx = (VertxInternal) closing;
+          String parentId = vertx.getOrCreateContext().deploymentID();
+          assertThat(vertx.deploymentManager().deployment(parentId).addChild(failing)).isTrue();
+          return Future.succeededFuture();
+        });
+  }
+
+  /**
+   * Stands in for a child whose {@code stop} fails on another event loop before the call that
+   * undeploys it has returned. A real verticle wins that race only now and then.
+   */
+  private static DeploymentContext childThatFailsAtOnce(Throwable failure) {
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.getName().equals("undeploy")
+                ? Future.failedFuture(failure)
+                : method.invoke(failure, arguments); // The methods of Object.
+    Class<?>[] interfaces = {DeploymentContext.class};
+    return (DeploymentContext)
+        Proxy.newProxyInstance(DeploymentContext.class.getClassLoader(), interfaces, handler);
+  }
+
+  /** Closes Vert.x, and checks that the relatives of a failing child can write while they stop. */
+  private void assertRelativesCanWriteAtClose(Supplier<Future<?>> deployFailingChild) {
     BalsaClient client = startMember();
     Promise<Void> flush = Promise.promise();
-    Verticle failing = new Verticle(NOTHING, () -> Future.failedFuture("a planted failure"));
     Verticle slow =
         new Verticle(NOTHING, () -> flush.future().compose(none -> client.put("slow", "stopped")));
     Verticle parent =
         new Verticle(
-            () -> Future.all(closing.deployVerticle(failing), closing.deployVerticle(slow)),
+            () -> Future.all(deployFailingChild.get(), closing.deployVerticle(slow)),
             () -> client.put("parent", "stopped"));
     deploy(() -> closing.deployVerticle(parent), () -> client.put("root", "stopped"));
 
