@@ -11,7 +11,7 @@ package io.balsa.engine;
  * the answers that sessions remember. In version 5 they also remember which counter or machine an
  * answer is from, voters can be demoted, a change of members can name the configuration that it was
  * decided on, and there are {@link RosterEntry}s. Version 6 adds the cluster's {@link Lineage}, and
- * the step of a copy that has voted.
+ * the step of a copy that has voted. Version 7 adds the command that raises the revision.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
@@ -32,8 +32,11 @@ public final class ClusterVersion {
   /** From this version on, a restored or recovered cluster knows its predecessors. */
   public static final int LINEAGE = 6;
 
+  /** From this version on, the log may have a command that raises the revision. */
+  public static final int RAISED_REVISIONS = 7;
+
   /** Of this release. */
-  public static final int LATEST = 6;
+  public static final int LATEST = 7;
 
   private ClusterVersion() {}
 }

@@ -42,7 +42,7 @@ public final class ChangeReader {
   /** Goes to the next revision, which must exist. */
   public void next() {
     Checks.invariant(hasNext(), "no revision to read", revision, store.revision());
-    revision++;
+    revision = chunk.after(revision);
     knowsPrevious = revision > store.compactRevision();
     write = null;
     while (!chunk.covers(revision)) {
@@ -74,7 +74,7 @@ public final class ChangeReader {
     }
   }
 
-  /** How many changes the revision made: 1 or more. */
+  /** How many changes the revision made: 1 or more, or 0 if the store was raised to it. */
   public int size() {
     return chunk.size(revision);
   }

@@ -75,6 +75,11 @@ final class Chunk {
     return next == null || revision < next.first;
   }
 
+  /** The revision that follows one of this chunk. Raising the revision leaves a gap before it. */
+  long after(long revision) {
+    return isLast(revision) && next != null ? next.first : revision + 1;
+  }
+
   /** Whether another revision can begin here, with a change of {@code key}. */
   boolean hasRoomFor(long revision, Bytes key) {
     return revision - first < REVISIONS && (end == 0 || isEnough(key)) && pages.length == 1;

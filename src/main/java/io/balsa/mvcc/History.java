@@ -33,6 +33,7 @@ final class History {
     this.compactRevision = compactRevision;
     lastRevision = revision;
     last = new Chunk(compactRevision);
+    last.begin(revision);
     chunks.add(last);
   }
 
@@ -72,15 +73,19 @@ final class History {
       inRevision = true;
       Tally deletions = last.lastDeletions;
       if (!last.hasRoomFor(revision, key)) {
-        last.goOnIn(new Chunk(revision));
-        sealedBytes += last.heapBytes();
-        last = last.next;
-        chunks.add(last);
+        beginChunk(revision);
       }
       last.begin(revision);
       last.freed.add(deletions);
     }
     return last.makeRoom(revision, key);
+  }
+
+  private void beginChunk(long first) {
+    last.goOnIn(new Chunk(first));
+    sealedBytes += last.heapBytes();
+    last = last.next;
+    chunks.add(last);
   }
 
   /**
@@ -196,6 +201,18 @@ final class History {
     Tally freed = new Tally();
     freeing(revision, Long.MAX_VALUE, freed);
     held.subtract(freed);
+    compactRevision = revision;
+  }
+
+  /**
+   * Goes on at a higher revision, which has no changes, and compacts everything below it. The older
+   * chunks stay until they are swept, so readers that have begun can finish.
+   */
+  void raise(long revision) {
+    compact(lastRevision);
+    held.subtract(last.lastDeletions);
+    beginChunk(revision);
+    lastRevision = revision;
     compactRevision = revision;
   }
 

@@ -42,6 +42,7 @@ public final class Store {
   private static final int EFFECT_MACHINE_RESULT = 9;
   private static final int EFFECT_MACHINE_REFUSAL = 10;
   private static final int EFFECT_LEASE_OWNER = 11;
+  private static final int EFFECT_RAISE = 12;
 
   // What the deletion of a key takes in the history: beside its bytes, or beside what the tree
   // takes.
@@ -69,6 +70,7 @@ public final class Store {
   private final Sweep sweep;
   private long revision;
   private long compactRevision;
+  private long raisedRevision;
   private final Tally live = new Tally();
   private long liveKeyBytes;
   private Applying applying; // Null between commands.
@@ -156,6 +158,9 @@ public final class Store {
     if (command instanceof Command.Compact compact) {
       return compact(compact.revision());
     }
+    if (command instanceof Command.RaiseRevision raise) {
+      return raise(raise.revision());
+    }
     if (command instanceof Command.LeaseKeepAlive keepAlive) {
       return renew(keepAlive.id());
     }
@@ -237,6 +242,14 @@ public final class Store {
    */
   public long compactRevision() {
     return compactRevision;
+  }
+
+  /**
+   * The revision to which this object was last raised, or 0. It is not part of the replicated
+   * state: it only tells a {@link ChangeReader}'s owner that a gap lies ahead.
+   */
+  public long raisedRevision() {
+    return raisedRevision;
   }
 
   /**
@@ -521,6 +534,25 @@ public final class Store {
     compactRevision = to;
     hash.add(EFFECT_COMPACT).add(to);
     return new Result.Compacted(to);
+  }
+
+  private Result raise(long to) {
+    if (to < 1 || to > Command.RaiseRevision.REVISION_MAX) {
+      return new Refused(
+          Refusal.INVALID,
+          "cannot raise the revision to "
+              + to
+              + ": choose a revision from 1 to "
+              + Command.RaiseRevision.REVISION_MAX);
+    }
+    if (to > revision) {
+      history.raise(to);
+      revision = to;
+      compactRevision = to;
+      raisedRevision = to;
+      hash.add(EFFECT_RAISE).add(to);
+    }
+    return new Result.Compacted(compactRevision);
   }
 
   private Result grant(Command.LeaseGrant grant) {

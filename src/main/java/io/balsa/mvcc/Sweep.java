@@ -22,7 +22,7 @@ final class Sweep {
     revision = compactRevision;
   }
 
-  /** Keeps what can be read at {@code floor}, the present compact revision, until released. */
+  /** Keeps what can be read at {@code floor} until it is released. It must not be compacted. */
   void hold(long floor) {
     floors.merge(floor, 1, Integer::sum);
   }
@@ -44,7 +44,7 @@ final class Sweep {
   /** Goes on with the revision, through so many changes at most; how many it were. */
   private int sweep(Chunk chunk, int changesMax) {
     if (!chunk.isDeleting() && changes == 0) {
-      revision++; // All that it has left goes with the history.
+      revision = chunk.after(revision); // All that it has left goes with the history.
       return 1;
     }
     int left = chunk.size(revision) - changes;
@@ -55,7 +55,7 @@ final class Sweep {
       forget(write.made());
     }
     if (swept == left) {
-      revision++;
+      revision = chunk.after(revision);
       changes = 0;
       position = 0;
     } else {

@@ -155,6 +155,15 @@ final class StoreModel {
       compactRevision = compact.revision();
       return new Result.Compacted(compactRevision);
     }
+    if (command instanceof Command.RaiseRevision raise) {
+      refuse(raise.revision() < 1, Refusal.INVALID);
+      while (revision() < raise.revision()) {
+        states.add(state());
+        changes.add(List.of());
+        compactRevision = revision();
+      }
+      return new Result.Compacted(compactRevision);
+    }
     if (command instanceof Command.LeaseGrant grant) {
       refuse(leases.containsKey(grant.id()), Refusal.LEASE_EXISTS);
       leases.put(grant.id(), new Lease(grant.id(), grant.ttlSeconds(), ++leaseSequence));

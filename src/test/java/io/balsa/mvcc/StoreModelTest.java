@@ -59,6 +59,7 @@ class StoreModelTest {
 
   private static final class Program {
     private final Random random;
+    private final Random raises;
     private final RandomCommands commands;
     private final StoreModel model = new StoreModel();
     private final ScarceValues values;
@@ -75,6 +76,7 @@ class StoreModelTest {
 
     Program(long seed) {
       random = new Random(seed);
+      raises = new Random(~seed);
       commands = new RandomCommands(random, new int[] {3, 20, 300}[random.nextInt(3)]);
       values = new ScarceValues(random, new int[] {0, 2, 50}[random.nextInt(3)]);
       store = new Store(values);
@@ -104,6 +106,9 @@ class StoreModelTest {
         Lease lease = model.leases.get(id);
         long renewals = lease == null ? 0 : lease.renewals() - random.nextInt(2);
         return new Command.LeaseExpire(id, renewals);
+      }
+      if (raises.nextInt(100) == 0) {
+        return new Command.RaiseRevision(model.revision() + raises.nextInt(40) - 3);
       }
       if (random.nextInt(20) == 0) {
         return new Command.LeaseCheckpoint(List.of(remaining(), remaining()));

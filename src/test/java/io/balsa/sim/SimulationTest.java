@@ -47,6 +47,7 @@ class SimulationTest {
                 Rare.SNAPSHOT_INSTALLED,
                 Rare.VALUES_DELETED,
                 Rare.WRITE_REPEATED,
+                Rare.REVISION_RAISED,
                 Rare.READ_AT_FOLLOWER,
                 Rare.POWER_LOST_IN_CALL))
         .as("states that the runs must reach")

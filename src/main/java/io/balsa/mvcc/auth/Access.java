@@ -30,6 +30,9 @@ public record Access(Auth auth, Store store) {
       Refusal refusal = check(by, write.op());
       return refusal != null ? refusal : checkSession(by, write.once());
     }
+    if (command instanceof Command.RaiseRevision) {
+      return auth.checkAdmin(by);
+    }
     return command instanceof Command.LeaseRevoke revoke ? checkRevoke(by, revoke.id()) : null;
   }
 

@@ -35,6 +35,7 @@ public final class CommandCodec {
   private static final int LEASE_EXPIRE = 20;
   private static final int WRITE_ONCE = 21;
   private static final int LEASE_CHECKPOINT = 22;
+  private static final int RAISE_REVISION = 23;
 
   private static final int PUT_PREVIOUS = 1;
   private static final int PUT_IGNORE_VALUE = 2;
@@ -73,6 +74,8 @@ public final class CommandCodec {
       encodeOp(write.op(), writer);
     } else if (command instanceof Command.Compact compact) {
       writer.u8(COMPACT).varint(compact.revision());
+    } else if (command instanceof Command.RaiseRevision raise) {
+      writer.u8(RAISE_REVISION).varint(raise.revision());
     } else if (command instanceof Command.LeaseGrant grant) {
       writer.u8(LEASE_GRANT).varint(grant.id()).varint(grant.ttlSeconds());
     } else if (command instanceof Command.LeaseRevoke revoke) {
@@ -112,6 +115,7 @@ public final class CommandCodec {
     return switch (kind) {
       case RANGE, PUT, DELETE_RANGE, TXN, ADD -> new Command.Write(decodeOp(kind, reader, 0));
       case COMPACT -> new Command.Compact(reader.varint());
+      case RAISE_REVISION -> new Command.RaiseRevision(reader.varint());
       case LEASE_GRANT -> new Command.LeaseGrant(reader.varint(), reader.varint());
       case LEASE_REVOKE -> new Command.LeaseRevoke(reader.varint());
       case LEASE_KEEP_ALIVE -> new Command.LeaseKeepAlive(reader.varint());

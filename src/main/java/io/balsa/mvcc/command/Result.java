@@ -66,7 +66,7 @@ public sealed interface Result {
     public static final Section EMPTY = new Section(0, 0, 0);
   }
 
-  /** Of a compaction. */
+  /** Of a compaction, or of raising the revision. */
   record Compacted(long compactRevision) implements Result {}
 
   /** Of a grant, a renewal, or an expiry that came too late: the lease as it stands. */

@@ -313,6 +313,10 @@ public final class Watches {
     if (size == 0) {
       skipToPresent();
     } else {
+      if (dispatcher.revision() < store.raisedRevision()) {
+        // A watch that waits for a revision in the gap got it from another store, and must end.
+        moveTo(store);
+      }
       endCompacted();
       pool.admit(this::lag);
       // Neither those behind nor those up to date may starve the others.

@@ -437,8 +437,15 @@ final class KeyClient extends SimClient {
         expected);
   }
 
+  /** Compacts, or now and then raises the revision, which compacts everything. */
   private void compact() {
-    long to = world.knownRevision() - random.nextInt(200);
+    int distance = random.nextInt(200);
+    if (distance % 4 == 0) {
+      Command raise = new Command.RaiseRevision(world.knownRevision() + distance + 1);
+      ask(new Request.Change(raise), timeout(), reply -> later());
+      return;
+    }
+    long to = world.knownRevision() - distance;
     if (to < 1) {
       later();
       return;

@@ -170,7 +170,15 @@ final class Oracle {
         Envelope.machineEntry(entry) instanceof MachineEntry.Outcome outcome
             ? world.machine.oracle.apply(outcome, () -> state.apply(entry))
             : state.apply(entry);
-    // The first leader of a restored cluster leaves revisions out.
+    if (applied.command() instanceof Command.RaiseRevision raise && revision() > before) {
+      world.coverage.count(Rare.REVISION_RAISED);
+      Violation.unless(
+          revision() == raise.revision() && allItems(store()).equals(itemsAt(KeyRange.ALL, before)),
+          "raising the revision to %d led to %d, or changed a key",
+          raise.revision(),
+          revision());
+    }
+    // That command leaves revisions out, and so does the first leader of a restored cluster.
     if (revision() > before && store().compactRevision() < revision()) {
       Violation.unless(revision() == before + 1, "an entry made two revisions: %s", entry);
       take(before);

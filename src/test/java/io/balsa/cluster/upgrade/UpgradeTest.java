@@ -76,6 +76,9 @@ class UpgradeTest {
         assertThat(members.subList(0, i + 1))
             .extracting(UpgradeTest::clusterVersion)
             .containsOnly(Math.max(2, release.clusterVersion()));
+        if (release == Release.newest()) {
+          rollBackAndForth(members.get(i), jar);
+        }
       }
     }
     until(
@@ -109,6 +112,14 @@ class UpgradeTest {
       isBack.set(true);
     }
     calls.join();
+  }
+
+  private void rollBackAndForth(ServerProcess member, Path released) {
+    member.terminate();
+    member.start(released);
+    member.awaitReady();
+    callAndCompare(member + " rolled back");
+    restartUnderCalls(member);
   }
 
   private void lead(ServerProcess member) {

@@ -72,6 +72,8 @@ class EtcdBackupWriterTest {
     if (kind == 0) {
       store.apply(new Command.Compact(random.nextLong(store.revision()) + 1));
       while (store.compactStep(1_000)) {}
+    } else if (kind == 1 && random.nextInt(4) == 0) {
+      store.apply(new Command.RaiseRevision(store.revision() + 2_000_000_000));
     } else if (kind < 20) {
       Bytes key = Bytes.utf8("key/" + random.nextInt(400));
       store.apply(new Command.Write(new Op.DeleteRange(KeyRange.prefix(key), false)));

@@ -398,6 +398,7 @@ class ReplicaAuthTest {
     for (Request request :
         List.of(
             new Request.Change(new Command.Compact(1)),
+            new Request.Change(new Command.RaiseRevision(100)),
             new Request.TransferLeader("m2"),
             new Request.MemberAdd("m9", List.of("http://m9"), true),
             new Request.MemberPromote("m2"),

@@ -24,6 +24,10 @@ import java.util.Map;
 public final class KvService {
   private static final String NAME = "/etcdserverpb.KV/";
 
+  // Metadata of a compaction, sent by "balsa import": a future revision becomes the store's
+  // revision. A store that does not know the metadata refuses the call, and changes nothing.
+  private static final String RAISE_REVISION = "balsa-raise-revision";
+
   private static final Request.InParts SHORT_READ =
       new Request.InParts(LongAnswer.WHOLE_READ_BYTES, ItemProto::bytes);
   private static final Request.InParts SHORT_WRITE =
@@ -112,8 +116,15 @@ public final class KvService {
   }
 
   private static void compact(UnaryCall call, CompactionRequest request) {
+    String raises = call.metadata(RAISE_REVISION);
+    if (raises != null && !raises.equals("true")) {
+      throw Errors.error(
+          GrpcCode.INVALID_ARGUMENT, RAISE_REVISION + " must be true, or be left out");
+    }
+    long revision = request.getRevision();
     call.ask(
-        new Request.Change(new Command.Compact(request.getRevision())),
+        new Request.Change(
+            raises == null ? new Command.Compact(revision) : new Command.RaiseRevision(revision)),
         Reply.Compacted.class,
         reply -> call.replyHeader(reply.revision()));
   }

@@ -170,7 +170,9 @@ public record Survivors(DataCopies copies, List<RecoveryRequest> settings) {
   }
 
   /**
-   * Returns the highest cluster version that all reachable instances are known to support.
+   * Returns the highest cluster version that all reachable instances are known to support. A
+   * member's description does not show whether it supports a version above 6. The recovered cluster
+   * still keeps the version that it had, if that is higher.
    *
    * @param candidatesVersion the highest version that the instances without data support
    */
@@ -179,6 +181,6 @@ public record Survivors(DataCopies copies, List<RecoveryRequest> settings) {
         copies.members().stream().anyMatch(each -> each.description().pulse().log().isEmpty());
     return isAnyOld || candidatesVersion < ClusterVersion.LINEAGE
         ? ClusterVersion.MANAGED
-        : ClusterVersion.LATEST;
+        : ClusterVersion.LINEAGE;
   }
 }

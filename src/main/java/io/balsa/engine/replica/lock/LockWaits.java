@@ -149,6 +149,9 @@ public final class LockWaits implements ReplicaPart {
     if (changesLeft == 0) {
       changes.next();
       changesLeft = changes.size();
+      if (changesLeft == 0) {
+        return; // The store was raised to this revision.
+      }
     }
     Bytes key = changes.key(changes.size() - changesLeft--);
     effort.spend(key.length());

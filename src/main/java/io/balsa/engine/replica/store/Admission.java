@@ -80,9 +80,20 @@ public final class Admission {
     if (command instanceof Command.LeaseCheckpoint checkpoint) {
       return add(asked, withRenewals(checkpoint), 0, Cost.NONE, null);
     }
+    if (command instanceof Command.RaiseRevision
+        && state.cluster().version() < ClusterVersion.RAISED_REVISIONS) {
+      return needsVersion(
+          ClusterVersion.RAISED_REVISIONS,
+          "raising the revision needs cluster version 7: upgrade every member to 0.11.0, and in a managed cluster wait for the upgrade-delay");
+    }
     return command instanceof Command.LeaseGrant grant
         ? grant(asked, grant)
         : add(asked, command, 0, Cost.NONE, null);
+  }
+
+  private Reply needsVersion(int version, String advice) {
+    return Objects.requireNonNullElseGet(
+        cluster.refusalUntilRaised(version), () -> new Reply.Refused(Refusal.CONFLICT, advice));
   }
 
   public Reply auth(ClientRequest asked, Request.Auth auth) {
@@ -101,12 +112,9 @@ public final class Admission {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
     }
     if (write.op() instanceof Op.Put put && put.adds() && !state.cluster().hasOutcomes()) {
-      return Objects.requireNonNullElseGet(
-          cluster.refusalUntilRaised(ClusterVersion.OUTCOMES),
-          () ->
-              new Reply.Refused(
-                  Refusal.CONFLICT,
-                  "additions need cluster version 4: upgrade every member to 0.4.0"));
+      return needsVersion(
+          ClusterVersion.OUTCOMES,
+          "additions need cluster version 4: upgrade every member to 0.4.0");
     }
     Op op = write.onlyIf().guard(write.op());
     Optional<Ops.Violation> violation = Ops.check(op, state.options().txnOpsMax);

@@ -112,7 +112,9 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
           || command instanceof Command.LeaseKeepAlive) {
         return USER_WRITE;
       }
-      return command instanceof Command.Compact ? ROOT_WRITE : OTHER_COMMAND;
+      return command instanceof Command.Compact || command instanceof Command.RaiseRevision
+          ? ROOT_WRITE
+          : OTHER_COMMAND;
     }
 
     @Override

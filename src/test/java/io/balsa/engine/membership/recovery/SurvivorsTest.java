@@ -147,7 +147,9 @@ class SurvivorsTest {
   @Test
   void besideTheLastReleaseARecoveredClusterKeepsItsVersion() {
     member(4, 9, THREE, List.of());
-    assertThat(survivors().commonVersion(ClusterVersion.LATEST)).isEqualTo(ClusterVersion.LATEST);
+    assertThat(survivors().commonVersion(ClusterVersion.LATEST))
+        .as("a survivor may run 0.10.0")
+        .isEqualTo(6);
 
     member(1, 5, Optional.empty());
 
