@@ -15,6 +15,12 @@ public interface Codec {
    *   <li>A missing component is null, zero or empty. An unknown one is ignored, but a command or
    *       query is refused unless that component is null, zero, false or empty. So is a timer's
    *       command if the timer was set after newer code than this was deployed.
+   *   <li>When a command reads a stored value and writes it back, its records keep their unknown
+   *       components, unless these are declared as {@link Removed}. An unchanged record keeps them
+   *       wherever it is written. A new record takes them from the record of its class that it
+   *       replaces under the same key, component or map key. In a list, it must have the same index
+   *       and an equal first component. The command is refused if it drops a record whose unknown
+   *       component is set, and writes one of the same class that replaces none.
    *   <li>Sets and maps are sorted, unless declared as {@code LinkedHashSet} or {@code
    *       LinkedHashMap}. A {@code Collection}, {@code List}, {@code Set} or {@code Map} is decoded
    *       as unmodifiable. A {@code byte[]} is Base64.
@@ -77,5 +83,43 @@ public interface Codec {
    */
   default <T> T decodeCommand(byte[] bytes, Class<T> type) {
     return decode(bytes, type);
+  }
+
+  /**
+   * Starts converting the values that one command reads and writes. A codec can override this to
+   * carry data from a value that was read to the value that replaces it, such as fields that only
+   * newer code knows. The default calls {@link #decode} and {@link #encodeValue}.
+   */
+  default ValueConverter newValueConverter() {
+    return new ValueConverter() {
+      @Override
+      public <T> T decode(String key, byte[] bytes, Class<T> type) {
+        return Codec.this.decode(bytes, type);
+      }
+
+      @Override
+      public byte[] encode(String key, Object value) {
+        return encodeValue(value);
+      }
+    };
+  }
+
+  /** Converts the stored values of one command, on a single thread. */
+  interface ValueConverter {
+    /** Decodes the value of a key, like {@link Codec#decode}. */
+    <T> T decode(String key, byte[] bytes, Class<T> type);
+
+    /** Encodes the new value of a key, like {@link Codec#encodeValue}. */
+    byte[] encode(String key, Object value);
+
+    /** Notes that the command has deleted a key. The default does nothing. */
+    default void delete(String key) {}
+
+    /**
+     * Checks the command's writes after it has returned. The default accepts all.
+     *
+     * @throws IllegalArgumentException to refuse the command
+     */
+    default void finish() {}
   }
 }

@@ -61,7 +61,12 @@ final class JsonCodec implements Codec {
     return JsonEncoder.encode(topLevel(value), /* isStrict= */ true);
   }
 
-  private static Object topLevel(Object value) {
+  @Override
+  public ValueConverter newValueConverter() {
+    return new JsonValueConverter();
+  }
+
+  static Object topLevel(Object value) {
     if (value instanceof Collection<?>
         || value instanceof Map<?, ?>
         || value instanceof Optional<?>) {

@@ -8,12 +8,14 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The input of one decoding. It creates only the classes that the type names or permits. */
 final class JsonDecoder {
   private static final int QUOTED_CHARS_MAX = 60;
-  private static final Pattern ZERO = Pattern.compile("-?0(\\.0+)?([eE].*)?");
+  private static final Pattern UNSET =
+      Pattern.compile("null|false|\"\"|\\[]|\\{}|-?0(\\.0+)?([eE].*)?");
   // Jackson's messages advise settings, which no sender of a command can change.
   private static final Pattern JACKSON_SWITCHES =
       Pattern.compile(
@@ -36,19 +38,25 @@ final class JsonDecoder {
 
   final JsonParser parser;
   final boolean isCommand;
+  final RecordTracker tracker;
   private int depth;
 
-  private JsonDecoder(JsonParser parser, boolean isCommand) {
+  private JsonDecoder(JsonParser parser, boolean isCommand, RecordTracker tracker) {
     this.parser = parser;
     this.isCommand = isCommand;
+    this.tracker = tracker;
   }
 
   static Object decode(byte[] bytes, Class<?> type, boolean isCommand) {
+    return decode(bytes, type, isCommand, RecordTracker.NONE);
+  }
+
+  static Object decode(byte[] bytes, Class<?> type, boolean isCommand, RecordTracker tracker) {
     try (JsonParser parser = FACTORY.createParser(bytes)) {
       if (parser.nextToken() == null) {
         throw new IllegalArgumentException("JSON: empty, expected " + type.getSimpleName());
       }
-      Object value = new JsonDecoder(parser, isCommand).value(JsonTypes.of(type));
+      Object value = new JsonDecoder(parser, isCommand, tracker).value(JsonTypes.of(type));
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("JSON: text after the end of the value");
       }
@@ -64,12 +72,18 @@ final class JsonDecoder {
     return JACKSON_SWITCHES.matcher(String.valueOf(e.getOriginalMessage())).replaceAll("");
   }
 
-  /** Reads the component or element that begins with the current token. */
-  Object nested(JsonType type) throws IOException {
+  /**
+   * Reads the component or element that begins with the current token.
+   *
+   * @param step its name or index; see {@link RecordTracker#enter}
+   */
+  Object nested(JsonType type, Object step) throws IOException {
     if (++depth > JsonCodec.DEPTH_MAX) {
       throw new IllegalArgumentException("JSON: nested deeper than " + JsonCodec.DEPTH_MAX);
     }
+    tracker.enter(step);
     Object value = value(type);
+    tracker.leave();
     depth--;
     return value;
   }
@@ -81,27 +95,41 @@ final class JsonDecoder {
   /**
    * Skips the component that the current token names. In a command it must be unset: otherwise it
    * is a typo, or an option that this code would not honour.
+   *
+   * @param removed the names of the components that the tracker must not keep
    */
-  void skipUnknown(JsonNames<?> known) throws IOException {
+  void skipUnknown(JsonNames<?> known, Set<String> removed) throws IOException {
     String name = parser.getText();
-    JsonToken token = parser.nextToken();
-    if (!isCommand) {
-      parser.skipChildren();
-    } else if (!isUnset(token)) {
+    parser.nextToken();
+    String json = copyValue();
+    boolean isSet = !UNSET.matcher(json).matches();
+    if (isCommand && isSet) {
       throw found(name, known.expected());
+    }
+    if (!removed.contains(name)) {
+      tracker.unknownComponent(name, json, isSet);
     }
   }
 
-  private boolean isUnset(JsonToken token) throws IOException {
-    if (token.isStructStart()) {
-      return parser.nextToken().isStructEnd();
+  /** Returns the text of the value that begins with the current token. Numbers keep each digit. */
+  private String copyValue() throws IOException {
+    JsonEncoder copy = new JsonEncoder(/* isStrict= */ false, RecordTracker.NONE);
+    int open = 0;
+    for (JsonToken token = parser.currentToken(); ; token = parser.nextToken()) {
+      if (open > 0 && !token.isStructEnd()) {
+        copy.separate();
+      }
+      if (token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING) {
+        copy.string(parser.getText(), JsonCodec.STRING_CHARS_MAX);
+        copy.json.append(token == JsonToken.FIELD_NAME ? ":" : "");
+      } else {
+        copy.json.append(parser.getText());
+      }
+      open += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      if (open == 0) {
+        return copy.json.toString();
+      }
     }
-    if (token.isNumeric()) {
-      return ZERO.matcher(parser.getText()).matches();
-    }
-    return token == JsonToken.VALUE_STRING
-        ? parser.getTextLength() == 0
-        : token != JsonToken.VALUE_TRUE;
   }
 
   void expect(boolean holds, String expected) throws IOException {

@@ -9,15 +9,21 @@ import java.util.HexFormat;
 final class JsonEncoder {
   final StringBuilder json = new StringBuilder(64);
   final boolean isStrict;
+  final RecordTracker tracker;
   String component; // The innermost one that is being written, or null.
   private int depth;
 
-  private JsonEncoder(boolean isStrict) {
+  JsonEncoder(boolean isStrict, RecordTracker tracker) {
     this.isStrict = isStrict;
+    this.tracker = tracker;
   }
 
   static byte[] encode(Object value, boolean isStrict) {
-    JsonEncoder out = new JsonEncoder(isStrict);
+    return encode(value, isStrict, RecordTracker.NONE);
+  }
+
+  static byte[] encode(Object value, boolean isStrict, RecordTracker tracker) {
+    JsonEncoder out = new JsonEncoder(isStrict, tracker);
     if (value == null) {
       out.json.append("null");
     } else {
@@ -27,17 +33,23 @@ final class JsonEncoder {
   }
 
   static String quoted(String text) {
-    JsonEncoder out = new JsonEncoder(/* isStrict= */ false);
+    JsonEncoder out = new JsonEncoder(/* isStrict= */ false, RecordTracker.NONE);
     out.string(text, JsonCodec.KEY_CHARS_MAX);
     return out.json.toString();
   }
 
-  /** Writes a component or an element. */
-  void nested(JsonType declared, Object value) {
+  /**
+   * Writes a component or an element.
+   *
+   * @param step its name or index; see {@link RecordTracker#enter}
+   */
+  void nested(JsonType declared, Object value, Object step) {
     if (++depth > JsonCodec.DEPTH_MAX) {
       throw refusal("nested deeper than " + JsonCodec.DEPTH_MAX);
     }
+    tracker.enter(step);
     value(declared, value);
+    tracker.leave();
     depth--;
   }
 
@@ -72,7 +84,7 @@ final class JsonEncoder {
   /** Writes the comma before any but the first element of an array or object. */
   void separate() {
     char last = json.charAt(json.length() - 1);
-    if (last != '[' && last != '{') {
+    if (last != '[' && last != '{' && last != ':') {
       json.append(',');
     }
   }

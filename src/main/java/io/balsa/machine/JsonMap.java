@@ -67,9 +67,10 @@ final class JsonMap extends JsonType {
       if (!(keys instanceof JsonScalar scalar)) {
         throw in.refusal(keyRule(keys.raw));
       }
+      String name = in.parser.getText();
       Object key = scalar.parse(in);
       in.parser.nextToken();
-      Object value = in.nested(values);
+      Object value = in.nested(values, name);
       in.expect(value != null || !(map instanceof ConcurrentMap<?, ?>), "a value");
       map.put(key, value);
     }
@@ -98,7 +99,7 @@ final class JsonMap extends JsonType {
       out.separate();
       out.string(entry.getKey(), JsonCodec.KEY_CHARS_MAX);
       out.json.append(':');
-      out.nested(values, entry.getValue());
+      out.nested(values, entry.getValue(), entry.getKey());
     }
     out.json.append('}');
   }

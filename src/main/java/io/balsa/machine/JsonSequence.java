@@ -28,6 +28,8 @@ import java.util.function.Supplier;
 
 /** Reads and writes Java collections and arrays as JSON arrays. */
 final class JsonSequence extends JsonType {
+  private static final int NO_INDEX = -1; // The order of a set says nothing about its elements.
+
   @SuppressWarnings("JdkObsolete")
   private static final Map<Class<?>, Supplier<Collection<Object>>> FACTORIES =
       Map.ofEntries(
@@ -76,10 +78,12 @@ final class JsonSequence extends JsonType {
   Object read(JsonDecoder in) throws IOException {
     in.expect(in.parser.currentToken() == JsonToken.START_ARRAY, "an array");
     Collection<Object> elements = factory.get();
-    while (in.parser.nextToken() != JsonToken.END_ARRAY) {
-      Object each = in.nested(element);
+    for (int i = 0; in.parser.nextToken() != JsonToken.END_ARRAY; i++) {
+      Object each = in.nested(element, i);
       try {
-        elements.add(each);
+        if (!elements.add(each)) {
+          in.tracker.duplicateElement();
+        }
       } catch (RuntimeException e) {
         throw in.wrong("an element that " + raw.getSimpleName() + " accepts");
       }
@@ -121,14 +125,15 @@ final class JsonSequence extends JsonType {
     if (raw.isArray()) {
       for (int i = 0; i < Array.getLength(value); i++) {
         out.separate();
-        out.nested(element, Array.get(value, i));
+        out.nested(element, Array.get(value, i), i);
       }
     } else if (value instanceof Set<?> set && raw != LinkedHashSet.class) {
       writeSorted(out, set);
     } else {
+      int i = 0;
       for (Object each : (Collection<?>) value) {
         out.separate();
-        out.nested(element, each);
+        out.nested(element, each, i++);
       }
     }
     out.json.append(']');
@@ -139,7 +144,7 @@ final class JsonSequence extends JsonType {
     List<String> texts = new ArrayList<>(set.size());
     int start = out.json.length();
     for (Object each : set) {
-      out.nested(element, each);
+      out.nested(element, each, NO_INDEX);
       texts.add(out.json.substring(start));
       out.json.setLength(start);
     }

@@ -12,6 +12,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ final class RecordShape extends JsonType {
   private final JsonType[] types;
   private final JsonNames<Integer> indexes = new JsonNames<>();
   private final JsonNames<RecordShape> ownName = new JsonNames<>(); // Empty if it is not wrapped.
+  private final Set<String> removed;
   private final String opening;
   private final Constructor<?> constructor; // Null for a singleton.
   private final Field singleton;
@@ -52,6 +54,8 @@ final class RecordShape extends JsonType {
     }
     constructor = raw.isRecord() ? open(raw.getDeclaredConstructor(parameters)) : null;
     singleton = raw.isRecord() ? null : open(raw.getDeclaredField("INSTANCE"));
+    Removed annotation = raw.getAnnotation(Removed.class);
+    removed = annotation == null ? Set.of() : Set.copyOf(Arrays.asList(annotation.value()));
     if (isVariant(raw)) {
       addTo(ownName);
     }
@@ -121,19 +125,26 @@ final class RecordShape extends JsonType {
     in.expect(in.parser.currentToken() == JsonToken.START_OBJECT, "an object");
     Object[] values = new Object[types.length];
     Arrays.fill(values, ABSENT);
+    in.tracker.beginReading(raw);
     while (in.parser.nextToken() == JsonToken.FIELD_NAME) {
       Integer index = indexes.get(in.parser.getText());
       if (index == null) {
-        in.skipUnknown(indexes);
+        in.skipUnknown(indexes, removed);
       } else {
         in.expect(values[index] == ABSENT, "only one of the component's two names");
         in.parser.nextToken();
-        values[index] = in.nested(types[index]);
+        values[index] = in.nested(types[index], components[index].label());
       }
     }
     for (int i = 0; i < values.length; i++) {
       values[i] = values[i] == ABSENT ? types[i].missing() : values[i];
     }
+    Object record = create(values);
+    in.tracker.endReading(record);
+    return record;
+  }
+
+  private Object create(Object[] values) {
     try {
       return constructor == null ? singleton.get(null) : constructor.newInstance(values);
     } catch (ReflectiveOperationException e) {
@@ -150,18 +161,32 @@ final class RecordShape extends JsonType {
   @Override
   void write(JsonEncoder out, Object value) {
     String outer = out.component;
+    String unknownComponents = out.tracker.beginWriting(this, value);
     out.json.append(opening);
     for (int i = 0; i < components.length; i++) {
       out.component = components[i].label();
       out.json.append(components[i].prefix());
-      try {
-        out.nested(types[i], components[i].accessor().invoke(value, NO_ARGUMENTS));
-      } catch (ReflectiveOperationException e) {
-        throw refusal(e, components[i].label());
-      }
+      out.nested(types[i], component(value, i), components[i].label());
+    }
+    if (!unknownComponents.isEmpty()) {
+      out.separate();
+      out.json.append(unknownComponents);
     }
     out.json.append(ownName.isEmpty() ? "}" : "}}");
     out.component = outer;
+  }
+
+  private Object component(Object record, int index) {
+    try {
+      return components[index].accessor().invoke(record, NO_ARGUMENTS);
+    } catch (ReflectiveOperationException e) {
+      throw refusal(e, components[index].label());
+    }
+  }
+
+  /** Returns whether two instances have an equal first component, which usually identifies them. */
+  boolean beginAlike(Object one, Object other) {
+    return components.length > 0 && Objects.deepEquals(component(one, 0), component(other, 0));
   }
 
   @Override

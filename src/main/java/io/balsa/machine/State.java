@@ -13,7 +13,9 @@ import java.util.Random;
  */
 public interface State extends View {
   /**
-   * Writes a key.
+   * Writes a key. If this command has read the key, the {@linkplain Codec#json JSON codec} keeps
+   * the record components that only newer code knows. Otherwise, the value replaces the old one
+   * whole.
    *
    * @throws IllegalArgumentException if the value is null, or the codec could not read it back
    */

@@ -2,6 +2,7 @@ package io.balsa.engine.machine;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.machine.Codec;
 import io.balsa.machine.State;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,12 +12,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** What a command changes: values, timers and the machine's clock. All of them are keys. */
 final class MachineState extends MachineView implements State {
   private final long proposedMillis;
   private final long seed;
   private final boolean isLogged;
+  private final Codec.ValueConverter values;
   private final SortedMap<Bytes, Long> delays = new TreeMap<>(); // Of its timers, by due key.
   private final List<Bytes> obsolete = new ArrayList<>(); // Keys of a TimerAhead.
   private Bytes firing; // The name of the timer that sent the command; null for a client.
@@ -30,6 +33,7 @@ final class MachineState extends MachineView implements State {
     this.proposedMillis = millis;
     this.seed = seed;
     this.isLogged = program.isLogged();
+    this.values = type.codec().newValueConverter();
   }
 
   /**
@@ -52,14 +56,21 @@ final class MachineState extends MachineView implements State {
   }
 
   @Override
+  <T> T convert(String key, byte[] value, Class<T> valueType) {
+    return values.decode(key, value, valueType);
+  }
+
+  @Override
   public void put(String key, Object value) {
     Checks.argument(value != null, "value of %s: null, expected a value or a call of delete", key);
-    attempt.put(keys.data(key(key, "key")), encode("the value of ", key, value));
+    attempt.put(
+        keys.data(key(key, "key")), encode("the value of ", key, () -> values.encode(key, value)));
   }
 
   @Override
   public void delete(String key) {
     attempt.delete(keys.data(key(key, "key")));
+    values.delete(key);
   }
 
   /** A timer advances the time only if its command asks, so that a leader's clock can catch up. */
@@ -103,7 +114,7 @@ final class MachineState extends MachineView implements State {
         name,
         command == null ? null : command.getClass().getName(),
         type.commands().getName());
-    Bytes encoded = encode("the command of timer ", name, command);
+    Bytes encoded = encode("the command of timer ", name, () -> type.codec().encodeValue(command));
     Bytes timer = key(name, "timer name");
     long delayMillis = delay.plusNanos(999_999).toMillis();
     long timeMillis = advanceTo(proposedMillis);
@@ -121,6 +132,11 @@ final class MachineState extends MachineView implements State {
    * TimerAhead}, which do not count against the command's limits.
    */
   void finish() {
+    try {
+      values.finish();
+    } catch (RuntimeException e) {
+      throw attempt.codecFailed("the command's writes cannot be stored", e);
+    }
     obsolete.forEach(attempt.writes()::delete);
     delays.forEach(
         (due, delayMillis) -> {
@@ -149,9 +165,9 @@ final class MachineState extends MachineView implements State {
     }
   }
 
-  private Bytes encode(String what, String name, Object value) {
+  private Bytes encode(String what, String name, Supplier<byte[]> encoder) {
     try {
-      return Bytes.copyOf(type.codec().encodeValue(value));
+      return Bytes.copyOf(encoder.get());
     } catch (RuntimeException e) {
       throw attempt.codecFailed(what + name + " cannot be encoded", e);
     }

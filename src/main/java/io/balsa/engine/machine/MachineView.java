@@ -49,10 +49,14 @@ class MachineView implements View {
 
   private <T> T decode(String key, Bytes value, Class<T> valueType) {
     try {
-      return type.codec().decode(value.toArray(), valueType);
+      return convert(key, value.toArray(), valueType);
     } catch (RuntimeException e) {
       throw attempt.codecFailed("the value of " + key + " cannot be decoded", e);
     }
+  }
+
+  <T> T convert(String key, byte[] value, Class<T> valueType) {
+    return type.codec().decode(value, valueType);
   }
 
   static String string(Bytes text) {
