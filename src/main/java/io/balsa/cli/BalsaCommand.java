@@ -144,6 +144,13 @@ public final class BalsaCommand {
           groups.forEach((heading, commands) -> names.put(heading, commands.keySet()));
         }
         command.getOut().println(HelpText.of(command, names));
+        if (HelpOptions.mayBeArgument(command.getCommandSpec())) {
+          return complain(
+              command.getErr(),
+              "nothing was done, because -h or --help stands where an argument is expected:"
+                  + " to pass it as an argument, put -- before the arguments",
+              USAGE);
+        }
         return isAlone ? USAGE : OK;
       }
     }
@@ -161,7 +168,7 @@ public final class BalsaCommand {
     group.put("get", () -> command(environment, options -> new GetCommand(options, streams)));
     group.put("put", () -> command(environment, options -> new PutCommand(options, streams)));
     group.put("del", () -> command(environment, DeleteCommand::new));
-    group.put("watch", () -> command(environment, WatchCommand::new));
+    group.put("watch", () -> command(environment, options -> new WatchCommand(options, streams)));
     group.put("lease", () -> subcommands(environment, LeaseCommand::new));
     group = group(groups, "Operate a cluster");
     group.put("status", () -> command(environment, StatusCommand::new));

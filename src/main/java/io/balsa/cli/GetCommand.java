@@ -188,6 +188,6 @@ final class GetCommand implements Callable<Integer> {
     }
     return isOneValue()
         ? new RangeOutput.Value(notation, streams, out)
-        : new RangeOutput.Rows(notation, keysOnly, out);
+        : new RangeOutput.Rows(notation, keysOnly, streams, out);
   }
 }

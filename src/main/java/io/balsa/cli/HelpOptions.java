@@ -6,10 +6,11 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ScopeType;
 
 /**
- * Provides the options for the help and the version, which exit with 0 and do nothing else.
+ * Provides the options for the help and the version, which print their text and do nothing else.
  *
  * <p>The parser gets these options only if a whole argument requests one of them. If it knew {@code
  * -h}, it would find that option in every value that begins alike, such as the password {@code
@@ -59,6 +60,20 @@ final class HelpOptions {
         || Stream.of(words)
             .takeWhile(word -> !word.equals("--"))
             .anyMatch(word -> HELP.contains(word) || (!hasCommand && VERSION.contains(word)));
+  }
+
+  /**
+   * Returns whether the help option of a parsed command could also be one of its arguments, as in
+   * {@code put KEY -h} or {@code put -h VALUE}. A script must not take such a call for a success.
+   */
+  static boolean mayBeArgument(CommandSpec command) {
+    List<PositionalParamSpec> parameters = command.positionalParameters();
+    return parameters.stream().anyMatch(HelpOptions::isGiven)
+        && parameters.stream().anyMatch(each -> each.isMultiValue() || !isGiven(each));
+  }
+
+  private static boolean isGiven(PositionalParamSpec parameter) {
+    return !parameter.originalStringValues().isEmpty();
   }
 
   /** Adds the help option to all commands, and the version option to the root. */

@@ -49,29 +49,36 @@ interface RangeOutput {
 
   /** A row for each key. */
   final class Rows implements RangeOutput {
-    private static final int ROWS_MAX = 1_000; // In memory at a time.
+    // In memory at a time.
+    private static final int ROWS_MAX = 1_000;
+    private static final int CHARACTERS_MAX = 1 << 20;
 
     private final Notation notation;
+    private final Streams streams;
     private final PrintWriter out;
     private final Table table;
     private int rows;
+    private int characters;
 
-    Rows(Notation notation, boolean keysOnly, PrintWriter out) {
+    Rows(Notation notation, boolean keysOnly, Streams streams, PrintWriter out) {
       this.notation = notation;
+      this.streams = streams;
       this.out = out;
       table = new Table("KEY", "CREATED", "CHANGED", "VERSION", "LEASE", keysOnly ? "" : "VALUE");
     }
 
     @Override
     public void take(KeyValue item) {
+      String value = cell(notation, item.value(), streams);
       table.row(
           notation.show(item.key()),
           item.createRevision(),
           item.modRevision(),
           item.version(),
           item.leaseId() == null ? "-" : item.leaseId(),
-          shortened(notation, item.value()));
-      if (++rows % ROWS_MAX == 0) {
+          value);
+      characters += value.length();
+      if (++rows == ROWS_MAX || characters >= CHARACTERS_MAX) {
         end();
       }
     }
@@ -79,6 +86,8 @@ interface RangeOutput {
     @Override
     public void end() {
       table.lines().forEach(out::println);
+      rows = 0;
+      characters = 0;
     }
   }
 
@@ -129,10 +138,10 @@ interface RangeOutput {
     }
   }
 
-  /** A value as a cell of a table. */
-  static String shortened(Notation notation, Buffer value) {
+  /** Returns a value as a cell of a table. A long value is shortened only on a terminal. */
+  static String cell(Notation notation, Buffer value, Streams streams) {
     int bytesMax = 80;
-    if (value.length() <= bytesMax) {
+    if (value.length() <= bytesMax || !streams.outIsTerminal()) {
       return notation.show(value);
     }
     int end = bytesMax;

@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 /** A table of text, with columns as wide as their widest cell. */
 final class Table {
   private static final String GAP = "  ";
+  // A longer cell overflows its column, so that one large value does not pad all later rows.
+  private static final int WIDTH_MAX = 500;
 
   private final List<List<String>> rows = new ArrayList<>();
   private final int[] widths;
@@ -37,23 +39,28 @@ final class Table {
   }
 
   /**
-   * One line for each row since the last call, without spaces at the end. Columns never get
+   * One line for each row since the last call, without padding at the end. Columns never get
    * narrower, so that long output can be printed in parts.
    */
   List<String> lines() {
     int columns = widths.length;
     for (List<String> row : rows) {
       for (int i = 0; i < columns; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
+        int width = row.get(i).length();
+        widths[i] = width > WIDTH_MAX ? widths[i] : Math.max(widths[i], width);
       }
     }
     List<String> lines = new ArrayList<>();
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
+      int end = 0;
       for (int i = 0; i < columns; i++) {
-        line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length())).append(GAP);
+        String cell = row.get(i);
+        line.append(cell);
+        end = cell.isEmpty() ? end : line.length();
+        line.append(" ".repeat(Math.max(0, widths[i] - cell.length()))).append(GAP);
       }
-      lines.add(line.toString().stripTrailing());
+      lines.add(line.substring(0, end));
     }
     rows.clear();
     return lines;

@@ -57,12 +57,14 @@ final class WatchCommand implements Callable<Integer> {
   private boolean json;
 
   private final ClusterOptions options;
+  private final Streams streams;
   private Notation notation;
   private Table table;
   private long events;
 
-  WatchCommand(ClusterOptions options) {
+  WatchCommand(ClusterOptions options, Streams streams) {
     this.options = options;
+    this.streams = streams;
   }
 
   @Override
@@ -135,6 +137,6 @@ final class WatchCommand implements Callable<Integer> {
   }
 
   private String shown(KeyValue item) {
-    return item == null ? "-" : RangeOutput.shortened(notation, item.value());
+    return item == null ? "-" : RangeOutput.cell(notation, item.value(), streams);
   }
 }

@@ -91,6 +91,21 @@ class ArgumentValuesTest {
 
   @ParameterizedTest
   @MethodSource("commands")
+  void aHelpOptionInPlaceOfALaterValueIsAUsageError(CommandSpec command) {
+    for (int before = 1; before < command.positionalParameters().size(); before++) {
+      assertThat(run(command, before, "-h").exitCode()).as(command.qualifiedName()).isEqualTo(2);
+    }
+    for (OptionSpec option : command.options()) {
+      if (option.arity().min() > 0) {
+        Console console = run(command, 0, option.longestName(), "-h");
+
+        assertThat(console.exitCode()).as("%s: %s", option.longestName(), console).isEqualTo(2);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
   void aWholeArgumentAsksForHelp(CommandSpec command) {
     for (String word : List.of("-h", "--help", "-help", "--help=true")) {
       Console console = run(command, 0, word);

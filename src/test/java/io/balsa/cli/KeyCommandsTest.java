@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code get}, {@code put} and {@code del}, with one member. */
 class KeyCommandsTest {
@@ -91,6 +92,17 @@ class KeyCommandsTest {
         "refused: the key does not exist; for the keys that begin with it, add --prefix");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"put k -h", "put k --help", "put -h v", "get k -h", "machine submit m -h"})
+  void aHelpOptionInPlaceOfAnArgumentIsNoSuccess(String line) {
+    Console console = member.run(line.split(" "));
+
+    assertThat(console.exitCode()).isEqualTo(2);
+    assertThat(console.out()).startsWith("Usage: balsa ");
+    assertThat(console.err()).contains("nothing was done", "put -- before the arguments");
+  }
+
   @Test
   void manyKeysAreATableOrJson() {
     long first = member.put("many/a", "1");
@@ -102,8 +114,10 @@ class KeyCommandsTest {
         .containsExactly(
             "KEY     CREATED  CHANGED  VERSION  LEASE  VALUE",
             row("many/a", first, first + 3, 2, "2"),
-            row("many/b", first + 1, first + 1, 1, "x".repeat(80) + "... (100 bytes)"),
+            row("many/b", first + 1, first + 1, 1, "x".repeat(100)),
             row("many/c", first + 2, first + 2, 1, "é\\u001b[2J\\n"));
+    assertThat(Console.terminal(member.here("get", "many/", "--prefix")).out())
+        .contains(" " + "x".repeat(80) + "... (100 bytes)");
     assertThat(member.run("get", "many/", "--prefix", "--count").out()).isEqualTo("3\n");
     assertThat(member.run("get", "many/", "--prefix", "--keys-only", "--limit=1").out().lines())
         .containsExactly(

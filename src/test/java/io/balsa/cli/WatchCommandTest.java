@@ -44,6 +44,21 @@ class WatchCommandTest {
   }
 
   @Test
+  void shortensValuesOnlyOnATerminal() {
+    String value = "x".repeat(999) + " ";
+    long first = member.put("long", value);
+    member.put("long", "y");
+    String[] arguments =
+        member.here("watch", "long", "--previous", "--from=" + first, "--events=2");
+
+    assertThat(Console.run(arguments).out().lines().skip(1))
+        .satisfiesExactly(
+            row -> assertThat(row).endsWith(" " + value + "  -"),
+            row -> assertThat(row).endsWith(" y      " + value));
+    assertThat(Console.terminal(arguments).out()).contains("x... (1000 bytes)");
+  }
+
+  @Test
   void printsALineOfJsonForEachRevision() {
     long first = member.put("json", "1");
 
