@@ -5,7 +5,8 @@ import io.vertx.core.Future;
 
 /**
  * A distributed atomic counter, a signed 64-bit integer. It is stored in its key as decimal text;
- * calls are refused as {@code not-a-number} while the key has any other value.
+ * calls are refused as {@code not-a-number} while the key has any other value. Each change writes
+ * the key without a lease, so a counter never expires.
  */
 @VertxGen
 public interface Counter {

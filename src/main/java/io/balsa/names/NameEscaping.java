@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Maps any text to a valid name, and different texts to different names.
@@ -15,6 +17,7 @@ public final class NameEscaping {
   private static final int NAME_CHARACTERS_MAX = 128;
   private static final int READABLE_CHARACTERS_MAX = 62; // Leaves room for "%%" and a SHA-256.
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
+  private static final Pattern ESCAPE = Pattern.compile("%([0-9A-F]{2}|u[0-9A-F]{4})");
 
   private NameEscaping() {}
 
@@ -32,6 +35,17 @@ public final class NameEscaping {
     return name.isEmpty() || name.length() > NAME_CHARACTERS_MAX
         ? digested(name, name.getBytes(StandardCharsets.UTF_8))
         : name;
+  }
+
+  /** Replaces each escape with its character: {@code orders%2F42} becomes {@code orders/42}. */
+  public static String unescape(String name) {
+    return ESCAPE
+        .matcher(name)
+        .replaceAll(
+            escape -> {
+              int c = HexFormat.fromHexDigits(escape.group(1).replace("u", ""));
+              return Matcher.quoteReplacement(Character.toString(c));
+            });
   }
 
   /** Returns a name that begins with a readable label, and ends in the digest of an identity. */

@@ -3,7 +3,9 @@ package io.balsa.client.recipe;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Names;
 import io.balsa.data.OwnKeys;
+import io.balsa.data.Text;
 import io.balsa.names.NameEscaping;
+import io.balsa.net.ForeignText;
 
 /**
  * The keys of locks, semaphores, elections, jobs, counters, latches and services, under a prefix of
@@ -55,11 +57,11 @@ public final class RecipeKeys {
   }
 
   public static String counter(String name) {
-    return OwnKeys.PREFIX + "counter/" + mapped("counter", name);
+    return OwnKeys.PREFIX + "counter/" + unshared("counter", name);
   }
 
   public static String latch(String name) {
-    return OwnKeys.PREFIX + "latch/" + mapped("latch", name);
+    return OwnKeys.PREFIX + "latch/" + unshared("latch", name);
   }
 
   /** The prefix of the keys of all instances. */
@@ -77,6 +79,22 @@ public final class RecipeKeys {
       throw ClientErrors.invalid(what + " name: found '', expected at least one character");
     }
     return storedName(name);
+  }
+
+  /**
+   * Refuses the escaped form of another name, because both names would share one number. Two names
+   * for one lock only exclude more holders than necessary, so locks accept both.
+   */
+  private static String unshared(String what, String name) {
+    String other = NameEscaping.unescape(name);
+    if (!other.equals(name) && storedName(other).equals(name)) {
+      throw ClientErrors.invalid(
+          Text.format(
+              "%1$s name: found '%2$s', which is the escaped form of '%3$s' and would share its"
+                  + " value: use '%3$s' to reach that value, or choose another name",
+              what, ForeignText.of(name), ForeignText.of(other)));
+    }
+    return mapped(what, name);
   }
 
   private static String checked(String what, String name) {

@@ -7,6 +7,8 @@ import io.balsa.client.RefusedException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RecipeKeysTest {
   /** The keys are literal, because clients of two releases must agree on them. */
@@ -22,6 +24,32 @@ class RecipeKeysTest {
     assertThat(RecipeKeys.storedName("%".repeat(128))).isEqualTo("%".repeat(128));
     assertThat(RecipeKeys.storedName("x".repeat(61) + "😀".repeat(40)))
         .matches("x{61}%%[0-9A-F]{64}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docs%2Fa, docs/a",
+    "my%20file, my file",
+    "50%25%20$1, 50% $1",
+    "a%u2003b, a\u2003b",
+    "a%0A, a\\u000a"
+  })
+  void countersAndLatchesRefuseTheEscapedFormOfAnotherName(String name, String spelling) {
+    for (UnaryOperator<String> kind :
+        List.<UnaryOperator<String>>of(RecipeKeys::counter, RecipeKeys::latch)) {
+      assertThatThrownBy(() -> kind.apply(name))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContainingAll("found '" + name + "'", "use '" + spelling + "'");
+    }
+    assertThat(RecipeKeys.lock(name)).isEqualTo("balsa/lock/" + name + "/");
+  }
+
+  @Test
+  void countersAcceptOtherNamesWithAPercentSign() {
+    for (String name : List.of("50%", "50%25", "docs%2fa", "%41", "%C3%A9", "a%2Fb%", "%u002F")) {
+      assertThat(RecipeKeys.counter(name)).isEqualTo("balsa/counter/" + name);
+    }
+    assertThat(RecipeKeys.counter("a/b%2Fc")).isEqualTo("balsa/counter/a%2Fb%252Fc");
   }
 
   @Test
