@@ -26,8 +26,8 @@ public interface Latch {
   Future<Long> countDown();
 
   /**
-   * Waits until the latch is open, even if it is set again immediately. There is no timeout while
-   * the cluster responds.
+   * Waits until the latch is open, even if it is set again immediately. The wait has no timeout,
+   * and outlasts outages.
    */
   Future<Void> await();
 }

@@ -19,12 +19,13 @@ import io.vertx.core.streams.ReadStream;
  * also rereads the range after it could reach no member, because the cluster may have been wiped
  * meanwhile. If the cluster's history is intact, that causes no event, and no change is skipped.
  *
- * <p>The stream starts when its handler is set, and resumes automatically. It fails with a {@link
- * BalsaException} only if the keys cannot be read, as with {@code permission-denied}, if its
- * embedded member stops on its own, or after an outage that exceeds {@code
- * WatchOptions.setOutageMillis}. It ends normally when its client is closed, but fails as {@code
- * client-closed} if the client was closed before. While paused, it buffers a bounded number of
- * bytes. For each item it retains the key and a checksum, but not the value.
+ * <p>The stream starts when its handler is set, and waits while no member is reachable or has room
+ * for its watch. It fails with a {@link BalsaException} only if the keys cannot be read, as with
+ * {@code permission-denied}, if its embedded member stops on its own, or if you set a limit with
+ * {@code WatchOptions.setOutageMillis} and an outage exceeds it. It ends normally when its client
+ * is closed, but fails as {@code client-closed} if the client was closed before. While paused, it
+ * buffers a bounded number of bytes. For each item it retains the key and a checksum, but not the
+ * value.
  *
  * <p>A synced mirror with neither an exception handler nor an outage limit outlasts a refusal of
  * its user. It logs a warning, and keeps trying with a delay that grows to 32 s.

@@ -42,8 +42,9 @@ public interface Service {
    * Streams the current list of instances, and the new list after every change. After a pause, only
    * the latest list is delivered.
    *
-   * <p>The stream starts when its handler is set, fails over like a watch, and recovers from a
-   * compaction. It ends when the client is closed or the handler is set to null.
+   * <p>The stream starts when its handler is set. It outlasts outages, compactions and restores,
+   * and then delivers the current list if that has changed. It ends when the client is closed or
+   * the handler is set to null.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   ReadStream<List<ServiceInstance>> observe();

@@ -112,18 +112,14 @@ public class WatchOptions {
     return this;
   }
 
-  /** Returns the maximum outage that the stream tolerates; 0 for the default. */
+  /** Returns the maximum outage that the stream tolerates; 0 for no limit. */
   public long getOutageMillis() {
     return outageMillis;
   }
 
   /**
    * Sets how long the stream may be without a member that serves it, before it fails with status
-   * 503; {@link Long#MAX_VALUE} for no limit.
-   *
-   * <p>With the default, 0, an HTTP or event bus client retries for as long as it is open. An
-   * embedded client has no other member to fail over to, so its stream fails after the request
-   * timeout, if it has an exception handler.
+   * 503. With the default, 0, the stream keeps trying for as long as its client is open.
    */
   public WatchOptions setOutageMillis(long outageMillis) {
     this.outageMillis = outageMillis;

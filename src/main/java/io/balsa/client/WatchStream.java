@@ -17,8 +17,9 @@ import io.vertx.core.streams.ReadStream;
  * earlier revision; the application must then reread the keys. When its client is closed, the
  * stream ends normally and discards undelivered events.
  *
- * <p>It fails over to another member if its own is down, unresponsive or partitioned. {@code
- * WatchOptions.setOutageMillis} determines when it gives up.
+ * <p>It fails over to another member if its own is down, unresponsive or partitioned. If no member
+ * can serve it, it waits and then resumes, unless {@code WatchOptions.setOutageMillis} sets a
+ * limit.
  *
  * <p>Setting the handler to null closes the stream, like {@link #close}. This interface is
  * thread-safe.

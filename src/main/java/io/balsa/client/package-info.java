@@ -79,10 +79,9 @@
  * lock or leadership fails, and so does a pending {@code lock} or {@code campaign}. A service
  * registration is restored as soon as a member responds; until then {@code update} fails.
  *
- * <p>If no member can serve a stream, an HTTP or event bus client logs a warning and keeps
- * retrying, so a mirror survives a restart or restore of the cluster. An embedded client does the
- * same for streams without an exception handler. A mirror that is not yet synced, and an {@code
- * observe} or latch that has never reached the cluster, wait until it is available. See {@link
+ * <p>If no member can serve a stream, the client logs a warning and keeps retrying, so a mirror
+ * survives a restart or restore of the cluster. A mirror, an {@code observe} or a wait for a latch
+ * that begins during an outage waits until the cluster is available. See {@link
  * io.balsa.client.WatchOptions#setOutageMillis} to set a limit.
  *
  * <p>An HTTP client pings each connection, and replaces one that has been silent for 3 s; with a

@@ -43,8 +43,7 @@ final class ClusterMirror {
 
   void start() {
     Set<String> missing = new TreeSet<>(known);
-    MirrorStream mirror =
-        client.mirror(WatchOptions.ofPrefix(keys.live()).setOutageMillis(Long.MAX_VALUE));
+    MirrorStream mirror = client.mirror(WatchOptions.ofPrefix(keys.live()));
     mirror
         .exceptionHandler(this::failed)
         .handler(event -> event.changes().forEach(change -> report(change, missing)));

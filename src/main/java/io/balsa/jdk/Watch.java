@@ -9,7 +9,7 @@ public final class Watch {
   private final WatchOptions options;
 
   private Watch(WatchOptions options) {
-    this.options = options.setOutageMillis(Long.MAX_VALUE);
+    this.options = options;
   }
 
   /** Watches one key. */

@@ -193,7 +193,7 @@ final class EmbeddedApplication {
 
   /** Completes when the watch has failed, as after a compaction. */
   private Future<?> watch() {
-    WatchOptions keys = WatchOptions.ofPrefix(seen.prefix).setOutageMillis(Long.MAX_VALUE);
+    WatchOptions keys = WatchOptions.ofPrefix(seen.prefix);
     return client
         .watch(keys)
         .compose(

@@ -78,11 +78,6 @@ final class EmbeddedLink implements Link {
   }
 
   @Override
-  public long outageMillis() {
-    return timeoutMillis();
-  }
-
-  @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
     WatchedKeys keys = Requests.watched(Fields.local(options.toJson()));
     Watch watch = new Watch(sink);

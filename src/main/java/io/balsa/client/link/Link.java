@@ -67,11 +67,6 @@ public interface Link extends Sender {
     return Optional.empty();
   }
 
-  /** For how long a stream tries to resume, unless its options say otherwise. */
-  default long outageMillis() {
-    return Long.MAX_VALUE;
-  }
-
   /** Lets go of connections. What is under way fails. */
   Future<Void> close();
 

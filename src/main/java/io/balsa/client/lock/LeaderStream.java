@@ -34,7 +34,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   /**
    * Creates a stream that starts when it gets a handler.
    *
-   * @param isPersistent whether to outlast outages and refusals even with an exception handler
+   * @param isPersistent whether to outlast refusals even with an exception handler
    */
   LeaderStream(Watches watches, String prefix, boolean isPersistent) {
     super(watches.channel().context().schedulerOfCaller());
@@ -64,19 +64,15 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   private void find(long revision) {
     Outage.retry(
             watches.channel(),
-            outageMillis(),
+            Outage.ENDLESS,
             () -> LockQueue.first(watches.channel(), prefix, revision),
             () -> !isOver)
         .onSuccess(guarded(this::found, this::fail))
         .onFailure(this::recoverOrFail);
   }
 
-  private long outageMillis() {
-    return hasBegun && reportsFailures() ? Outage.USUAL : Outage.ENDLESS;
-  }
-
-  private boolean reportsFailures() {
-    return !isPersistent && hasExceptionHandler();
+  private boolean outlastsRefusals() {
+    return hasBegun && (isPersistent || !hasExceptionHandler());
   }
 
   private void found(LockQueue.First first) {
@@ -84,8 +80,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
       return;
     }
     hasBegun = true;
-    WatchOptions options =
-        new WatchOptions().setFrom(first.revision() + 1).setOutageMillis(outageMillis());
+    WatchOptions options = new WatchOptions().setFrom(first.revision() + 1);
     if (first.holder() == null) {
       watch(options.setPrefix(Buffer.buffer(prefix)));
     } else {
@@ -141,7 +136,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
         || failure instanceof UncertainHistoryException
         || failure instanceof WatchRefusedException) {
       findAgain(0);
-    } else if (StreamRecovery.isRefusal(failure) && hasBegun && !reportsFailures()) {
+    } else if (StreamRecovery.isRefusal(failure) && outlastsRefusals()) {
       closeWatch();
       recovery.retryAfterRefusal(failure, () -> find(0));
     } else {

@@ -6,7 +6,6 @@ import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.watch.LazyStream;
-import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
@@ -37,7 +36,7 @@ final class InstanceStream
     return list;
   }
 
-  /** Passed on, because a mirror without one outlasts every {@link Outage}. */
+  /** Passed on, because a mirror without one keeps trying when its user is refused. */
   @Override
   public ReadStream<List<ServiceInstance>> exceptionHandler(Handler<Throwable> handler) {
     mirror.exceptionHandler(handler == null ? null : this::fail);

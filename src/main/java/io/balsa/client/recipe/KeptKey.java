@@ -13,7 +13,6 @@ import io.balsa.client.lease.Leases;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.watch.DeletionWatch;
-import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -239,8 +238,7 @@ public final class KeptKey {
 
   /** Waits until the key, which existed at this revision, is deleted. */
   private void watch(long revision, Backoff backoff) {
-    DeletionWatch mine =
-        DeletionWatch.orPolling(watches, Buffer.buffer(key), revision + 1, Outage.ENDLESS);
+    DeletionWatch mine = DeletionWatch.orPolling(watches, Buffer.buffer(key), revision + 1);
     deletion = mine;
     mine.deleted()
         .onComplete(

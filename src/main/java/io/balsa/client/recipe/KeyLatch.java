@@ -7,7 +7,6 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.recipe.NumberKey.Seen;
 import io.balsa.client.watch.DeletionWatch;
-import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -87,9 +86,7 @@ public final class KeyLatch implements Latch {
         open.complete(hasOpened);
         return;
       }
-      watch =
-          DeletionWatch.orPolling(
-              watches, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL);
+      watch = DeletionWatch.orPolling(watches, Buffer.buffer(number.key()), seen.revision() + 1);
       if (earlier == null) { // A listener for each poll would accumulate.
         stop.onComplete(none -> clientContext.scheduler().run(() -> watch.cancel()));
       }

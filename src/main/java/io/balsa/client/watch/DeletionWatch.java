@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /**
  * Watches a key, and completes a future when the key is deleted. The {@code following} factory
  * methods create a variant that instead passes every change of a key or prefix to a listener. Both
- * variants retry during outages.
+ * variants survive outages of any length.
  *
  * <p>This class must be used only on the client's scheduler.
  */
@@ -28,11 +28,10 @@ public final class DeletionWatch {
    * Waits for the key's deletion, or lets the caller poll if the members have no room.
    *
    * @param from the first revision at which the key may have been deleted
-   * @param outageMillis how long to keep retrying during an outage; see {@link Outage}
    */
-  public static DeletionWatch orPolling(Watches watches, Buffer key, long from, long outageMillis) {
+  public static DeletionWatch orPolling(Watches watches, Buffer key, long from) {
     WatchOptions options = new WatchOptions().setKey(key).setFrom(from);
-    return new DeletionWatch(watches, options, outageMillis, DeletionWatch::hasDeletion);
+    return new DeletionWatch(watches, options, DeletionWatch::hasDeletion);
   }
 
   private static boolean hasDeletion(WatchEvent event) {
@@ -41,7 +40,7 @@ public final class DeletionWatch {
 
   /**
    * Passes all changes below a prefix to the listener, until the watch is cancelled, its revision
-   * is compacted, or the members have no room for it. The watch survives outages of any length.
+   * is compacted, or the members have no room for it.
    */
   public static DeletionWatch following(
       Watches watches, String prefix, long from, Consumer<WatchEvent> listener) {
@@ -54,19 +53,16 @@ public final class DeletionWatch {
     return new DeletionWatch(
         watches,
         keys.setFrom(from),
-        Outage.ENDLESS,
         event -> {
           listener.accept(event);
           return false;
         });
   }
 
-  private DeletionWatch(
-      Watches watches, WatchOptions options, long outageMillis, Predicate<WatchEvent> isAwaited) {
+  private DeletionWatch(Watches watches, WatchOptions options, Predicate<WatchEvent> isAwaited) {
     this.isAwaited = isAwaited;
-    options.setOutageMillis(outageMillis);
     Outage.retry(
-            watches.channel(), outageMillis, () -> watches.watchOrPoll(options), () -> !isOver())
+            watches.channel(), Outage.ENDLESS, () -> watches.watchOrPoll(options), () -> !isOver())
         .onSuccess(this::opened)
         .onFailure(this::failed);
   }

@@ -7,7 +7,6 @@ import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Retry;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
-import io.balsa.client.link.Link;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
@@ -18,16 +17,13 @@ import java.util.function.Supplier;
  * set the limit with {@link WatchOptions#setOutageMillis}.
  */
 public final class Outage {
-  /** Selects the default limit of the client's link. */
-  public static final long USUAL = 0;
-
-  /** Retries forever. This suits a stream whose failure nobody would notice. */
+  /** Retries forever, as a stream does by default. */
   public static final long ENDLESS = Long.MAX_VALUE;
 
   private Outage() {}
 
-  static long limitMillis(Link link, long wantedMillis) {
-    return wantedMillis == USUAL ? link.outageMillis() : wantedMillis;
+  static long limitMillis(WatchOptions options) {
+    return options.getOutageMillis() == 0 ? ENDLESS : options.getOutageMillis();
   }
 
   /**
@@ -35,11 +31,11 @@ public final class Outage {
    * outage limit, when the client is closed, or when the caller has ended.
    */
   public static <T> Future<T> retry(
-      Channel channel, long wantedMillis, Supplier<Future<T>> request, BooleanSupplier isWanted) {
+      Channel channel, long limitMillis, Supplier<Future<T>> request, BooleanSupplier isWanted) {
     Scheduler caller = channel.scheduler().ofCaller();
     return Retry.until(
         caller,
-        Deadline.in(limitMillis(channel.link(), wantedMillis), caller),
+        Deadline.in(limitMillis, caller),
         failure -> !channel.context().isClosed() && !caller.hasEnded() && isWanted.getAsBoolean(),
         request);
   }

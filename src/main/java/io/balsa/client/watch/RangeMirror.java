@@ -109,19 +109,11 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private void readPage() {
     Outage.retry(
             channel,
-            outageMillis(),
+            Outage.limitMillis(options),
             () -> options.getKey() == null ? pages.next() : readKey(),
             () -> !isOver)
         .onSuccess(guarded(this::report, this::finish))
         .onFailure(this::failed);
-  }
-
-  /** Before it is synced, the reader knows that it has no copy: the cluster may yet be forming. */
-  private long outageMillis() {
-    boolean isHeard = hasExceptionHandler() && synced.future().isComplete();
-    return isHeard || options.getOutageMillis() != Outage.USUAL
-        ? options.getOutageMillis()
-        : Outage.ENDLESS;
   }
 
   private Future<RangeResult> readKey() {
@@ -166,7 +158,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     boolean mayHaveBacklog = readRevision != NOW;
     readRevision = from - 1;
     recovery
-        .resuming(new WatchOptions(options).setFrom(from).setOutageMillis(outageMillis()))
+        .resuming(new WatchOptions(options).setFrom(from))
         .onSuccess(opened -> opened(opened, mayHaveBacklog))
         .onFailure(this::failed);
   }
@@ -256,7 +248,8 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   /** A refused first load fails, because it points to a wrong setting. */
   private boolean outlastsRefusals() {
     return synced.future().succeeded()
-        && (isPersistent || (!hasExceptionHandler() && outageMillis() == Outage.ENDLESS));
+        && (isPersistent
+            || (!hasExceptionHandler() && Outage.limitMillis(options) == Outage.ENDLESS));
   }
 
   private void readAgain() {

@@ -193,19 +193,11 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   }
 
   private void beginOutage() {
-    long millis = Outage.limitMillis(link, options.getOutageMillis());
+    long millis = Outage.limitMillis(options);
     if (!outageTimer.equals(Scheduler.Pending.NONE) || millis == Outage.ENDLESS) {
       return;
     }
-    outageTimer =
-        scheduler.after(
-            millis,
-            () -> {
-              outageTimer = Scheduler.Pending.NONE;
-              if (options.getOutageMillis() != Outage.USUAL || hasExceptionHandler()) {
-                fail(Outage.failure(millis, whyLost));
-              }
-            });
+    outageTimer = scheduler.after(millis, () -> fail(Outage.failure(millis, whyLost)));
   }
 
   private void endOutage() {
@@ -293,7 +285,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     private boolean isCaughtUp; // The member has all revisions before the first requested one.
 
     void open() {
-      WatchOptions asked = new WatchOptions(options).setFrom(next).setOutageMillis(Outage.USUAL);
+      WatchOptions asked = new WatchOptions(options).setFrom(next).setOutageMillis(0);
       Future.succeededFuture()
           .compose(none -> link.watch(asked, this))
           .onSuccess(

@@ -80,7 +80,7 @@ public final class StreamRecovery {
     hasFailedToOpen = false;
     return Outage.retry(
             watches.channel(),
-            options.getOutageMillis(),
+            Outage.limitMillis(options),
             () -> watches.inOneHistory(options, canPoll).onFailure(this::notOpened),
             isWanted)
         .compose(this::opened);

@@ -23,8 +23,9 @@ public interface LazyStreams {
    * Emits the changes of a key or prefix, like {@link io.balsa.client.BalsaClient#watch}. The
    * flowable completes when the client is closed.
    *
-   * <p>Each subscription starts at {@link WatchOptions#setFrom}, or else at the current revision. A
-   * retry therefore repeats or skips changes. To follow the current state, use {@link #rxMirror}.
+   * <p>An established watch resumes by itself after an outage. Each subscription starts at {@link
+   * WatchOptions#setFrom}, or else at the current revision. To follow the current state, also
+   * across a compaction, use {@link #rxMirror}.
    */
   default Flowable<WatchEvent> rxWatchEvents(WatchOptions options) {
     return RxStream.watchFlowable(() -> getDelegate().watch(options));
@@ -47,8 +48,8 @@ public interface LazyStreams {
    * Emits the current items of a key or prefix and then every change, like {@link
    * io.balsa.client.BalsaClient#mirror}. The flowable completes when the client is closed.
    *
-   * <p>A retry emits all current items again, but no deletes for the keys that have disappeared
-   * meanwhile. So begin each subscription with an empty copy.
+   * <p>It needs no {@code retry}: after an outage, it resumes by itself and emits what has changed,
+   * including deletes. Each subscription is a new mirror, which begins with all current items.
    */
   default Flowable<WatchEvent> rxMirror(WatchOptions options) {
     return Flowable.defer(() -> RxStream.flowableOf(getDelegate().mirror(options)));

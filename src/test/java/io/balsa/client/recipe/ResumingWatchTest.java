@@ -6,7 +6,6 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.client.MirrorStream;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
@@ -381,17 +380,14 @@ class ResumingWatchTest {
   /** A link whose member can be cut off. */
   private static final class CutLink implements Link {
     private final FaultyLink link;
-    private final long outageMillis;
-    private final Promise<Void> refusedForLong = Promise.promise();
-    private volatile long cutNanos; // 0 while it is not cut off.
+    private volatile boolean isCut;
 
-    CutLink(long outageMillis) throws Exception {
+    CutLink() throws Exception {
       this.link = member.faultyLink();
-      this.outageMillis = outageMillis;
     }
 
     void cut() {
-      cutNanos = System.nanoTime();
+      isCut = true;
       link.endWatches(false);
     }
 
@@ -407,19 +403,10 @@ class ResumingWatchTest {
 
     @Override
     public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
-      long since = cutNanos;
-      if (since == 0) {
+      if (!isCut) {
         return link.watch(options, sink);
       }
-      if (System.nanoTime() - since > 200_000_000) {
-        refusedForLong.tryComplete();
-      }
       return Future.failedFuture(new RefusedException(503, "unavailable", "no leader"));
-    }
-
-    @Override
-    public long outageMillis() {
-      return outageMillis;
     }
 
     @Override
@@ -430,7 +417,7 @@ class ResumingWatchTest {
 
   @Test
   void failsWithTheReasonWhenItsOwnLimitForAnOutageIsOver() throws Exception {
-    CutLink link = new CutLink(Long.MAX_VALUE);
+    CutLink link = new CutLink();
     Promise<Throwable> failed = Promise.promise();
     await(member.client(link).watch(WatchOptions.ofKey("outage").setOutageMillis(300)))
         .exceptionHandler(failed::complete)
@@ -441,23 +428,5 @@ class ResumingWatchTest {
     assertThat(await(failed.future()))
         .isInstanceOf(RefusedException.class)
         .hasMessage("watch: not served for 300 ms: no leader");
-  }
-
-  @Test
-  void outlastsAnOutageWhereNobodyWouldHearOfItsFailure() throws Exception {
-    CutLink link = new CutLink(50);
-    BalsaClient client = member.client(link);
-    Promise<Object> watched = Promise.promise();
-    Promise<Object> mirrored = Promise.promise();
-    MirrorStream mirror = client.mirror(WatchOptions.ofKey("unheard")).handler(mirrored::complete);
-    await(mirror.synced());
-    await(client.watch(WatchOptions.ofKey("unheard"))).handler(watched::complete);
-
-    link.cut();
-    await(link.refusedForLong.future());
-    await(writer.put("unheard", "1"));
-    link.cutNanos = 0;
-
-    assertThat(await(watched.future())).isEqualTo(await(mirrored.future()));
   }
 }

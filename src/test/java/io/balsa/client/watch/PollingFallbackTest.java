@@ -8,6 +8,8 @@ import io.balsa.client.Latch;
 import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
 import io.balsa.client.RefusedException;
+import io.balsa.client.Registration;
+import io.balsa.client.ServiceInstance;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
@@ -166,6 +168,26 @@ class PollingFallbackTest {
     link.endWatches(false);
 
     assertServedAfter(held::unlock, waiter);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aServiceObserverWaitsForRoomAndReportsWhatItHasMissed(Refusal refusal) {
+    refuse(refusal);
+    Registration instance = cluster.await(other.service("n").register(new ServiceInstance("h", 1)));
+    List<Object> sizes = new ArrayList<>();
+    client
+        .service("n")
+        .observe()
+        .exceptionHandler(sizes::add)
+        .handler(all -> sizes.add(all.size()));
+    cluster.advance(100_000);
+    cluster.await(instance.deregister());
+
+    link.noRoomForWatches = null;
+
+    cluster.until("it has resumed", () -> sizes.size() > 1);
+    assertThat(sizes).containsExactly(1, 0);
   }
 
   @Test

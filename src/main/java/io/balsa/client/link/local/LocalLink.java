@@ -264,12 +264,6 @@ public final class LocalLink implements Link {
     return opened.future();
   }
 
-  /** There is no other member to ask. */
-  @Override
-  public long outageMillis() {
-    return requestTimeoutMillis;
-  }
-
   @Override
   public Future<Void> close() {
     Promise<Void> closed = Promise.promise();
