@@ -144,12 +144,11 @@ public class Scope {
 
   /**
    * Records that the work was interrupted, and so may have stopped early however it has returned.
-   * An interrupt that is still pending does not count if it came from a timeout or from the work's
-   * own close. Every repetition would be interrupted in the same way, and could never succeed.
+   * An interrupt that is still pending does not count if it came from the work's own close, because
+   * work that closes its routine or store has decided that it is finished.
    */
   void noteInterrupt(boolean isConsumed) {
-    boolean wouldRecur = scope.wasCancelledByTimeout() || scope.call().isClosedByWork();
-    if (isConsumed || !wouldRecur) {
+    if (isConsumed || scope.wasCancelledByTimeout() || !scope.call().isClosedByWork()) {
       scope.markCancellationObserved();
     }
   }

@@ -162,14 +162,24 @@ class InterruptedWorkTest {
     assertThat(isRecorded(balsa, work)).isFalse();
   }
 
-  @Test
-  void aRunThatReturnsWithThePendingInterruptOfItsTimeoutIsASuccess() {
-    Job job = balsa.job("j", YEAR).timeout(Duration.ofMillis(20));
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRunThatItsTimeoutInterruptsFailsAlthoughItReturnsNormally(boolean closesItsRoutine) {
+    Job job = balsa.job("j", YEAR).timeout(Duration.ofMillis(20)).maxAttempts(1);
+    CompletableFuture<Routine> routine = new CompletableFuture<>();
 
-    job.schedule(run -> returnAtInterrupt());
+    routine.complete(
+        job.schedule(
+            run -> {
+              returnAtInterrupt();
+              if (closesItsRoutine) {
+                routine.join().close();
+              }
+            }));
 
-    until(() -> job.info().lastDone().isPresent());
-    assertThat(workers).hasSize(1);
+    until(() -> job.info().lastFailure().isPresent() || job.info().lastDone().isPresent());
+    assertThat(job.info().lastDone()).isEmpty();
+    assertThat(job.info().lastFailure().orElseThrow().message()).contains("timeout of 20 ms");
   }
 
   @ParameterizedTest
