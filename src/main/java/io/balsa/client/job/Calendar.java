@@ -1,6 +1,7 @@
 package io.balsa.client.job;
 
 import io.balsa.client.core.ClientErrors;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -26,10 +27,15 @@ import java.util.stream.IntStream;
  *   <li>An hourly job at half past runs both times, so that it leaves no gap. A job counts as
  *       hourly if it is scheduled at least once in each hour of that day.
  * </ul>
+ *
+ * <p>A function that computes in a time zone itself, as cron-utils and Quartz do, takes a repeated
+ * local time for its first occurrence. Asked about 02:45, it may correctly return the second 02:00.
+ * This class then continues from the end of the repeated hour.
  */
 record Calendar(UnaryOperator<LocalDateTime> function, ZoneId zone) implements Timetable {
   private static final LocalDateTime LAST = LocalDateTime.of(9999, 1, 1, 0, 0);
   private static final int HOURS = 24;
+  private static final Duration OVERLAP_MAX = Duration.ofHours(3);
 
   static Calendar daily(LocalTime time, ZoneId zone) {
     LocalTime exact = time.truncatedTo(ChronoUnit.MILLIS);
@@ -84,6 +90,58 @@ record Calendar(UnaryOperator<LocalDateTime> function, ZoneId zone) implements T
   }
 
   private LocalDateTime after(LocalDateTime local) {
+    LocalDateTime next = apply(local);
+    if (next.isAfter(local)) {
+      return next;
+    }
+    if (!advances(local.plus(OVERLAP_MAX))) {
+      throw ClientErrors.invalid(
+          "calendar: found " + next + " after " + local + ", expected a later time or null");
+    }
+    LocalDateTime end = overlapEnd(local);
+    LocalDateTime afterEnd = apply(end);
+    boolean isDayScheduled = isSameDay(end, next) || isSameDay(end, afterEnd);
+    return isDayScheduled && isScheduledOnLaterDay(end) ? end : afterEnd;
+  }
+
+  private boolean advances(LocalDateTime local) {
+    return apply(local).isAfter(local);
+  }
+
+  /**
+   * Finds the first time at which the function advances again. The rules of the job's zone cannot
+   * tell, because the function may use another zone, such as the JVM's.
+   */
+  private LocalDateTime overlapEnd(LocalDateTime inside) {
+    long low = 0; // Invariant: the function advances at high, and not at low.
+    long high = OVERLAP_MAX.toMillis();
+    while (high - low > 1) {
+      long middle = (low + high) / 2;
+      if (advances(inside.plus(middle, ChronoUnit.MILLIS))) {
+        high = middle;
+      } else {
+        low = middle;
+      }
+    }
+    return inside.plus(high, ChronoUnit.MILLIS);
+  }
+
+  /**
+   * Returns whether the next day with scheduled times has this time of day. The function cannot be
+   * asked about the very end of a repeated hour, because all times just before it lead back into
+   * that hour. But a cron expression has the same times on each of its days.
+   */
+  private boolean isScheduledOnLaterDay(LocalDateTime time) {
+    LocalDateTime later =
+        apply(time.with(LocalTime.MAX).truncatedTo(ChronoUnit.MILLIS)).with(time.toLocalTime());
+    return later.isBefore(LAST) && apply(later.minus(1, ChronoUnit.MILLIS)).isEqual(later);
+  }
+
+  private static boolean isSameDay(LocalDateTime one, LocalDateTime other) {
+    return one.toLocalDate().isEqual(other.toLocalDate());
+  }
+
+  private LocalDateTime apply(LocalDateTime local) {
     LocalDateTime next;
     try {
       next = function.apply(local);
@@ -94,11 +152,6 @@ record Calendar(UnaryOperator<LocalDateTime> function, ZoneId zone) implements T
       return LAST;
     }
     // Round up, so that the function is not later called with a time just before its own result.
-    next = next.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
-    if (!next.isAfter(local)) {
-      throw ClientErrors.invalid(
-          "calendar: found " + next + " after " + local + ", expected a later time or null");
-    }
-    return next;
+    return next.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
   }
 }
