@@ -49,6 +49,10 @@ public interface Job {
    * is not done, the first run starts at once. When a run ends without success, another client can
    * take over. A failed run is logged and retried. The delay grows from 1 to 32 s, but ends when
    * the period ends.
+   *
+   * @throws RefusedException of the kind {@code conflict} if the calling verticle instance, or
+   *     outside a verticle this client, already schedules a job with this name. To replace a job,
+   *     close its routine first
    */
   <T> Routine schedule(Function<JobRun, Future<T>> work);
 

@@ -24,6 +24,7 @@ public class JobOptions {
   private UnaryOperator<LocalDateTime> calendar;
   private int maxAttempts;
   private long timeoutMillis;
+  private long startWithinMillis;
   private String zone = UTC;
   private long ttlSeconds = LockOptions.TTL_SECONDS;
 
@@ -37,6 +38,7 @@ public class JobOptions {
     calendar = other.calendar;
     maxAttempts = other.maxAttempts;
     timeoutMillis = other.timeoutMillis;
+    startWithinMillis = other.startWithinMillis;
     zone = other.zone;
     ttlSeconds = other.ttlSeconds;
   }
@@ -47,6 +49,7 @@ public class JobOptions {
     timeOfDay = json.getString("timeOfDay");
     maxAttempts = json.getInteger("maxAttempts", 0);
     timeoutMillis = json.getLong("timeoutMillis", 0L);
+    startWithinMillis = json.getLong("startWithinMillis", 0L);
     zone = json.getString("zone", UTC);
     ttlSeconds = json.getLong("ttlSeconds", LockOptions.TTL_SECONDS);
   }
@@ -126,6 +129,24 @@ public class JobOptions {
     return this;
   }
 
+  /** Returns the limit on how late a run may start; 0 for none. */
+  public long getStartWithinMillis() {
+    return startWithinMillis;
+  }
+
+  /**
+   * Limits how late a run may start, counted from the start of its period. The limit must be at
+   * least 1 s, and also applies to retries. If no run has succeeded or is in progress by then, the
+   * period counts as missed. By default, a run may start until its period ends.
+   *
+   * <p>A run that you request with {@link Job#runNow} starts however late it is, and the limit for
+   * its retries counts from the request.
+   */
+  public JobOptions setStartWithinMillis(long startWithinMillis) {
+    this.startWithinMillis = startWithinMillis;
+    return this;
+  }
+
   /** Returns the ID of the time zone. */
   public String getZone() {
     return zone;
@@ -163,6 +184,9 @@ public class JobOptions {
     }
     if (timeoutMillis != 0) {
       json.put("timeoutMillis", timeoutMillis);
+    }
+    if (startWithinMillis != 0) {
+      json.put("startWithinMillis", startWithinMillis);
     }
     return json;
   }

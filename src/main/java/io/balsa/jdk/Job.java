@@ -1,7 +1,9 @@
 package io.balsa.jdk;
 
 import io.balsa.client.JobOptions;
+import io.balsa.client.job.JobPlanner;
 import io.balsa.client.job.JobRecord;
+import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,14 +43,14 @@ public class Job {
   private final InternalClient client;
   private final String name;
   private final JobOptions options;
-  private final io.balsa.client.Job job;
+  private final PeriodicJob job;
 
   Job(Loop loop, InternalClient client, String name, JobOptions options) {
     this.loop = loop;
     this.client = client;
     this.name = name;
     this.options = options;
-    this.job = client.job(name, options);
+    this.job = (PeriodicJob) client.job(name, options);
   }
 
   /** Returns the same job with periods in the local time of this zone. */
@@ -95,6 +97,24 @@ public class Job {
     return new Job(loop, client, name, new JobOptions(options).setTimeoutMillis(millis));
   }
 
+  /**
+   * Returns the same job with a limit on how late a run may start, counted from the start of its
+   * period. The limit also applies to retries. If no run has succeeded or is in progress by then,
+   * the period counts as missed. By default, a run may start until its period ends.
+   *
+   * <p>A run that you request with {@link #runNow} starts however late it is, and the limit for its
+   * retries counts from the request.
+   *
+   * @throws IllegalArgumentException if the limit is less than 1 s
+   */
+  public Job startWithin(Duration limit) {
+    long millis = TimeUnit.MILLISECONDS.convert(limit);
+    if (millis < JobPlanner.START_WITHIN_MILLIS_MIN) {
+      throw new IllegalArgumentException("startWithin: found " + limit + ", expected 1 s or more");
+    }
+    return new Job(loop, client, name, new JobOptions(options).setStartWithinMillis(millis));
+  }
+
   /** Reads the job's status from the store, which covers the runs of all instances. */
   public JobInfo info() {
     return infoCall().get();
@@ -115,20 +135,25 @@ public class Job {
    * instance can take over. If the work throws, the exception is logged and the work is retried.
    * The delay grows from 1 to 32 s, but ends when the period ends.
    *
-   * <p>A run that is interrupted by a shutdown, a suspension, another thread's close or the loss of
-   * its lock is repeated, even if it returns normally, because it may have stopped early.
+   * <p>A run that is interrupted by its {@link #timeout}, a shutdown, a suspension, another
+   * thread's close or the loss of its lock is repeated, even if it returns normally, because it may
+   * have stopped early.
    *
-   * <p>A run is also cancelled and interrupted at its {@link #timeout}, and when it closes its own
-   * routine or store. In those cases, a normal return counts as a success unless the work has
-   * noticed the cancellation through its {@link JobRun}, or has consumed the interrupt. Work that
-   * restores the interrupt status when it stops early must therefore throw.
+   * <p>A run is also cancelled and interrupted when it closes its own routine or store, so that
+   * should be its last step. A normal return then counts as a success, unless the work has noticed
+   * the cancellation through its {@link JobRun}, or has consumed the interrupt.
+   *
+   * @throws io.balsa.client.RefusedException of the kind {@code conflict} if this store already
+   *     schedules a job with this name. To replace a job, close its routine first. Different
+   *     sessions, verticle instances and Spring contexts may use the same name
    */
   public Routine schedule(Work<JobRun, ?> work) {
     Objects.requireNonNull(work, "work");
     return new Routine(
         loop,
         client.calls(),
-        thread -> job.schedule(run -> thread.run(new JobRun(loop, run), work)));
+        thread -> job.scheduleClaimed(run -> thread.run(new JobRun(loop, run), work)),
+        job::claimName);
   }
 
   /**

@@ -34,6 +34,7 @@ public class Routine implements AutoCloseable {
   private final Function<WorkThread, io.balsa.client.Routine> start;
   private final Set<RoutineGroup> groups = new CopyOnWriteArraySet<>();
   private volatile boolean isClosed;
+  private volatile Runnable freeName = () -> {};
 
   // These two fields are confined to the event loop. Suspending ends the RoutineLoop, and resuming
   // starts a new RoutineLoop.
@@ -42,6 +43,20 @@ public class Routine implements AutoCloseable {
 
   /** Creates a routine. {@code start} is called on the event loop at each start or resumption. */
   Routine(Loop loop, ScopedCalls store, Function<WorkThread, io.balsa.client.Routine> start) {
+    this(loop, store, start, owner -> () -> {});
+  }
+
+  /**
+   * Creates a routine whose name must be unique, and stays reserved while it is suspended.
+   *
+   * @param claimName reserves the name for an {@link #owner} or throws, and returns the action that
+   *     frees it
+   */
+  Routine(
+      Loop loop,
+      ScopedCalls store,
+      Function<WorkThread, io.balsa.client.Routine> start,
+      Function<RoutineGroup, Runnable> claimName) {
     MachineThreads.refuseCall();
     if (loop.isClosed() && !loop.isIdle()) {
       throw Call.unchecked(loop.closedError(), new Throwable());
@@ -50,7 +65,25 @@ public class Routine implements AutoCloseable {
     this.thread = new WorkThread(loop);
     this.start = start;
     loop.routines().register(this, store);
+    try {
+      freeName = claimName.apply(owner());
+    } catch (BalsaException taken) {
+      markClosed();
+      throw Call.unchecked(taken, new Throwable());
+    }
     requestStart();
+  }
+
+  /**
+   * Returns the newest group that takes in a new routine and lets it run, or null. Each Spring
+   * context has its own groups. A suspended group is no owner, because Spring delays the start of
+   * each bean's routine with a separate one.
+   */
+  private RoutineGroup owner() {
+    return groups.stream()
+        .filter(group -> !group.isSuspended())
+        .reduce((older, newer) -> newer)
+        .orElse(null);
   }
 
   Loop loop() {
@@ -150,6 +183,7 @@ public class Routine implements AutoCloseable {
 
   private void markClosed() {
     isClosed = true;
+    freeName.run();
     loop.routines().remove(this);
     groups.forEach(group -> group.remove(this));
   }

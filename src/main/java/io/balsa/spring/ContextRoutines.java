@@ -54,6 +54,9 @@ final class ContextRoutines
   private final Set<BalsaStore> ownedStores = new CopyOnWriteArraySet<>();
   private final RoutineGroup all = new RoutineGroup();
   private final RoutineGroup createdByBeans = new RoutineGroup();
+  // Takes in every new routine. A store allows a job name once for each newest group, so this
+  // context may repeat the names of earlier contexts even where no bean creates its jobs.
+  private final RoutineGroup createdSinceStart = new RoutineGroup();
   private final Map<String, DelayedStart> delayed = new ConcurrentHashMap<>();
   private final ScheduledExecutorService delayTimer = DelayedStart.newTimer();
   private volatile boolean hasStarted;
@@ -172,6 +175,7 @@ final class ContextRoutines
     if (AopUtils.isAopProxy(store) || !stores.add(store)) {
       return false;
     }
+    createdSinceStart.addNew(store, () -> true);
     createdByBeans.addNew(store, this::isCreatingBean);
     delayed.values().forEach(start -> start.observe(store));
     return true;
@@ -286,6 +290,7 @@ final class ContextRoutines
     SharedStores.remove(this);
     createdByBeans.routines().forEach(Routine::closeAsync);
     createdByBeans.clear();
+    createdSinceStart.clear();
     releaseDelayed();
     all.clear();
     BeanCreation.forgetFailed();

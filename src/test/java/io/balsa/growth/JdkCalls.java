@@ -137,7 +137,7 @@ final class JdkCalls {
     use(store.job(name, LocalTime.NOON), store.job(name, time -> time.plusDays(1)));
     use(store.readWriteLock(name, LONG), store.semaphore(name, 1, LONG));
     use(store.election(name, LONG), store.job(name, YEAR));
-    use(job.zone(ZoneOffset.UTC).ttl(LONG).maxAttempts(3).timeout(LONG));
+    use(job.zone(ZoneOffset.UTC).ttl(LONG).maxAttempts(3).timeout(LONG).startWithin(LONG));
     store.limitConcurrentJobRuns(8);
     // A caller that gives up, as a cancelled Kotlin coroutine does, leaves nothing behind either.
     assertThat(hold.lost().toCompletableFuture().cancel(false)).isTrue();

@@ -71,6 +71,38 @@ class JobTest {
   }
 
   @Test
+  void aNameIsTakenUntilItsRoutineIsClosedEvenWhileThatIsSuspended() {
+    Job job = balsa.job("j", YEAR);
+    Routine first = job.schedule(run -> {});
+    RoutineGroup group = new RoutineGroup();
+    group.add(first);
+    group.suspend();
+
+    assertThatThrownBy(() -> balsa.job("j", LocalTime.NOON).schedule(run -> {}))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("job 'j' is already scheduled");
+
+    var unused = first.closeAsync();
+    job.schedule(run -> {});
+    first.close();
+    assertThatThrownBy(() -> job.schedule(run -> {})).isInstanceOf(RefusedException.class);
+    RoutineGroup open = new RoutineGroup();
+    open.addAll(balsa);
+    assertThat(open.routines()).hasSize(1);
+  }
+
+  @Test
+  void aJobWithAStartLimitRunsLateOnlyOnRequest() {
+    Job job = balsa.job("j", YEAR).startWithin(Duration.ofSeconds(1));
+
+    assertThat(job.runIfDue(run -> {})).isFalse();
+    job.runNow();
+    assertThat(job.runIfDue(run -> {})).isTrue();
+    assertThatThrownBy(() -> job.startWithin(Duration.ZERO))
+        .hasMessage("startWithin: found PT0S, expected 1 s or more");
+  }
+
+  @Test
   void theStoreTellsWhatHasHappened() {
     Job job = balsa.job("b", YEAR);
     ZoneId zone = ZoneId.of("Asia/Kolkata");
@@ -117,7 +149,7 @@ class JobTest {
                   .isInstanceOf(RefusedException.class)
                   .hasMessageEndingWith("the prefix balsa/job/denied/");
       isRefused.run();
-      users.permit(root, "READ", "balsa/job/denied/done", "balsa/job/denied/m");
+      users.permit(root, "READ", "balsa/job/denied/", "balsa/job/denied0");
       isRefused.run();
 
       users.permit(root, "READWRITE", "balsa/job/denied/lock/", "balsa/job/denied/lock0");
@@ -136,16 +168,27 @@ class JobTest {
 
   @Test
   @Tag("extended")
-  void aUserWhoMayNotReadTheControlRunsTheJobButCannotCommandIt() {
+  void aUserWhoMayNotReadTheControlRunsNothingUntilThatIsAllowed() {
     TestUsers users = new TestUsers(Stores.url(balsa)).enable();
-    users.permit(users.token("root"), "READWRITE", "balsa/job/j/done", "balsa/job/j/s");
-    try (BalsaStore store = Stores.as("u", Await.LIMIT, users.url())) {
-      Job job = store.job("j", YEAR).maxAttempts(1);
+    String root = users.token("root");
+    users.permit(root, "READWRITE", "balsa/job/j/done", "balsa/job/j/s");
+    AtomicInteger runs = new AtomicInteger();
+    try (BalsaStore store = Stores.as("u", Await.LIMIT, users.url());
+        LogLines log = LogLines.of(Scopes.class.getPackage())) {
+      Job job = store.job("j", YEAR);
 
       assertThatThrownBy(job::pause)
           .isInstanceOf(RefusedException.class)
           .hasMessageEndingWith("the prefix balsa/job/j/");
-      assertThat(job.runIfDue(run -> {})).isTrue();
+      assertThatThrownBy(() -> job.runIfDue(run -> runs.incrementAndGet()))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageEndingWith("the prefix balsa/job/j/");
+      job.schedule(run -> runs.incrementAndGet());
+      until(() -> log.count("WARN", "job=j", "the prefix balsa/job/j/") == 1);
+      assertThat(runs).hasValue(0);
+
+      users.permit(root, "READ", "balsa/job/j/control", "balsa/job/j/d");
+      until(() -> runs.get() == 1);
     }
   }
 

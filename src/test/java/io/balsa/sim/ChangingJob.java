@@ -49,7 +49,7 @@ final class ChangingJob {
         movesUnevenly
             ? JobPlan.regular(JobPlan.PERIOD_SECONDS_MIN)
             : JobPlan.draw(random, true, false).seconds();
-    this.base = new JobPlan("changing", true, seconds, random.nextInt(3), 0);
+    this.base = new JobPlan("changing", true, seconds, random.nextInt(3), 0, 0);
   }
 
   void deploy(BalsaClient client, SimVerticle verticle) {

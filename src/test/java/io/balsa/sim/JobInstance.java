@@ -2,8 +2,10 @@ package io.balsa.sim;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Job;
+import io.balsa.client.JobOptions;
 import io.balsa.client.JobRun;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.sim.flaws.JobFlaw;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +106,11 @@ final class JobInstance {
     Caller(JobPlan plan, SimVerticle context) {
       this.plan = plan;
       this.context = context;
-      this.job = client.job(plan.name(), plan.options());
+      JobOptions options = plan.options();
+      if (world.flaw == JobFlaw.STARTS_TOO_LATE) {
+        options.setStartWithinMillis(0);
+      }
+      this.job = client.job(plan.name(), options);
       int way = random.nextInt(4);
       if (way != 0) {
         job.schedule(run -> work(run).andThen(ended -> backOff(run)));

@@ -128,11 +128,15 @@ final class JobOracle {
         .reduce(0, Math::max);
   }
 
-  /** A calendar begins after its registration, and fixed periods with their first run. */
+  /** A calendar begins after its registration, and fixed periods with the first that is opened. */
   private long firstPeriod() {
     return job.isCalendar()
         ? job.next(records.get(0).json().getLong("since"))
-        : records.get(0).openPeriod();
+        : records.stream()
+            .mapToLong(Stored::openPeriod)
+            .filter(period -> period != 0)
+            .findFirst()
+            .orElse(0);
   }
 
   private void judgeWrites() {
@@ -173,6 +177,8 @@ final class JobOracle {
           work.period >= job.startOf(work.wallMillis - 1_000),
           "%s is for a period that has ended",
           work);
+      require(
+          job.allowsStart(work.period, work.wallMillis - 1_000), "%s starts after its limit", work);
       require(
           work.outcome != Outcome.COMPLETED || done.containsKey(work.period),
           "%s does not count as done",
@@ -244,10 +250,14 @@ final class JobOracle {
     // A client whose clock is ahead may have left this period behind.
     boolean isOvertaken = lastOpened(revision) > period;
     long attempts = startsBefore(revision + 1, period).filter(this::mayCount).count();
+    // The instance's clock may run fast.
+    long endMillis =
+        idle.wallMillis() + (idle.to().nanos() - idle.from().nanos()) / Timeline.MILLIS + 100;
     boolean mayBackOff = idle.isRoutine() && job.maxAttempts() > 0 && attempts > 0;
     return (!job.isCalendar() || (!records.isEmpty() && period >= firstPeriod()))
         && (lastDone == null || lastDone < period)
         && !isOvertaken
+        && job.allowsStart(period, endMillis)
         && job.allowsMoreThan(attempts)
         && !mayBackOff;
   }

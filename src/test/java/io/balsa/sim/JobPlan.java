@@ -14,9 +14,15 @@ import java.util.stream.IntStream;
  * @param seconds the seconds of each minute at which a period starts
  * @param maxAttempts 0 for no limit
  * @param timeoutMillis 0 for no limit
+ * @param startWithinMillis 0 for no limit
  */
 record JobPlan(
-    String name, boolean isCalendar, List<Integer> seconds, int maxAttempts, long timeoutMillis) {
+    String name,
+    boolean isCalendar,
+    List<Integer> seconds,
+    int maxAttempts,
+    long timeoutMillis,
+    long startWithinMillis) {
   static final int PERIOD_SECONDS_MIN = 4;
   private static final List<Integer> LENGTHS = List.of(PERIOD_SECONDS_MIN, 5, 6, 10);
 
@@ -26,7 +32,18 @@ record JobPlan(
         isCalendar,
         isCalendar ? irregular(random) : regular(LENGTHS.get(random.nextInt(LENGTHS.size()))),
         isLimited ? 1 + random.nextInt(3) : 0,
-        random.nextBoolean() ? 0 : 1_000 + random.nextInt(3_000));
+        random.nextBoolean() ? 0 : 1_000 + random.nextInt(3_000),
+        0);
+  }
+
+  /** Returns this job with a start limit that leaves time for a retry in the shortest period. */
+  JobPlan withStartLimit() {
+    return new JobPlan(name, isCalendar, seconds, maxAttempts, timeoutMillis, 3_500);
+  }
+
+  /** Returns whether the start limit lets a run of this period begin at this time. */
+  boolean allowsStart(long period, long millis) {
+    return startWithinMillis == 0 || millis <= period + startWithinMillis;
   }
 
   static List<Integer> regular(int length) {
@@ -48,7 +65,8 @@ record JobPlan(
         new JobOptions()
             .setTtlSeconds(ClientProcess.TTL_SECONDS)
             .setMaxAttempts(maxAttempts)
-            .setTimeoutMillis(timeoutMillis);
+            .setTimeoutMillis(timeoutMillis)
+            .setStartWithinMillis(startWithinMillis);
     return isCalendar
         ? options.setCalendar(this::timeAfter)
         : options.setPeriodMillis(60_000 / seconds.size());

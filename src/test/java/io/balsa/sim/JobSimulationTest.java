@@ -71,6 +71,7 @@ class JobSimulationTest {
     return switch (flaw) {
       case MISSES_A_LATE_SUCCESS -> 3;
       case RECORDS_WITHOUT_THE_LOCK -> 10;
+      case STARTS_TOO_LATE -> 7;
       default -> 4;
     };
   }

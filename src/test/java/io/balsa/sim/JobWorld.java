@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * <p>Every fourth seed has only crashes, rollouts and outages of the instances. Every fifth uses
  * the cluster version of 0.3.0. Every third restores a backup midway. A restore forgets which
  * periods were done or missed since the backup, so the histories before and after it are checked
- * separately.
+ * separately. Two seeds in seven limit how late a run may start.
  */
 final class JobWorld {
   private static final int INSTANCES = 3;
@@ -86,7 +86,10 @@ final class JobWorld {
     this.timeline = cluster.timeline;
     this.troubles = new Troubles(timeline);
     this.jobs =
-        IntStream.range(0, 4).mapToObj(i -> JobPlan.draw(random, i % 2 == 1, i >= 2)).toList();
+        IntStream.range(0, 4)
+            .mapToObj(i -> JobPlan.draw(random, i % 2 == 1, i >= 2))
+            .map(job -> seed % 7 < 2 ? job.withStartLimit() : job)
+            .toList();
     this.changing = new ChangingJob(this, seed);
     this.skewMillis = SKEWS_MILLIS.get(random.nextInt(SKEWS_MILLIS.size()));
     for (Disturbance kind : Disturbance.values()) {

@@ -2,7 +2,9 @@ package io.balsa.spring;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Job;
@@ -125,6 +127,51 @@ class ContextRoutinesTest {
 
               until("the run is recorded", () -> job.info().lastDone().isPresent());
             });
+  }
+
+  private Routine schedule(String name) {
+    return shared.job(name, Duration.ofDays(366)).schedule(run -> {});
+  }
+
+  private ApplicationContextRunner schedulingContext(String election) {
+    return leadingContext(election).withBean("billing", Routine.class, () -> schedule("billing"));
+  }
+
+  @Test
+  void aContextSchedulesEachJobNameOnce() {
+    schedulingContext("first")
+        .withBean("copy", Routine.class, () -> schedule("billing"))
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("job 'billing' is already scheduled"));
+    schedulingContext("first")
+        .run(
+            context -> {
+              context.stop();
+              context.start();
+              assertThatThrownBy(() -> schedule("billing")).isInstanceOf(RefusedException.class);
+            });
+  }
+
+  /** Starts contexts, each while the earlier ones run, that all schedule the same two jobs. */
+  private void startNested(int count) {
+    if (count > 0) {
+      schedulingContext("context" + count)
+          .run(
+              context -> {
+                assertThat(context).hasNotFailed();
+                schedule("from-a-listener");
+                startNested(count - 1);
+              });
+    }
+  }
+
+  @Test
+  void contextsThatShareAStoreMayScheduleTheSameJobs() {
+    startNested(3);
+    startNested(1);
   }
 
   private static final class Pool implements SmartLifecycle {

@@ -40,7 +40,6 @@ public final class JobKeys {
   private final Channel channel;
   private final String name;
   private final String prefix;
-  private Deadline controlDenial; // Null while the user may read the key "control".
 
   /** Creates the accessor, or throws a {@code RefusedException} if the job's name is invalid. */
   public JobKeys(Channel channel, String name) {
@@ -99,53 +98,12 @@ public final class JobKeys {
     return prefix + CONTROL;
   }
 
-  /** Returns whether the last read has included the key {@code control}. */
-  public boolean readsControl() {
-    return controlDenial == null;
-  }
-
   /**
-   * Reads the job's keys at one revision. If the user may not read the key {@code control}, that
-   * key is treated as missing. The same applies to the record, unless the job needs it.
+   * Reads the job's keys at one revision. The user must be allowed to read all of them, because a
+   * job that cannot see the key {@code control} would run while it is paused.
    */
-  public Future<JobState> read(boolean needsRecord) {
-    if (controlDenial != null && !controlDenial.hasPassed()) {
-      return readWithoutControl(needsRecord);
-    }
-    return read(allKeys())
-        .compose(
-            state -> {
-              controlDenial = null;
-              return Future.succeededFuture(state);
-            },
-            failure ->
-                ClientErrors.isDenied(failure)
-                    ? readWithoutControl(needsRecord).map(this::noteControlDenial)
-                    : Future.failedFuture(failure));
-  }
-
-  private JobState noteControlDenial(JobState state) {
-    controlDenial = Deadline.in(DENIAL_MILLIS, channel.scheduler());
-    return state;
-  }
-
-  private Future<JobState> readWithoutControl(boolean needsRecord) {
-    return read(doneAndLock().then(Operation.get(prefix + RECORD)))
-        .recover(
-            failure ->
-                ClientErrors.isDenied(failure) && !needsRecord
-                    ? read(doneAndLock())
-                    : Future.failedFuture(failure));
-  }
-
-  private Txn doneAndLock() {
-    return new Txn()
-        .then(Operation.get(doneKey()))
-        .then(Operation.getPrefix(lockPrefix(), JobState.LOCK_KEYS_MAX));
-  }
-
-  private Txn allKeys() {
-    return doneAndLock().then(Operation.get(prefix + RECORD)).then(Operation.get(controlKey()));
+  public Future<JobState> read() {
+    return read(Deadline.NEVER);
   }
 
   /** Applies an operator's command. */
@@ -155,7 +113,7 @@ public final class JobKeys {
   }
 
   private Future<Void> apply(JobAction action, Deadline deadline, int retries) {
-    return read(allKeys(), deadline)
+    return read(deadline)
         .compose(state -> tryApply(action, state, deadline))
         .compose(
             isWritten -> {
@@ -207,11 +165,13 @@ public final class JobKeys {
         ClientErrors.isDenied(failure) ? ClientErrors.deniedOn(failure, prefix) : failure);
   }
 
-  private Future<JobState> read(Txn txn) {
-    return read(txn, Deadline.NEVER);
-  }
-
-  private Future<JobState> read(Txn txn, Deadline deadline) {
+  private Future<JobState> read(Deadline deadline) {
+    Txn txn =
+        new Txn()
+            .then(Operation.get(doneKey()))
+            .then(Operation.getPrefix(lockPrefix(), JobState.LOCK_KEYS_MAX))
+            .then(Operation.get(prefix + RECORD))
+            .then(Operation.get(controlKey()));
     return channel
         .send(LinkCalls.txn(txn).until(deadline))
         .map(
@@ -225,8 +185,7 @@ public final class JobKeys {
   }
 
   private static KeyValue item(TxnResult read, int index) {
-    List<KeyValue> items =
-        index < read.results().size() ? read.results().get(index).items() : List.of();
+    List<KeyValue> items = read.results().get(index).items();
     return items.isEmpty() ? null : items.get(0);
   }
 
@@ -240,16 +199,18 @@ public final class JobKeys {
    * so a delayed duplicate cannot overwrite the record of the run's end.
    */
   public Future<Boolean> begin(Condition held, JobState read, JobRecord begun) {
-    Txn txn = new Txn().when(held).when(unchanged(read));
-    if (readsControl()) { // No run may begin after an operator has paused the job.
-      txn.when(unchanged(controlKey(), read.controlKey()));
-    }
+    Txn txn =
+        new Txn()
+            .when(held)
+            .when(unchanged(read))
+            // No run may begin after an operator has paused the job.
+            .when(unchanged(controlKey(), read.controlKey()));
     return write(txn, null, begun)
         .compose(
             isWritten ->
                 isWritten
                     ? Future.succeededFuture(true)
-                    : read(true).map(now -> now.record().token() == begun.token()));
+                    : read().map(now -> now.record().token() == begun.token()));
   }
 
   private Condition unchanged(JobState read) {

@@ -25,6 +25,9 @@ public final class JobPlanner {
   /** The tolerated clock skew. A stored time further in the future is blamed on a wrong clock. */
   public static final long SKEW_MILLIS_MAX = 60_000;
 
+  /** The shortest limit on a run's start. Instances may need half of it to agree on a runner. */
+  public static final long START_WITHIN_MILLIS_MIN = 1_000;
+
   private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
   private static final long RETRY_MILLIS = 1_000;
   private static final int RETRY_DOUBLINGS_MAX = 5;
@@ -63,6 +66,18 @@ public final class JobPlanner {
       implements Step {}
 
   /**
+   * A period is not done, but the time in which its runs may start is over.
+   *
+   * @param next the start of the next period
+   * @param isMissed whether the period counts as missed
+   * @param missedEarlier the earlier periods that the record counts as missed
+   * @param record the record to store, or null if the stored record shows the period already
+   */
+  public record TooLate(
+      long start, long next, boolean isMissed, PeriodRange missedEarlier, JobRecord record)
+      implements Step {}
+
+  /**
    * A replacement for the stored record, with a forecast that matches this client's schedule.
    *
    * @param recordedNext the start of the next period according to the stored record; equal to
@@ -79,6 +94,7 @@ public final class JobPlanner {
   private final boolean isScheduled;
   private final int maxAttempts;
   private final long timeoutMillis;
+  private final long startWithinMillis;
 
   /**
    * Creates a planner, or throws a {@code RefusedException} if the options are invalid.
@@ -91,6 +107,13 @@ public final class JobPlanner {
     this.isScheduled = isScheduled;
     this.maxAttempts = options.getMaxAttempts();
     this.timeoutMillis = options.getTimeoutMillis();
+    this.startWithinMillis = Math.min(options.getStartWithinMillis(), Timetable.NEVER);
+    if (startWithinMillis != 0 && startWithinMillis < START_WITHIN_MILLIS_MIN) {
+      throw ClientErrors.invalid(
+          "startWithin: found "
+              + startWithinMillis
+              + " ms, expected 1 s or more, or 0 for no limit");
+    }
     if (maxAttempts < 0) {
       throw ClientErrors.invalid(
           "maxAttempts: found " + maxAttempts + ", expected 1 or more, or 0 for no limit");
@@ -128,7 +151,7 @@ public final class JobPlanner {
    * release 0.5.0 does not.
    */
   public boolean needsRecord() {
-    return timetable instanceof Calendar || maxAttempts > 0;
+    return timetable instanceof Calendar || maxAttempts > 0 || startWithinMillis > 0;
   }
 
   /** Returns the maximum duration of a run, or 0 if there is no limit. */
@@ -184,7 +207,41 @@ public final class JobPlanner {
     if (due.period() == null || hasLapsed(state, record, due, now)) {
       return new Wait(due.next());
     }
-    return state.lockKey() != null ? new Busy() : attempt(state, record, due, now);
+    if (state.lockKey() != null) {
+      return new Busy();
+    }
+    return state.isTooLate(due.period().start(), startWithinMillis, now)
+        ? tooLate(state, record, due, now)
+        : attempt(state, record, due, now);
+  }
+
+  /**
+   * Gives up on the due period. The record keeps it open, like a period whose attempts have failed,
+   * and only the next period adds it to the stored count of missed periods. So it is counted once,
+   * and not at all if an operator or an instance without the limit still gets it done.
+   */
+  private TooLate tooLate(JobState state, JobRecord record, Due due, long now) {
+    long start = due.period().start();
+    long next = due.next();
+    Long done = state.done();
+    Forecast stored = record.forecast();
+    if (done == null && !record.hasRun() && (stored == null || stored.next() > start)) {
+      // The period began before the job existed.
+      boolean isShown = stored != null && stored.next() > now;
+      JobRecord first = record.withForecast(forecast(null, next, lenient.next(next)));
+      return new TooLate(start, next, false, PeriodRange.NONE, isShown ? null : first);
+    }
+    boolean isMissed = state.isMissedByLateness(start, startWithinMillis, now);
+    Forecast forecast = forecast(done, next, next);
+    if (record.open() != null && record.open().periodStartMillis() == start) {
+      boolean isShown =
+          record.matchesDoneKey(done) && stored.startWithinMillis() == startWithinMillis;
+      return new TooLate(
+          start, next, isMissed, PeriodRange.NONE, isShown ? null : record.withForecast(forecast));
+    }
+    PeriodRange earlier = missedBefore(start, state, record, now);
+    JobAttempt none = new JobAttempt(start, due.period().end(), 0, "", now, 0, "");
+    return new TooLate(start, next, isMissed, earlier, record.begun(none, 0, earlier, forecast));
   }
 
   /** Returns whether the due period has had attempts, and its time for retries is over. */
@@ -346,7 +403,7 @@ public final class JobPlanner {
       return missedFrom(open.periodStartMillis(), start, pauses);
     }
     Period failed = Period.of(open);
-    long failedEnd = failed.successor(lenient);
+    long failedEnd = Math.min(failed.successor(lenient), startLimit(failed.start()));
     PeriodRange later = missedFrom(failed.firstUncovered(lenient), start, pauses);
     return pauses.stream().anyMatch(pause -> pause.skips(failedEnd))
         ? later
@@ -367,9 +424,18 @@ public final class JobPlanner {
     return missed.plus(lenient.periodsBetween(next, start - 1));
   }
 
-  /** Returns the start of the period that contains the time, but at least {@code first}. */
+  /**
+   * Returns the start of the first period for which a run may start after the time, but at least
+   * {@code first}.
+   */
   private long periodAt(long first, long time) {
-    return first < time ? lenient.periodsBetween(first, time).last() : first;
+    long start = first < time ? lenient.periodsBetween(first, time).last() : first;
+    return startLimit(start) <= time ? lenient.next(start) : start;
+  }
+
+  /** Returns the last time at which the job's limit lets a run of this period start. */
+  private long startLimit(long periodStart) {
+    return startWithinMillis == 0 ? Timetable.NEVER : periodStart + startWithinMillis;
   }
 
   /** Returns the start of the first period that is neither done nor counted as missed. */
@@ -488,6 +554,7 @@ public final class JobPlanner {
   }
 
   private Forecast forecast(Long done, long next, long dueBy) {
-    return new Forecast(done, next, dueBy, maxAttempts, timeoutMillis(), isScheduled, null);
+    return new Forecast(
+        done, next, dueBy, maxAttempts, timeoutMillis(), startWithinMillis, isScheduled, null);
   }
 }

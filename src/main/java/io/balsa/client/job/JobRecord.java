@@ -20,7 +20,7 @@ import java.util.Objects;
  *     client that wrote the record
  * @param open the latest attempt, unless it has succeeded. After a failure it stays here, so that
  *     its number tells how many attempts its period has used. Earlier periods need no such count:
- *     each has had a success or been missed
+ *     each has had a success or been missed. The number is 0 if it was too late for any attempt
  * @param token the fencing token of the lock under which the latest attempt runs, or 0 once that
  *     attempt has reported its end
  * @param failures the number of failed attempts since the last success
@@ -47,6 +47,7 @@ public record JobRecord(
    *     changed since, the times are outdated
    * @param next the start of the next period
    * @param dueBy the end of the first period that is not done
+   * @param startWithinMillis how late a run may start, or 0 for no limit
    * @param isScheduled whether a routine runs the job, so that a run should begin at {@code next}
    * @param calendarError why the calendar gives no next time; null if it works
    */
@@ -56,11 +57,19 @@ public record JobRecord(
       long dueBy,
       int maxAttempts,
       long timeoutMillis,
+      long startWithinMillis,
       boolean isScheduled,
       String calendarError) {
     Forecast withError(String error) {
       return new Forecast(
-          done, next, dueBy, maxAttempts, timeoutMillis, isScheduled, shortened(error));
+          done,
+          next,
+          dueBy,
+          maxAttempts,
+          timeoutMillis,
+          startWithinMillis,
+          isScheduled,
+          shortened(error));
     }
   }
 
@@ -194,6 +203,9 @@ public record JobRecord(
           .put("maxAttempts", forecast.maxAttempts())
           .put("timeoutMillis", forecast.timeoutMillis())
           .put("scheduled", forecast.isScheduled());
+      if (forecast.startWithinMillis() != 0) {
+        json.put("startWithinMillis", forecast.startWithinMillis());
+      }
       if (forecast.calendarError() != null) {
         json.put("calendarError", forecast.calendarError());
       }
@@ -230,6 +242,7 @@ public record JobRecord(
             json.getLong("dueBy"),
             json.getInteger("maxAttempts"),
             json.getLong("timeoutMillis"),
+            json.getLong("startWithinMillis", 0L),
             json.getBoolean("scheduled", false),
             json.getString("calendarError")),
         open,

@@ -131,7 +131,7 @@ public final class JobReport {
       warnIfOverdue();
     }
     Forecast forecast = record.forecast();
-    Missed missed = record.missed();
+    Missed missed = missed();
     return new JobInfo(
         name,
         done,
@@ -144,6 +144,30 @@ public final class JobReport {
         missed == null ? 0 : missed.count(),
         missed == null ? null : missed.last(),
         isPaused() ? Map.of() : warnings);
+  }
+
+  /** Returns whether the open period will get no further attempt because of its start limit. */
+  private boolean isTooLate() {
+    return record.open() != null
+        && record.token() == 0
+        && record.matchesDoneKey(done)
+        && state.isTooLate(
+            record.open().periodStartMillis(), record.forecast().startWithinMillis(), now);
+  }
+
+  private boolean isMissedByLateness() {
+    return isTooLate()
+        && state.isMissedByLateness(
+            record.open().periodStartMillis(), record.forecast().startWithinMillis(), now);
+  }
+
+  /** Returns the missed periods. The record counts the open period only when the next begins. */
+  private Missed missed() {
+    Missed counted = record.missed();
+    return isMissedByLateness()
+        ? new Missed(
+            (counted == null ? 0 : counted.count()) + 1, record.open().periodStartMillis(), now)
+        : counted;
   }
 
   private JobAttempt running() {
@@ -205,8 +229,15 @@ public final class JobReport {
    * succeeds at once, so nobody would see a warning that ended with the next success.
    */
   private void warnIfMissed() {
-    Missed missed = record.missed();
-    if (missed != null
+    Missed missed = missed();
+    if (isMissedByLateness()) {
+      warn(
+          JobInfo.MISSED,
+          "the period of %s has had no success, and its limit startWithin has passed (%d missed in"
+              + " all); to run it now, use the command run",
+          time(missed.last()),
+          missed.count());
+    } else if (missed != null
         && (now - missed.foundAt() < MISSED_MILLIS || done == null || done < missed.last())) {
       warn(
           JobInfo.MISSED,
@@ -285,7 +316,8 @@ public final class JobReport {
   private long dueSince() {
     long since = record.forecast().next();
     JobAttempt open = record.open();
-    if (open != null && open.number() == 0) { // A shutdown has withdrawn the only attempt.
+    if (open != null && open.number() == 0 && !isTooLate()) {
+      // A shutdown has withdrawn the only attempt.
       since = Math.min(since, open.startedMillis() + open.durationMillis());
     }
     JobControl.RunRequest request = state.pendingRequest();
@@ -305,7 +337,7 @@ public final class JobReport {
   private long retryDueSince() {
     JobAttempt open = record.open();
     int limit = record.forecast().maxAttempts();
-    if (open == null || holder != null || (limit > 0 && open.number() >= limit)) {
+    if (open == null || holder != null || isTooLate() || (limit > 0 && open.number() >= limit)) {
       return Timetable.NEVER;
     }
     long since = open.startedMillis() + open.durationMillis();

@@ -119,6 +119,30 @@ public record JobState(
         && (request == null || !request.awaitsFirstAttempt(record));
   }
 
+  /**
+   * Returns whether the time in which a run may start is over. An operator's request always gets
+   * one attempt, and the limit for its retries counts from the request.
+   *
+   * @param limitMillis how late a run may start, or 0 for no limit
+   */
+  boolean isTooLate(long periodStart, long limitMillis, long now) {
+    JobControl.RunRequest request = pendingRequest();
+    if (limitMillis == 0 || (request != null && request.awaitsFirstAttempt(settledRecord()))) {
+      return false;
+    }
+    return now - Math.max(periodStart, request == null ? 0 : request.at()) > limitMillis;
+  }
+
+  /**
+   * Returns whether a period for which it is {@linkplain #isTooLate too late} counts as missed. It
+   * does not if it was only being repeated, or if its limit passed during a pause.
+   */
+  boolean isMissedByLateness(long periodStart, long limitMillis, long now) {
+    return !isDone(periodStart)
+        && control().resumed(now).pauses().stream()
+            .noneMatch(pause -> pause.skips(periodStart + limitMillis));
+  }
+
   /** Returns the record as it stands once its writer no longer holds the lock. */
   JobRecord settledRecord() {
     JobControl.RunRequest request = pendingRequest();

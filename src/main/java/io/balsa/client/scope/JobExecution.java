@@ -161,7 +161,7 @@ final class JobExecution extends HeldScope implements JobRun {
             none -> {
               if (timeout != null) {
                 LOG.warn(
-                    "a run has returned normally after its timeout, and counts as a success; work that stops early must throw job={} {}",
+                    "a run has outlasted its timeout, but counts as a success because it was not interrupted and did not check for a cancellation job={} {}",
                     job.keys.name(),
                     logFields());
               }
@@ -294,7 +294,7 @@ final class JobExecution extends HeldScope implements JobRun {
   private Future<Boolean> writeSuccess() {
     JobRecord record = begun == null ? null : job.planner.succeeded(begun, run, durationMillis);
     return job.keys
-        .read(false)
+        .read()
         .compose(
             state ->
                 job.keys.write(held(), state.isDone(run.start()) ? null : run.start(), record));

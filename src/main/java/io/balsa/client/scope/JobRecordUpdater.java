@@ -10,18 +10,20 @@ import io.balsa.client.job.JobRecord;
 import io.balsa.client.job.JobState;
 import io.vertx.core.Future;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a periodic job's stored status ({@link JobRecord}) up to date between runs. It makes four
+ * Keeps a periodic job's stored status ({@link JobRecord}) up to date between runs. It makes five
  * kinds of write, none of which needs the job's lock:
  *
  * <ul>
  *   <li>It records when the job was first given a calendar schedule, such as "daily at 03:00".
  *   <li>It corrects the next run time after the schedule has changed.
  *   <li>It shows a job as due that is paused or waits for its turn before it has a current record.
+ *   <li>It records a period for which it is too late to start a run.
  *   <li>It stores the error if the application's function that computes the scheduled times fails.
  * </ul>
  *
@@ -41,6 +43,7 @@ final class JobRecordUpdater {
   private boolean hasAgreed; // Whether the record has ever matched this client's schedule.
   private boolean hasLoggedChange;
   private long correctedDone = -1; // The revision of the key "done" at the last correction.
+  private Long loggedTooLate; // The start of the last period that was logged as too late.
   private Deadline nextErrorReport;
   private Deadline nextWaitingReport;
 
@@ -86,6 +89,31 @@ final class JobRecordUpdater {
               }
             })
         .otherwiseEmpty();
+  }
+
+  /**
+   * Logs and records that a period gets no further run. If the write fails, the next check tries
+   * again.
+   */
+  Future<?> noteTooLate(JobState state, JobPlanner.TooLate late) {
+    if (!Objects.equals(loggedTooLate, late.start())) {
+      loggedTooLate = late.start();
+      log(late);
+    }
+    return late.record() == null
+        ? correct(state)
+        : keys.replace(state, late.record()).otherwiseEmpty();
+  }
+
+  private void log(JobPlanner.TooLate late) {
+    long missed = late.missedEarlier().count() + (late.isMissed() ? 1 : 0);
+    Instant start = Instant.ofEpochMilli(late.start());
+    String text = "starting no run for a period, because its limit startWithin has passed";
+    if (missed > 0) {
+      LOG.warn("{} job={} periodStart={} missedPeriods={}", text, keys.name(), start, missed);
+    } else {
+      LOG.info("{} job={} periodStart={}", text, keys.name(), start);
+    }
   }
 
   /** Corrects the record of a waiting job if necessary. A failed write does not fail the job. */

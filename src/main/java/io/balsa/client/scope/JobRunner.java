@@ -59,10 +59,7 @@ final class JobRunner {
   private Long reportedDone; // The last future value of the key "done" that was logged.
   private boolean wasPaused;
 
-  /**
-   * Creates a runner. The listener gets the revision of each read that included the key {@code
-   * control}.
-   */
+  /** Creates a runner. The listener gets the revision of each read of the key {@code control}. */
   JobRunner(Parts parts, JobPlanner planner, LongConsumer onControlRead) {
     this.parts = parts;
     this.scheduler = parts.clientContext().scheduler();
@@ -80,14 +77,12 @@ final class JobRunner {
   }
 
   private Future<JobState> read() {
-    return keys.read(planner.needsRecord()).map(this::checked);
+    return keys.read().map(this::checked);
   }
 
   private JobState checked(JobState state) {
-    if (keys.readsControl()) {
-      onControlRead.accept(state.revision());
-      logPause(state);
-    }
+    onControlRead.accept(state.revision());
+    logPause(state);
     Long done = state.done();
     if (done != null
         && done - scheduler.wallMillis() > JobPlanner.SKEW_MILLIS_MAX
@@ -159,6 +154,11 @@ final class JobRunner {
           return recordUpdater.register(state).compose(either -> read()).compose(this::actOn);
         }
         recordUpdater.noteRegistered();
+        if (step instanceof JobPlanner.TooLate late) {
+          return recordUpdater
+              .noteTooLate(state, late)
+              .map(new Outcome(new JobPlanner.Wait(late.next()), state));
+        }
         if (!(step instanceof JobPlanner.Run)) {
           return recordUpdater.correct(state).map(new Outcome(step, state));
         }

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * runIfDue} uses a {@link JobRunner} to check the job once and run it if it is due. {@code
  * schedule} starts a {@link JobRoutine}, which repeats that check in the background.
  */
-final class PeriodicJob implements Job {
+public final class PeriodicJob implements Job {
   private static final long EARLY_MILLIS_MAX = 200;
 
   private final Scopes scopes;
@@ -80,17 +80,45 @@ final class PeriodicJob implements Job {
   @Override
   public <T> Routine schedule(Function<JobRun, Future<T>> work) {
     Objects.requireNonNull(work, "work");
+    Runnable freeName = claimName(null);
+    try {
+      RoutineLoop routine = scheduleClaimed(work);
+      routine.onClose(freeName);
+      return routine;
+    } catch (RuntimeException notStarted) {
+      freeName.run();
+      throw notStarted;
+    }
+  }
+
+  /**
+   * Reserves the job's name for the caller, or throws if the caller already schedules such a job.
+   * Returns the action that frees the name.
+   *
+   * @param group tells apart callers that share a client outside a verticle; may be null
+   */
+  public Runnable claimName(Object group) {
+    VerticleInstance caller = VerticleInstance.current();
+    VerticleInstance verticle = caller.deploymentId() == null ? null : caller;
+    return parts
+        .scheduled()
+        .claim(new ScheduledJobs.Claim(parts.keys().name(), scopes, verticle, group));
+  }
+
+  /** Works like {@link #schedule}, for a caller that has {@linkplain #claimName the name}. */
+  public <T> RoutineLoop scheduleClaimed(Function<JobRun, Future<T>> work) {
     Scheduler caller = clientContext.schedulerOfCaller();
     VerticleInstance owner = VerticleInstance.current();
     JobRoutine routine =
         new JobRoutine(
             parts, new JobPlanner(options, /* isScheduled= */ true), controls, caller, work);
-    return scopes.repeat(
-        "job=" + parts.keys().name(),
-        caller,
-        options.getTtlSeconds(),
-        loop -> routine.attach(loop, owner),
-        routine::round);
+    return (RoutineLoop)
+        scopes.repeat(
+            "job=" + parts.keys().name(),
+            caller,
+            options.getTtlSeconds(),
+            loop -> routine.attach(loop, owner),
+            routine::round);
   }
 
   @Override

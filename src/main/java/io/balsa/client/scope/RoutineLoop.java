@@ -35,6 +35,7 @@ public final class RoutineLoop implements Routine {
   private final Backoff workBackoff = Backoff.ofWork();
   private final Backoff clusterBackoff = Backoff.ofFailures();
   private final Promise<Void> ended = Promise.promise();
+  private final Promise<Void> closeCalled = Promise.promise();
   private volatile ScopedCall call; // The current round's call; null between rounds.
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private boolean isClosed;
@@ -68,6 +69,11 @@ public final class RoutineLoop implements Routine {
   /** Succeeds once the loop is closed and its last round has ended. */
   public Future<Void> ended() {
     return ended.future();
+  }
+
+  /** Runs the action during the first call of {@link #close}, or when the loop ends without one. */
+  void onClose(Runnable action) {
+    Future.any(closeCalled.future(), ended()).onComplete(none -> action.run());
   }
 
   boolean isEnding() {
@@ -203,6 +209,7 @@ public final class RoutineLoop implements Routine {
 
   @Override
   public Future<Void> close() {
+    closeCalled.tryComplete();
     ScopedCall running = call;
     boolean wouldDeadlock = running != null && (running.runsOnThisThread() || running.isExiting());
     return clientContext.release(

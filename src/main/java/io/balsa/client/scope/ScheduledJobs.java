@@ -1,18 +1,20 @@
 package io.balsa.client.scope;
 
+import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VerticleInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how many of a client's scheduled jobs may start or run at the same time, and warns if two
- * jobs are scheduled under the same name. A client and its sessions share one instance, whose state
- * is confined to the client's scheduler.
+ * Limits how many of a client's scheduled jobs may start or run at the same time, and detects jobs
+ * that are scheduled under the same name. A client and its sessions share one instance. Unless
+ * stated otherwise, it must be used only on the client's scheduler.
  */
 public final class ScheduledJobs {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledJobs.class);
@@ -22,8 +24,19 @@ public final class ScheduledJobs {
   private final Permits starts;
   private final Permits runs;
   private final Map<String, List<Scheduled>> byName = new HashMap<>();
+  private final Map<Claim, Object> claims = new ConcurrentHashMap<>();
 
   private record Scheduled(RoutineLoop routine, VerticleInstance owner) {}
+
+  /**
+   * A job's name and its owner. Different owners may use the same name, because one of them may be
+   * about to replace the other.
+   *
+   * @param session stands for the client or session
+   * @param verticle null outside a verticle
+   * @param group the JDK API's group of routines, which stands for a Spring context; or null
+   */
+  record Claim(String name, Scopes session, VerticleInstance verticle, Object group) {}
 
   public ScheduledJobs(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -59,7 +72,27 @@ public final class ScheduledJobs {
     scheduler.run(() -> runs.setLimit(limit));
   }
 
-  /** Warns of a repeated name, except among the instances of a verticle, which do the same work. */
+  /**
+   * Reserves a name for one routine, or throws if the owner uses the name already. Returns an
+   * idempotent action that frees the name. May be called from any thread.
+   */
+  Runnable claim(Claim claim) {
+    Object ticket = new Object();
+    if (claims.putIfAbsent(claim, ticket) != null) {
+      throw ClientErrors.conflict(
+          "job '"
+              + claim.name()
+              + "' is already scheduled, and only one of the two would run in each period: give"
+              + " different work a different name, or close the first routine before you schedule"
+              + " the job again");
+    }
+    return () -> claims.remove(claim, ticket);
+  }
+
+  /**
+   * Warns if different owners use a name, except for the instances of a verticle, which do the same
+   * work.
+   */
   void register(String name, RoutineLoop routine, VerticleInstance owner) {
     List<Scheduled> routines = byName.computeIfAbsent(name, first -> new ArrayList<>(1));
     if (routines.stream()

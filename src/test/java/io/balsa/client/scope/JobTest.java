@@ -275,8 +275,35 @@ class JobTest {
 
     try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
       assertThat(cluster.await(job.runIfDue(run -> cluster.delay(2_000)))).isTrue();
-      assertThat(log.count("WARN", "returned normally after its timeout")).isOne();
+      assertThat(log.count("WARN", "has outlasted its timeout")).isOne();
     }
+  }
+
+  @Test
+  void aPeriodWhoseStartLimitHasPassedIsMissedOnEveryWayIn() {
+    JobOptions options = everyMinute().setStartWithinMillis(10_000);
+    Routine before = client.job("j", options).schedule(this::succeed);
+    untilRuns(1);
+    cluster.advance(1_000);
+    before.close();
+    cluster.advance(MINUTE + 20_000);
+
+    try (LogLines log = LogLines.of(RoutineLoop.class.getPackage())) {
+      assertThat(cluster.await(other.job("j", options).runIfDue(this::succeed))).isFalse();
+      assertThat(info().missed()).isOne();
+      client.job("j", options).schedule(this::succeed);
+      cluster.advance(1_000);
+      long revision = revision();
+      cluster.advance(30_000);
+
+      assertThat(runs).hasSize(1);
+      assertThat(revision()).as("the routine writes no more").isEqualTo(revision + 1);
+      assertThat(log.count("WARN", "startWithin", "job=j", "missedPeriods=1")).isEqualTo(2);
+    }
+    untilRuns(2);
+    assertThat(runs.get(1).periodStartMillis())
+        .isEqualTo(runs.get(0).periodStartMillis() + 2 * MINUTE);
+    assertThat(info().missed()).isOne();
   }
 
   // ---- Costs

@@ -1,12 +1,14 @@
 package io.balsa.client.scope;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Job;
 import io.balsa.client.JobInfo;
 import io.balsa.client.JobOptions;
 import io.balsa.client.JobRun;
+import io.balsa.client.RefusedException;
 import io.balsa.client.Routine;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.kit.LogLines;
@@ -218,7 +220,24 @@ class ScheduledJobsTest {
   }
 
   @Test
-  void aSecondJobOfTheSameNameIsLogged() {
+  void aSecondJobOfTheSameNameIsRefusedUntilTheFirstIsClosed() {
+    Routine first = client.job("j", YEAR).schedule(this::untilCancelled);
+    untilRuns(1);
+    Job second = client.job("j", YEAR);
+
+    assertThatThrownBy(() -> second.schedule(this::succeed))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("job 'j' is already scheduled");
+    assertThat(runs.get(0).isCancelled()).isFalse();
+
+    first.close();
+    second.schedule(this::succeed);
+    untilRuns(2);
+    assertThatThrownBy(() -> second.schedule(this::succeed)).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void aJobOfTheSameNameInASessionIsLogged() {
     client.job("j", 1_000).schedule(this::succeed);
     cluster.await(client.exactlyOnce(10)).job("j", 5_000).schedule(this::succeed);
 

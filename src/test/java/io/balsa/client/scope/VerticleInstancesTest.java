@@ -2,6 +2,7 @@ package io.balsa.client.scope;
 
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kit.LogLines;
 import io.balsa.kit.TempMember;
@@ -13,7 +14,7 @@ import io.vertx.core.VerticleBase;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The instances of one verticle may all schedule the same job without a warning. */
+/** The instances of one verticle may all schedule the same job, but each only once. */
 class VerticleInstancesTest {
   private static final long DAY = Duration.ofDays(1).toMillis();
 
@@ -41,15 +42,19 @@ class VerticleInstancesTest {
   }
 
   @Test
+  void anInstanceThatRepeatsTheNameIsNotDeployed() {
+    assertThatThrownBy(() -> deploy("twice", 1, 2))
+        .hasStackTraceContaining("job 'twice' is already scheduled");
+  }
+
+  @Test
   void onlyOtherCodeThatRepeatsTheNameIsLogged() {
     try (LogLines log = LogLines.of(ScheduledJobs.class.getPackage())) {
       deploy("instances", 4, 1);
-      deploy("twice", 1, 2);
       deploy("deployments", 1, 1);
       deploy("deployments", 1, 1);
 
       assertThat(log.count("WARN", "already schedules", "job=instances")).isZero();
-      assertThat(log.count("WARN", "already schedules", "job=twice")).isOne();
       assertThat(log.count("WARN", "already schedules", "job=deployments")).isOne();
     }
   }

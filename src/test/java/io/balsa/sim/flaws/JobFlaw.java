@@ -34,6 +34,8 @@ public enum JobFlaw {
   DOES_NOT_COUNT_A_CRASH("exceeds the limit"),
   /** A failure uses up all attempts of its period. */
   GIVES_UP_AT_ONCE("is due, and"),
+  /** The limit on a run's start is ignored. {@link io.balsa.sim.JobInstance} plants it. */
+  STARTS_TOO_LATE("starts after its limit"),
   /**
    * A changed calendar begins only after the done period has ended, as in 0.6.0. {@link
    * io.balsa.sim.ChangingJob} plants it.
