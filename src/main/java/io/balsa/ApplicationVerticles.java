@@ -1,34 +1,34 @@
 package io.balsa;
 
 import io.balsa.bus.MemberDeployable;
+import io.balsa.bus.StopSteps;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Undeploys the verticles of a closing Vert.x instance, except those of its members.
  *
- * <p>This class calls Vert.x's deployments directly, as {@code Vertx.close} does. {@code
+ * <p>If a child fails to stop, Vert.x neither stops its ancestors nor waits for its siblings. So
+ * this class detaches the children from their parents, and undeploys each verticle by itself, after
+ * its children. It calls Vert.x's deployments directly, as {@code Vertx.close} does, because {@code
  * Vertx.undeploy} would also withdraw the verticles from high availability.
  */
 final class ApplicationVerticles {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplicationVerticles.class);
-
   private final VertxInternal vertx;
-  private boolean hasStopFailed;
+  private final Set<DeploymentContext> stopping = ConcurrentHashMap.newKeySet();
 
   ApplicationVerticles(VertxInternal vertx) {
     this.vertx = vertx;
   }
 
   boolean isEmpty() {
-    return deployed(deployment -> true).isEmpty();
+    return deployed().isEmpty();
   }
 
   /**
@@ -37,69 +37,46 @@ final class ApplicationVerticles {
    * undeploying. Must be called once, on an event-loop context that belongs to no verticle.
    */
   Future<Void> undeploy() {
-    Predicate<DeploymentContext> isChild = DeploymentContext::isChild;
-    return forAll(isChild.negate(), this::undeployTree)
-        .compose(
-            none ->
-                // If a child fails to stop, Vert.x neither stops its ancestors nor waits for its
-                // siblings.
-                hasStopFailed
-                    ? forAll(isChild, this::finish)
-                        .compose(children -> forAll(isChild.negate(), this::undeployTree))
-                    : Future.succeededFuture());
+    Set<DeploymentContext> attached = deployed();
+    List<DeploymentContext> roots = attached.stream().filter(each -> !each.isChild()).toList();
+    return undeployTrees(roots, attached);
   }
 
-  private Future<Void> undeployTree(DeploymentContext root) {
-    Future<Void> undeployed = root.undeploy(vertx.getOrCreateContext());
-    return hadAlreadyBegun(undeployed) ? Future.succeededFuture() : logFailure(root, undeployed);
+  /** Returns the names of the verticles that are stopping. */
+  List<String> stopping() {
+    return stopping.stream().map(ApplicationVerticles::name).sorted().toList();
   }
 
-  /** Undeploys a child that was left behind, or waits for the child if it is still stopping. */
-  private Future<Void> finish(DeploymentContext child) {
-    Future<Void> undeployed = child.undeploy(vertx.getOrCreateContext());
-    if (!hadAlreadyBegun(undeployed)) {
-      return logFailure(child, undeployed);
-    }
-    return Future.join(
-            child.deployment().contexts().stream()
-                .map(context -> ((ContextInternal) context).closeFuture().future())
-                .toList())
+  private Future<Void> undeployTrees(
+      List<DeploymentContext> roots, Set<DeploymentContext> attached) {
+    roots.forEach(attached::remove);
+    return Future.join(roots.stream().map(root -> undeployTree(root, attached)).toList())
         .mapEmpty();
   }
 
-  /**
-   * Returns whether Vert.x has refused a second undeployment. It does so at once, but a {@code
-   * stop} on another event loop can fail just as quickly, so the exception must be checked too.
-   */
-  private static boolean hadAlreadyBegun(Future<Void> undeployment) {
-    return undeployment.cause() instanceof IllegalStateException refusal
-        && "Already undeployed".equals(refusal.getMessage());
+  private Future<Void> undeployTree(DeploymentContext root, Set<DeploymentContext> attached) {
+    // A deployment does not list its children, but it tells whether it has removed one.
+    List<DeploymentContext> children = attached.stream().filter(root::removeChild).toList();
+    return undeployTrees(children, attached).compose(none -> undeployAlone(root));
   }
 
-  private Future<Void> logFailure(DeploymentContext deployment, Future<Void> undeployed) {
-    return undeployed.otherwise(
-        failure -> {
-          hasStopFailed = true;
-          LOG.warn(
-              "a verticle or its child failed to stop verticle={}",
-              deployment.deployment().identifier(),
-              failure);
-          return null;
-        });
+  private Future<Void> undeployAlone(DeploymentContext verticle) {
+    stopping.add(verticle);
+    return StopSteps.attempt(
+            "undeploy " + name(verticle), () -> verticle.undeploy(vertx.getOrCreateContext()))
+        .andThen(none -> stopping.remove(verticle));
   }
 
-  private Future<Void> forAll(
-      Predicate<DeploymentContext> filter, Function<DeploymentContext, Future<Void>> step) {
-    return Future.join(deployed(filter).stream().map(step).toList()).mapEmpty();
+  private static String name(DeploymentContext verticle) {
+    return verticle.deployment().identifier();
   }
 
-  private List<DeploymentContext> deployed(Predicate<DeploymentContext> filter) {
+  private Set<DeploymentContext> deployed() {
     return vertx.deploymentManager().deployments().stream()
         .filter(
             each ->
                 each.deployment().instances().stream()
                     .noneMatch(MemberDeployable.class::isInstance))
-        .filter(filter)
-        .toList();
+        .collect(Collectors.toCollection(HashSet::new));
   }
 }

@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.MachineThreads;
+import io.balsa.bus.StopSteps;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.local.LocalLink;
@@ -70,14 +71,16 @@ final class StartedMember implements Balsa {
       return start(vertx, eventLoopPlacement, config, null, Future::succeededFuture);
     }
     Future<HazelcastDiscovery> discovered = Member.discover(vertx, config);
-    Supplier<Future<Void>> leave = () -> discovered.compose(HazelcastDiscovery::close);
+    Supplier<Future<Void>> leave =
+        () ->
+            discovered.compose(discovery -> StopSteps.attempt("leave Hazelcast", discovery::close));
     // The threads of Hazelcast would outlive a Vert.x that is closed during the start.
     Closeable leaves = done -> leave.get().onComplete(done);
     if (!vertx.closeFuture().add(leaves)) {
       return failAfter(leave.get(), Member.vertxClosed(config));
     }
     return discovered
-        .compose(discovery -> start(vertx, eventLoopPlacement, config, discovery, discovery::close))
+        .compose(discovery -> start(vertx, eventLoopPlacement, config, discovery, leave))
         .recover(failure -> failAfter(leave.get(), failure))
         .andThen(done -> vertx.removeCloseHook(leaves));
   }
@@ -150,8 +153,7 @@ final class StartedMember implements Balsa {
         how.succeeded()
             ? "was removed from its cluster"
             : "had to stop: " + Objects.toString(how.cause().getMessage(), how.cause().toString());
-    Future.succeededFuture()
-        .compose(none -> inTime(client.abort("member " + name + " " + reason)))
+    closeInTime(() -> client.abort("member " + name + " " + reason))
         .eventually(afterStop)
         .onComplete(
             done -> {
@@ -160,8 +162,10 @@ final class StartedMember implements Balsa {
             });
   }
 
-  private static Future<Void> inTime(Future<Void> clientClosed) {
-    return clientClosed.timeout(Shutdown.RELEASE_MILLIS, TimeUnit.MILLISECONDS).otherwiseEmpty();
+  private static Future<Void> closeInTime(Supplier<Future<?>> close) {
+    return StopSteps.attempt(
+        "release the locks and leases of the member's clients; they will expire",
+        () -> close.get().timeout(Shutdown.RELEASE_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   @Override
@@ -206,25 +210,27 @@ final class StartedMember implements Balsa {
    */
   Future<Void> endBackgroundWork() {
     var unused = announceStop(); // The stop itself waits for the handover.
-    return Future.any(
-            ended.future().otherwiseEmpty(),
-            Future.join(client.endBackgroundWork(), busClients().endBackgroundWork())
-                .otherwiseEmpty())
-        .mapEmpty();
+    Future<?> workEnded =
+        Future.join(
+            StopSteps.attempt("end the embedded client's jobs", client::endBackgroundWork),
+            busClients().compose(EventBusClients::endBackgroundWork));
+    return Future.any(ended.future().otherwiseEmpty(), workEnded).mapEmpty();
   }
 
   /** Stops the member because Vert.x closes, and first drains the event-bus clients. */
   Future<Void> stopWithVertx() {
-    EventBusClients busClients = busClients();
-    return stopAfterWork(busClients).andThen(stopped -> busClients.reopen());
+    return busClients().compose(found -> stopAfterWork(found).eventually(found::reopen));
   }
 
-  private EventBusClients busClients() {
-    return servesEventBus ? EventBusClients.of(vertx) : EventBusClients.NONE;
+  private Future<EventBusClients> busClients() {
+    return Future.succeededFuture(EventBusClients.NONE)
+        .map(none -> servesEventBus ? EventBusClients.of(vertx) : none)
+        .andThen(StopSteps.logFailure("find the event-bus clients"))
+        .otherwise(EventBusClients.NONE);
   }
 
   private Future<Void> drainClient() {
-    return Future.succeededFuture().compose(none -> client.drain()).otherwiseEmpty();
+    return StopSteps.attempt("drain the embedded client", client::drain);
   }
 
   private Future<Void> stopAfterWork(EventBusClients busClients) {
@@ -235,7 +241,7 @@ final class StartedMember implements Balsa {
       Shutdown.stopMember(
               member::announceStop,
               () -> Future.join(drainClient(), busClients.drain()).mapEmpty(),
-              () -> inTime(Future.join(client.close(), busClients.released()).mapEmpty()),
+              () -> closeInTime(() -> Future.join(client.close(), busClients.released())),
               member::stop)
           .eventually(afterStop)
           .onComplete(none -> VertxCloseHook.remove(vertx, this))

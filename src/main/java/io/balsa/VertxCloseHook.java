@@ -1,5 +1,6 @@
 package io.balsa;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.vertx.core.Closeable;
@@ -14,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stops the members of one Vert.x instance when that instance closes, so that they outlive the
@@ -31,6 +34,8 @@ import java.util.function.Function;
  * background work of every member has ended. This class is thread-safe.
  */
 final class VertxCloseHook implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(VertxCloseHook.class);
+
   /** How long the members keep serving for verticles that are being undeployed. */
   private static final long UNDEPLOY_MILLIS_MAX = 30_000;
 
@@ -83,12 +88,12 @@ final class VertxCloseHook implements Closeable {
     }
     ApplicationVerticles application = new ApplicationVerticles(vertx);
     if (application.isEmpty()) { // Needs no event loop, which a failed member may have lost.
-      forAll(running, StartedMember::stopWithVertx).onComplete(done);
+      stop(running).onComplete(done);
       return;
     }
     // The caller's context may belong to a verticle, and would then end before the last step.
     Scheduler scheduler = VertxScheduler.create(vertx);
-    forAll(running, StartedMember::endBackgroundWork)
+    forAll(running, "end the background work", StartedMember::endBackgroundWork)
         .onComplete(
             ended -> scheduler.later(() -> undeployAndStop(application, running, scheduler, done)));
   }
@@ -98,23 +103,38 @@ final class VertxCloseHook implements Closeable {
       List<StartedMember> running,
       Scheduler scheduler,
       Completable<Void> done) {
-    Future<Void> undeployed = application.undeploy();
+    Future<Void> undeployed = StopSteps.attempt("undeploy the verticles", application::undeploy);
     Promise<Void> mayStop = Promise.promise();
-    Scheduler.Pending limit = scheduler.after(UNDEPLOY_MILLIS_MAX, mayStop::tryComplete);
+    Scheduler.Pending limit =
+        scheduler.after(
+            UNDEPLOY_MILLIS_MAX,
+            () -> {
+              LOG.warn(
+                  "verticles have not stopped within {} ms, so the member stops before them verticles={}",
+                  UNDEPLOY_MILLIS_MAX,
+                  application.stopping());
+              mayStop.tryComplete();
+            });
     undeployed.onComplete(none -> mayStop.tryComplete());
     mayStop
         .future()
         .andThen(none -> limit.cancel())
-        .compose(none -> forAll(running, StartedMember::stopWithVertx))
+        .compose(none -> stop(running))
         // Vert.x would not wait for these verticles any more, and would cut off a slow flush.
         .eventually(() -> undeployed)
         .onComplete(done);
   }
 
+  private static Future<Void> stop(List<StartedMember> members) {
+    return forAll(members, "stop the member", StartedMember::stopWithVertx);
+  }
+
   private static Future<Void> forAll(
-      List<StartedMember> members, Function<StartedMember, Future<Void>> step) {
+      List<StartedMember> members, String name, Function<StartedMember, Future<Void>> step) {
     return Future.join(
-            members.stream().map(member -> Future.succeededFuture(member).compose(step)).toList())
+            members.stream()
+                .map(member -> StopSteps.attempt(name, () -> step.apply(member)))
+                .toList())
         .mapEmpty();
   }
 }

@@ -3,9 +3,13 @@ package io.balsa;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.Scope;
 import io.balsa.kit.Await;
+import io.balsa.kit.LogLines;
+import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
@@ -16,14 +20,14 @@ import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.internal.deployment.DeploymentContext;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -176,49 +180,13 @@ class UndeployAtCloseTest {
   @Test
   void aChildThatFailsToStopKeepsNeitherItsSiblingNorItsAncestorsFromTheMember() {
     Verticle failing = new Verticle(NOTHING, () -> Future.failedFuture("a planted failure"));
-
-    assertRelativesCanWriteAtClose(() -> closing.deployVerticle(failing));
-  }
-
-  /** The second message is what a {@code stop} gets if it undeploys a child that is gone. */
-  @ParameterizedTest
-  @ValueSource(strings = {"a planted failure", "Unknown deployment"})
-  void aStopThatFailsAtOnceIsNotMistakenForAnUndeploymentThatHadAlreadyBegun(String message) {
-    DeploymentContext failing = childThatFailsAtOnce(new IllegalStateException(message));
-
-    assertRelativesCanWriteAtClose(
-        () -> {
-          VertxInternal vertx = (VertxInternal) closing;
-          String parentId = vertx.getOrCreateContext().deploymentID();
-          assertThat(vertx.deploymentManager().deployment(parentId).addChild(failing)).isTrue();
-          return Future.succeededFuture();
-        });
-  }
-
-  /**
-   * Stands in for a child whose {@code stop} fails on another event loop before the call that
-   * undeploys it has returned. A real verticle wins that race only now and then.
-   */
-  private static DeploymentContext childThatFailsAtOnce(Throwable failure) {
-    InvocationHandler handler =
-        (proxy, method, arguments) ->
-            method.getName().equals("undeploy")
-                ? Future.failedFuture(failure)
-                : method.invoke(failure, arguments); // The methods of Object.
-    Class<?>[] interfaces = {DeploymentContext.class};
-    return (DeploymentContext)
-        Proxy.newProxyInstance(DeploymentContext.class.getClassLoader(), interfaces, handler);
-  }
-
-  /** Closes Vert.x, and checks that the relatives of a failing child can write while they stop. */
-  private void assertRelativesCanWriteAtClose(Supplier<Future<?>> deployFailingChild) {
     BalsaClient client = startMember();
     Promise<Void> flush = Promise.promise();
     Verticle slow =
         new Verticle(NOTHING, () -> flush.future().compose(none -> client.put("slow", "stopped")));
     Verticle parent =
         new Verticle(
-            () -> Future.all(deployFailingChild.get(), closing.deployVerticle(slow)),
+            () -> Future.all(closing.deployVerticle(failing), closing.deployVerticle(slow)),
             () -> client.put("parent", "stopped"));
     deploy(() -> closing.deployVerticle(parent), () -> client.put("root", "stopped"));
 
@@ -230,6 +198,76 @@ class UndeployAtCloseTest {
     BalsaClient restarted = TestMember.start(next, options()).client();
     assertThat(List.of("slow", "parent", "root"))
         .allMatch(key -> await(restarted.get(key)) != null);
+  }
+
+  @Test
+  void everyVerticleOfARandomTreeStopsOnceAndAfterItsChildren() {
+    BalsaClient client = startMember();
+    Random random = Seed.random(UndeployAtCloseTest.class);
+    List<Node> all = new ArrayList<>();
+    for (int tree = 0; tree < 50; tree++) {
+      await(closing.deployVerticle(new Node(random, 4, client, all)));
+    }
+
+    try (LogLines log = LogLines.warningsOf(StopSteps.class.getName())) {
+      await(closing.close(), PROMPTLY);
+
+      assertThat(log.count("WARN", "undeploy", Node.class.getName()))
+          .isEqualTo(all.stream().filter(node -> node.end != Node.End.SUCCEEDS).count());
+    }
+    assertThat(all).allMatch(node -> node.stops.get() == 1, "has stopped once");
+    assertThat(all).allMatch(node -> node.hasFollowedChildren, "has stopped after its children");
+    assertThat(all).allMatch(node -> node.hasStopped, "could use the member");
+  }
+
+  /** A verticle with random children, whose {@code stop} ends in a random way. */
+  private static final class Node implements Deployable {
+    enum End {
+      SUCCEEDS,
+      FAILS_LATER,
+      FAILS_AT_ONCE,
+      THROWS
+    }
+
+    final End end;
+    final AtomicInteger stops = new AtomicInteger();
+    private final BalsaClient client;
+    private final List<Node> children = new ArrayList<>();
+    volatile boolean hasFollowedChildren;
+    volatile boolean hasStopped;
+
+    Node(Random random, int levels, BalsaClient client, List<Node> all) {
+      this.client = client;
+      this.end = random.nextBoolean() ? End.SUCCEEDS : End.values()[1 + random.nextInt(3)];
+      for (int left = levels == 1 ? 0 : random.nextInt(4); left > 0; left--) {
+        children.add(new Node(random, levels - 1, client, all));
+      }
+      all.add(this);
+    }
+
+    @Override
+    public Future<?> deploy(Context context) {
+      return Future.all(children.stream().map(context.owner()::deployVerticle).toList());
+    }
+
+    @Override
+    public Future<?> undeploy(Context context) {
+      stops.incrementAndGet();
+      hasFollowedChildren = children.stream().allMatch(child -> child.hasStopped);
+      // Vert.x refuses a second undeployment with the same exception.
+      RuntimeException failure = new IllegalStateException("Already undeployed");
+      hasStopped = end == End.FAILS_AT_ONCE || end == End.THROWS;
+      return switch (end) {
+        case SUCCEEDS -> write();
+        case FAILS_LATER -> write().compose(none -> Future.failedFuture(failure));
+        case FAILS_AT_ONCE -> Future.failedFuture(failure);
+        case THROWS -> throw failure;
+      };
+    }
+
+    private Future<?> write() {
+      return client.put("k", "v").andThen(put -> hasStopped = put.succeeded());
+    }
   }
 
   @Test
@@ -286,13 +324,46 @@ class UndeployAtCloseTest {
     BalsaClient client = startMember();
     Promise<Void> flush = Promise.promise();
     deploy(NOTHING, flush::future);
+    await(closing.deployVerticle(context -> Future.succeededFuture()));
 
     Future<Void> closed = closing.close();
 
-    Await.never("the member stops", PROMPTLY, () -> !serves(client));
-    Await.until("the member has stopped", () -> !serves(client));
+    try (LogLines log = LogLines.warningsOf(VertxCloseHook.class.getName())) {
+      Await.never("the member stops", PROMPTLY, () -> !serves(client));
+      Await.until("the member has stopped", () -> !serves(client));
+      assertThat(log.find("WARN", "verticles have not stopped"))
+          .singleElement()
+          .asString()
+          .contains("verticles=[java:" + Verticle.class.getName() + "]");
+    }
     Await.never("Vert.x closes", Duration.ofSeconds(3), closed::isComplete);
     flush.complete();
     await(closed);
+  }
+
+  @Test
+  @Tag("slow")
+  void aWithLockThatBlocksItsVerticleIsCancelledAfterThirtySeconds() {
+    BalsaClient client = startMember();
+    Promise<Context> ofWorker = Promise.promise();
+    Verticle worker =
+        new Verticle(
+            () -> Future.succeededFuture(closing.getOrCreateContext()).andThen(ofWorker), NOTHING);
+    DeploymentOptions asWorker = new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER);
+    String deployment = await(closing.deployVerticle(worker, asWorker));
+    Promise<Void> begun = Promise.promise();
+    Function<BalsaLock, Future<Void>> work =
+        lock -> {
+          begun.complete();
+          Await.until("the work is cancelled", lock::isCancelled);
+          return Future.succeededFuture();
+        };
+    await(ofWorker.future()).runOnContext(none -> client.withLock("l", work));
+    await(begun.future());
+
+    Future<Void> undeployed = closing.undeploy(deployment);
+
+    Await.never("the work is cancelled", PROMPTLY, undeployed::isComplete);
+    await(undeployed, PROMPTLY);
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import static io.balsa.bus.Steps.ifSucceeded;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.disk.MembershipFiles;
@@ -113,7 +114,8 @@ final class JoinDriver {
   /** Runs probe rounds, and returns the first step that is not a {@link JoinStep.ProbeRound}. */
   Future<JoinStep> run() {
     next(Map.of());
-    return last.future().eventually(this::closePort);
+    return last.future()
+        .eventually(() -> StopSteps.attempt("close the peer port", this::closePort));
   }
 
   private Future<Void> closePort() {

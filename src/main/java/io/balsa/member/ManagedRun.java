@@ -4,6 +4,7 @@ import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.backup.ShutdownBackup;
 import io.balsa.bus.Addresses;
+import io.balsa.bus.StopSteps;
 import io.balsa.config.BackupConfig;
 import io.balsa.engine.disk.ManagedDirectory;
 import io.balsa.engine.disk.RejoinLimiter;
@@ -59,6 +60,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
   private final DisasterRecovery disasterRecovery;
   private final BackupLookup backups;
   private Future<?> step = Future.succeededFuture(); // The latest step, which a release waits for.
+  private boolean isStopping;
   private boolean isReleasing;
   private ManagedDirectory files; // Null until the directory is opened.
   // This field is set when the directory is read, and cleared when the engine starts, to free its
@@ -111,13 +113,20 @@ final class ManagedRun implements Run, MemberRuntime.Events {
 
   private <T> void proceed(AsyncResult<T> outcome, Consumer<T> then) {
     if (outcome.failed()) {
-      cycle.failed(this, failure(outcome.cause()));
+      fail(outcome.cause());
       return;
     }
     try {
       then.accept(outcome.result());
     } catch (RuntimeException | Error e) { // Vert.x would only log it, and the start would hang.
-      cycle.failed(this, failure(e));
+      fail(e);
+    }
+  }
+
+  /** Ends the run. The life cycle reports only a failure that ends a run which was not stopping. */
+  private void fail(Throwable cause) {
+    if (!cycle.failed(this, failure(cause)) || isStopping) {
+      LOG.warn("failure during a stop reason={}", cause.toString());
     }
   }
 
@@ -370,20 +379,23 @@ final class ManagedRun implements Run, MemberRuntime.Events {
 
   @Override
   public void beginStop() {
+    isStopping = true;
     runtime.beginStop();
   }
 
   @Override
   public void findShutdownBackupDue(Consumer<Boolean> then) {
-    shutdownBackup = member.backups().shutdownBackup(context, engine);
     step(
-        () -> shutdownBackup.map(ShutdownBackup::isDue).orElse(Future.succeededFuture(false)),
+        () -> {
+          shutdownBackup = member.backups().shutdownBackup(context, engine);
+          return shutdownBackup.map(ShutdownBackup::isDue).orElse(Future.succeededFuture(false));
+        },
         then);
   }
 
   @Override
   public void leaveConsensus(Runnable then) {
-    step(runtime::leaveConsensus, none -> then.run());
+    step(() -> StopSteps.attempt("leave consensus", runtime::leaveConsensus), none -> then.run());
   }
 
   @Override
@@ -421,12 +433,18 @@ final class ManagedRun implements Run, MemberRuntime.Events {
       runtime.beginStop();
       return runtime.stop();
     }
-    Future<Void> store = data == null ? Future.succeededFuture() : member.close(data.store());
+    Future<Void> store =
+        data == null ? Future.succeededFuture() : close("close the store", data.store());
     data = null;
-    return store
-        .eventually(
-            () -> files == null ? Future.succeededFuture() : member.close(files.directory()))
-        .otherwiseEmpty();
+    return store.compose(
+        none ->
+            files == null
+                ? Future.succeededFuture()
+                : close("close the data directory", files.directory()));
+  }
+
+  private Future<Void> close(String name, AutoCloseable opened) {
+    return StopSteps.attempt(name, () -> member.close(opened));
   }
 
   /** Completes when all resources are released. */
@@ -467,11 +485,6 @@ final class ManagedRun implements Run, MemberRuntime.Events {
 
   @Override
   public void failed(Throwable cause) {
-    report(
-        () -> {
-          if (!cycle.failed(this, failure(cause))) {
-            LOG.warn("failure during a stop reason={}", cause.toString());
-          }
-        });
+    report(() -> fail(cause));
   }
 }

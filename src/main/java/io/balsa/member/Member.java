@@ -11,6 +11,7 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.DeliveryCheck;
 import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.PassThroughCodec;
+import io.balsa.bus.StopSteps;
 import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.ApiMemoryUsage;
@@ -39,6 +40,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -322,7 +324,7 @@ public final class Member {
     try {
       api.publishEnd(config.name(), failure);
     } catch (RuntimeException | Error e) { // The other listeners must still learn of the end.
-      LOG.debug("could not publish the member's end name={}", config.name(), e);
+      LOG.warn("could not publish the member's end name={}", config.name(), e);
     }
   }
 
@@ -379,7 +381,11 @@ public final class Member {
    * @return succeeds when the other members no longer need this one, or after a bounded time
    */
   public Future<Void> announceStop() {
-    return memberRunner.announceStop();
+    // This throws if the event loop has died. The member is then abandoned, and not stopped.
+    return memberRunner
+        .announceStop()
+        .andThen(StopSteps.logFailure("announce the stop"))
+        .otherwiseEmpty();
   }
 
   /**
@@ -389,21 +395,25 @@ public final class Member {
    */
   public synchronized Future<Void> stop() {
     if (stopped == null) {
-      tls.close();
       memberRunner.beginStop();
       stopped =
-          (clients == null ? Future.<Void>succeededFuture() : clients.undeploy())
-              .eventually(this::endVersionWatch)
-              .eventually(backups::stop)
-              .eventually(memberRunner::stop)
-              .eventually(() -> seeds == null ? Future.succeededFuture() : seeds.close())
+          StopSteps.run("stop reloading certificates", tls::close)
+              .compose(none -> clients == null ? Future.succeededFuture() : clients.undeploy())
+              .eventually(() -> StopSteps.attempt("stop the version watch", this::endVersionWatch))
+              .eventually(() -> StopSteps.attempt("stop the scheduled backups", backups::stop))
+              .eventually(() -> StopSteps.attempt("stop the engine", memberRunner::stop))
+              .eventually(() -> StopSteps.attempt("stop the discovery", this::closeSeeds))
               .andThen(done -> leaveAddresses());
     }
     return stopped;
   }
 
+  private Future<Void> closeSeeds() {
+    return seeds == null ? Future.succeededFuture() : seeds.close();
+  }
+
   private void leaveAddresses() {
-    backups.stores().close();
+    var unused = StopSteps.run("close the backup store", backups.stores()::close);
     trap.close();
     listening.close();
     ((VertxInternal) vertx).removeCloseHook(vertxCloses);
@@ -441,15 +451,17 @@ public final class Member {
             this::endVersionWatch,
             backups::stop,
             () -> Optional.ofNullable(tls).ifPresent(MemberTls::close),
-            () -> Optional.ofNullable(seeds).ifPresent(SeedDiscovery::close),
+            this::closeSeeds,
             this::leaveAddresses);
+    List<Throwable> failures = new ArrayList<>(steps.size());
     for (AutoCloseable step : steps) {
       try {
         step.close();
       } catch (Exception | Error e) {
-        LOG.debug("could not release a resource name={}", config.name(), e);
+        failures.add(e); // Logging can fail too while the heap is full.
       }
     }
+    failures.forEach(e -> LOG.warn("could not release a resource name={}", config.name(), e));
   }
 
   /** Stops the member when its life has ended. */
@@ -487,7 +499,7 @@ public final class Member {
           .onComplete(
               over ->
                   context.runOnContext(none -> failingOnThrow(Member.this::stop).onComplete(done)));
-      return done.future();
+      return done.future().andThen(StopSteps.logFailure("stop the member"));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.StopSteps;
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
@@ -213,7 +214,9 @@ final class MemberRuntime {
   /** Hands leadership over, makes everything durable, and releases the data directory. */
   Future<Void> stop() {
     endRenewal.run();
-    return verticles.undeploy().eventually(this::closeStore);
+    return verticles
+        .undeploy()
+        .eventually(() -> StopSteps.attempt("close the store", this::closeStore));
   }
 
   /** Closes the store if its verticle has not, because it was never deployed or could not stop. */

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.MemberDeployable;
+import io.balsa.bus.StopSteps;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -105,13 +106,17 @@ final class Deployments {
   synchronized Future<Void> undeploy() {
     Future<Void> undeployed = Future.succeededFuture();
     for (Supplier<Future<Void>> undeployment : undeployments) {
-      undeployed = undeployed.eventually(undeployment);
+      undeployed = undeployed.compose(none -> attempt(undeployment));
     }
     return undeployed;
   }
 
   /** Begins all undeployments at once, because some may never end. */
   synchronized void abandon() {
-    undeployments.forEach(step -> Future.succeededFuture().compose(none -> step.get()));
+    undeployments.forEach(Deployments::attempt);
+  }
+
+  private static Future<Void> attempt(Supplier<Future<Void>> undeployment) {
+    return StopSteps.attempt("undeploy a verticle of the member", undeployment);
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.LazyTimer;
+import io.balsa.bus.StopSteps;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.storage.file.StorageException;
@@ -122,8 +123,9 @@ final class DiskVerticle extends VerticleBase {
               over = true;
               return preparation;
             })
-        .eventually(preparer::close)
-        .eventually(this::close);
+        .eventually(
+            () -> StopSteps.attempt("stop the thread that prepares the log", preparer::close))
+        .eventually(() -> StopSteps.attempt("close the store", this::close));
   }
 
   private Future<Void> close() {

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import static io.balsa.bus.Steps.ifSucceeded;
 
+import io.balsa.bus.StopSteps;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -46,7 +47,11 @@ final class SharedLoop extends VerticleBase {
   public Future<?> stop() {
     Future<?> stopped = Future.succeededFuture();
     for (Deployable verticle : verticles) {
-      stopped = stopped.eventually(() -> stop(verticle));
+      stopped =
+          stopped.eventually(
+              () ->
+                  StopSteps.attempt(
+                      "stop " + verticle.getClass().getSimpleName(), () -> stop(verticle)));
     }
     return stopped;
   }

@@ -142,6 +142,11 @@ public final class ScopedCall {
     return ended.future();
   }
 
+  /** Returns whether the work's function has been called, and has not returned yet. */
+  boolean occupiesThread() {
+    return worker.get() != null;
+  }
+
   boolean runsOnThisThread() {
     return Thread.currentThread().equals(worker.get());
   }

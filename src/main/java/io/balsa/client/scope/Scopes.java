@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -31,6 +32,9 @@ import java.util.function.Function;
  * <p>Methods may be called from any thread, unless stated otherwise.
  */
 public final class Scopes {
+  /** How long a {@code withLock} call may still wait for its lock once its verticle is stopping. */
+  private static final long LAST_WAIT_MILLIS = 5_000;
+
   private final Watches watches;
   private final ClientContext clientContext;
   private final Locks locks;
@@ -96,6 +100,7 @@ public final class Scopes {
   <T> Future<T> once(
       String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<T>> steps) {
     Future<Void> withdrawn = CallCancellation.current();
+    CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
     return clientContext.call(
         () -> {
           ScopedCall call = calls.begin(name, caller, ttlSeconds);
@@ -109,8 +114,37 @@ public final class Scopes {
                     outcome.handle(done);
                     call.end();
                   });
+          Scheduler.Pending hook =
+              verticle.onStopping(clientContext.scheduler(), () -> makeWayForStop(call));
+          call.ended().onComplete(none -> hook.cancel());
           return outcome.future();
         });
+  }
+
+  /**
+   * Keeps a call from delaying the {@code stop} method of its verticle for long. Background work is
+   * cancelled at once. Any other call may serve an open request, so it is cancelled only if it does
+   * not get its lock soon, or if it keeps blocking the verticle's thread.
+   */
+  private void makeWayForStop(ScopedCall call) {
+    if (call.isBackgroundWork()) {
+      call.cancel(ClientErrors.undeployed());
+    } else {
+      cancelIf(call, LAST_WAIT_MILLIS, () -> !call.isAtWork());
+      cancelIf(call, Shutdown.WORK_MILLIS, call::occupiesThread);
+    }
+  }
+
+  private void cancelIf(ScopedCall call, long millis, BooleanSupplier isInTheWay) {
+    calls
+        .shutdown()
+        .completesWithin(millis, call.ended())
+        .onSuccess(
+            hasEnded -> {
+              if (!hasEnded && isInTheWay.getAsBoolean()) {
+                call.cancel(ClientErrors.undeployed());
+              }
+            });
   }
 
   /** Returns the election whose candidates' keys have the given prefix. */
@@ -140,8 +174,8 @@ public final class Scopes {
   }
 
   /**
-   * Starts a {@link RoutineLoop}, which stops at the latest when the caller's verticle is
-   * undeployed.
+   * Starts a {@link RoutineLoop}, which stops at the latest when the caller's verticle begins to
+   * stop.
    *
    * @param beforeStart is called on the scheduler before the first round
    */
@@ -169,14 +203,17 @@ public final class Scopes {
               scheduler.run(routineLoop::stop);
               return Future.succeededFuture(); // A running round has its own hook.
             });
+    CallingVerticle verticle = CallingVerticle.current();
     scheduler.run(
         () -> {
           routines.add(routineLoop);
+          Scheduler.Pending earlyHook = verticle.onStopping(scheduler, routineLoop::stop);
           routineLoop
               .ended()
               .onComplete(
                   none -> {
                     hook.cancel();
+                    earlyHook.cancel();
                     routines.remove(routineLoop);
                   });
           beforeStart.accept(routineLoop);

@@ -1,6 +1,6 @@
 package io.balsa.client.spi;
 
-import io.balsa.client.lease.Leases;
+import io.balsa.bus.StopSteps;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -32,12 +32,12 @@ public final class EventBusClients {
 
   /** Calls {@link InternalClient#endBackgroundWork} of all clients at once. */
   public Future<Void> endBackgroundWork() {
-    return all(clients, StandardClient::endBackgroundWork);
+    return all(clients, "end an event-bus client's jobs", StandardClient::endBackgroundWork);
   }
 
   /** Cancels the routines and scoped calls of all clients at once, and waits for their work. */
   public Future<Void> drain() {
-    return all(clients, StandardClient::drain);
+    return all(clients, "drain an event-bus client", StandardClient::drain);
   }
 
   /**
@@ -45,20 +45,27 @@ public final class EventBusClients {
    * with Vert.x have revoked their leases. The caller must limit the wait.
    */
   public Future<Void> released() {
-    return all(clients, client -> client.calls().ended())
-        .compose(none -> all(ownerships, Ownership::closedIfOwnerIsClosing));
+    return all(clients, "await an event-bus client's calls", client -> client.calls().ended())
+        .compose(
+            none ->
+                all(
+                    ownerships,
+                    "await an event-bus client's close",
+                    Ownership::closedIfOwnerIsClosing));
   }
 
   /**
    * Lets the clients make scoped calls again. A verticle's {@code stop} method may still be
    * running, and on a clustered event bus it can still use the members of other nodes.
    */
-  public void reopen() {
-    clients.forEach(StandardClient::reopen);
+  public Future<Void> reopen() {
+    return StopSteps.run(
+        "reopen the event-bus clients", () -> clients.forEach(StandardClient::reopen));
   }
 
-  private static <T> Future<Void> all(List<T> items, Function<T, Future<Void>> step) {
-    return Leases.settled(
-        items.stream().map(item -> Future.succeededFuture(item).compose(step)).toList());
+  private static <T> Future<Void> all(List<T> items, String name, Function<T, Future<Void>> step) {
+    return Future.join(
+            items.stream().map(item -> StopSteps.attempt(name, () -> step.apply(item))).toList())
+        .mapEmpty();
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client.spi;
 
 import io.balsa.bus.EventLoopPlacement;
+import io.balsa.bus.StopSteps;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.bus.EventBusLink;
@@ -10,6 +11,7 @@ import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
@@ -83,9 +85,12 @@ final class Ownership implements Closeable {
 
   /** Returns the ownerships of the open event-bus clients of a Vert.x instance. */
   static List<Ownership> onEventBusOf(Vertx vertx) {
-    return ON_EVENT_BUS.stream()
-        .filter(each -> each.home.owner().eventBus().equals(vertx.eventBus()))
-        .toList();
+    return ON_EVENT_BUS.stream().filter(each -> each.eventBus().equals(vertx.eventBus())).toList();
+  }
+
+  private EventBus eventBus() {
+    Vertx vertx = home.owner(); // VertxInternal.eventBus() has another signature before Vert.x 5.2.
+    return vertx.eventBus();
   }
 
   /** Returns the client, or null if it was garbage collected. */
@@ -127,16 +132,18 @@ final class Ownership implements Closeable {
     StandardClient open = client.get();
     home.runOnContext(
         none ->
-            (open == null ? inTime(release()) : closeAfterWork(open))
-                .otherwiseEmpty()
-                .onComplete(done));
+            (open == null ? releaseInTime(this::release) : closeAfterWork(open)).onComplete(done));
   }
 
   private static Future<Void> closeAfterWork(StandardClient open) {
-    return Future.succeededFuture()
-        .compose(none -> open.drain())
+    return StopSteps.attempt("drain a client", open::drain)
         .compose(none -> inTime(open.close()))
-        .recover(late -> open.release());
+        .andThen(StopSteps.logFailure("release a client's locks and leases; they will expire"))
+        .recover(failure -> releaseInTime(open::release));
+  }
+
+  private static Future<Void> releaseInTime(Supplier<Future<Void>> release) {
+    return StopSteps.attempt("close a client's connections", () -> inTime(release.get()));
   }
 
   private static Future<Void> inTime(Future<Void> closed) {

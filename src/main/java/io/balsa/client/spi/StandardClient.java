@@ -1,5 +1,6 @@
 package io.balsa.client.spi;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.client.Admin;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
@@ -537,7 +538,6 @@ final class StandardClient implements InternalClient {
     List.copyOf(sessions).forEach(session -> ending.add(session.close()));
     return Leases.settled(ending)
         .compose(none -> leases.end())
-        .compose(none -> release())
-        .otherwiseEmpty();
+        .transform(ended -> StopSteps.attempt("close a client's connections", this::release));
   }
 }
