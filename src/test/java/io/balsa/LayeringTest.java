@@ -308,7 +308,9 @@ class LayeringTest {
           entry("client.watch", client("core", "link")),
           entry("client.lock", client("core", "link", "lease", "watch")),
           entry("client.recipe", client("core", "link", "lease", "watch")),
-          entry("client.recipe.RecipeKeys", List.of("data", "names", "client", "client.core")),
+          entry(
+              "client.recipe.RecipeKeys",
+              List.of("data", "names", "net.ForeignText", "client", "client.core")),
           entry("client.job", client("core", "link", "watch", "recipe.RecipeKeys")),
           entry("client.scope", client("core", "link", "lock", "watch", "job")),
           entry(
