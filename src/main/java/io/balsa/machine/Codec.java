@@ -30,8 +30,8 @@ public interface Codec {
    *       exponent, of {@code Double} and {@code BigDecimal}.
    *   <li>A command or query may write a whole number as {@code 1500.0}, and a time as {@code
    *       2030-01-02 03:04:05 +0000}.
-   *   <li>A Kotlin data class needs {@code @JvmRecord}. Its default values do not apply, so a new
-   *       component must be nullable. Use {@code Void} in place of {@code Unit}.
+   *   <li>A Kotlin data class needs {@code @JvmRecord}. A missing component gets its default value,
+   *       if it has one. Use {@code Void} in place of {@code Unit}.
    *   <li>The limits are 100 levels of nesting, 1,000 digits, a scale of 1,000 either way, 50,000
    *       characters in a map's key, and 20,000,000 in a string.
    * </ul>

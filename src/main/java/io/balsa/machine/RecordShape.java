@@ -13,6 +13,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ final class RecordShape extends JsonType {
   private final Set<String> removed;
   private final String opening;
   private final Constructor<?> constructor; // Null for a singleton.
+  private final boolean hasKotlinDefaults;
   private final Field singleton;
 
   RecordShape(Class<?> raw) throws ReflectiveOperationException {
@@ -52,7 +54,10 @@ final class RecordShape extends JsonType {
               (i == 0 ? "" : ",") + JsonEncoder.quoted(encoded) + ":",
               open(declared[i].getAccessor()));
     }
-    constructor = raw.isRecord() ? open(raw.getDeclaredConstructor(parameters)) : null;
+    Optional<Constructor<?>> withDefaults = KotlinTypes.constructorWithDefaults(raw, parameters);
+    hasKotlinDefaults = withDefaults.isPresent();
+    constructor =
+        raw.isRecord() ? open(withDefaults.orElse(raw.getDeclaredConstructor(parameters))) : null;
     singleton = raw.isRecord() ? null : open(raw.getDeclaredField("INSTANCE"));
     Removed annotation = raw.getAnnotation(Removed.class);
     removed = annotation == null ? Set.of() : Set.copyOf(Arrays.asList(annotation.value()));
@@ -136,17 +141,18 @@ final class RecordShape extends JsonType {
         values[index] = in.nested(types[index], components[index].label());
       }
     }
-    for (int i = 0; i < values.length; i++) {
-      values[i] = values[i] == ABSENT ? types[i].missing() : values[i];
-    }
     Object record = create(values);
     in.tracker.endReading(record);
     return record;
   }
 
-  private Object create(Object[] values) {
+  private Object create(Object[] found) {
+    Object[] values = new Object[found.length];
+    Arrays.setAll(values, i -> found[i] == ABSENT ? types[i].missing() : found[i]);
+    Object[] arguments =
+        hasKotlinDefaults ? KotlinTypes.arguments(values, i -> found[i] == ABSENT) : values;
     try {
-      return constructor == null ? singleton.get(null) : constructor.newInstance(values);
+      return constructor == null ? singleton.get(null) : constructor.newInstance(arguments);
     } catch (ReflectiveOperationException e) {
       IllegalArgumentException refusal = refusal(e, raw.getSimpleName());
       boolean rejectsNull =

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,10 +25,20 @@ class KotlinTypesTest {
       @Metadata final class Unit { public static final Unit INSTANCE = new Unit(); }
       @Metadata final class Plain { String note; }
       @Metadata record Noted(String note) { Noted { java.util.Objects.requireNonNull(note); } }
+      @Metadata record Counted(int id, int count) {
+        Counted(int id, int count, int mask, kotlin.jvm.internal.DefaultConstructorMarker marker) {
+          this(id, (mask & 2) == 0 ? count : 5);
+        }
+      }
       """;
+  private static final String MARKER =
+      "package kotlin.jvm.internal; public final class DefaultConstructorMarker {}";
 
-  @Test
-  void refusalsSayWhatKotlinNeeds(@TempDir Path directory) throws Exception {
+  @TempDir private static Path directory;
+
+  @BeforeAll
+  static void compile() throws IOException {
+    Path marker = Files.writeString(directory.resolve("DefaultConstructorMarker.java"), MARKER);
     Path source = Files.writeString(directory.resolve("Classes.java"), CLASSES);
     assertThat(
             ToolProvider.getSystemJavaCompiler()
@@ -39,10 +51,30 @@ class KotlinTypesTest {
                     directory.toString(),
                     "-d",
                     directory.toString(),
+                    marker.toString(),
                     source.toString()))
         .isZero();
+  }
 
-    try (URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, null)) {
+  private static URLClassLoader loader() throws IOException {
+    return new URLClassLoader(new URL[] {directory.toUri().toURL()}, null);
+  }
+
+  @Test
+  void onlyAMissingComponentGetsItsDefaultValue() throws Exception {
+    try (URLClassLoader loader = loader()) {
+      Class<?> counted = loader.loadClass("kotlin.Counted");
+
+      assertThat(Codec.json().decode("{}".getBytes(UTF_8), counted))
+          .hasToString("Counted[id=0, count=5]");
+      assertThat(Codec.json().decode("{\"count\":0}".getBytes(UTF_8), counted))
+          .hasToString("Counted[id=0, count=0]");
+    }
+  }
+
+  @Test
+  void refusalsSayWhatKotlinNeeds() throws Exception {
+    try (URLClassLoader loader = loader()) {
       Class<?> unit = loader.loadClass("kotlin.Unit");
       Class<?> plain = loader.loadClass("kotlin.Plain");
       Class<?> noted = loader.loadClass("kotlin.Noted");
@@ -52,7 +84,8 @@ class KotlinTypesTest {
       assertThatThrownBy(() -> Codec.json().check(MachineType.of("m", noted, unit)))
           .hasMessageContaining("declare the result as Void, and return null");
       assertThatThrownBy(() -> Codec.json().decode("{}".getBytes(UTF_8), noted))
-          .hasMessageEndingWith("a component that may be missing must be nullable");
+          .hasMessageEndingWith(
+              "a component that may be missing must be nullable or have a default value");
     }
   }
 }
