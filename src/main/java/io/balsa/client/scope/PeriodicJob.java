@@ -83,7 +83,7 @@ public final class PeriodicJob implements Job {
     Runnable freeName = claimName(null);
     try {
       RoutineLoop routine = scheduleClaimed(work);
-      routine.onClose(freeName);
+      routine.onStop(freeName);
       return routine;
     } catch (RuntimeException notStarted) {
       freeName.run();

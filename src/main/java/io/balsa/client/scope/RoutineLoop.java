@@ -35,7 +35,7 @@ public final class RoutineLoop implements Routine {
   private final Backoff workBackoff = Backoff.ofWork();
   private final Backoff clusterBackoff = Backoff.ofFailures();
   private final Promise<Void> ended = Promise.promise();
-  private final Promise<Void> closeCalled = Promise.promise();
+  private final Promise<Void> stopRequested = Promise.promise();
   private volatile ScopedCall call; // The current round's call; null between rounds.
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private boolean isClosed;
@@ -71,9 +71,9 @@ public final class RoutineLoop implements Routine {
     return ended.future();
   }
 
-  /** Runs the action during the first call of {@link #close}, or when the loop ends without one. */
-  void onClose(Runnable action) {
-    Future.any(closeCalled.future(), ended()).onComplete(none -> action.run());
+  /** Runs the action as soon as the loop is told to stop, without waiting for its work. */
+  void onStop(Runnable action) {
+    Future.any(stopRequested.future(), ended()).onComplete(none -> action.run());
   }
 
   boolean isEnding() {
@@ -168,6 +168,7 @@ public final class RoutineLoop implements Routine {
 
   private void stopRepeating() {
     isClosed = true;
+    stopRequested.tryComplete();
     timer.cancel();
     if (call == null) {
       ended.tryComplete();
@@ -185,6 +186,7 @@ public final class RoutineLoop implements Routine {
    * thread.
    */
   public Future<Void> stopWork() {
+    stopRequested.tryComplete();
     return clientContext.release(
         () ->
             stopAndAwaitWork()
@@ -209,7 +211,7 @@ public final class RoutineLoop implements Routine {
 
   @Override
   public Future<Void> close() {
-    closeCalled.tryComplete();
+    stopRequested.tryComplete();
     ScopedCall running = call;
     boolean wouldDeadlock = running != null && (running.runsOnThisThread() || running.isExiting());
     return clientContext.release(
