@@ -1,6 +1,5 @@
-# The client port is open to all. Members can use all ports of each other: the peer port,
-# and with --event-bus clustered a random one. Applications on that event bus need the same
-# access to members, and members to them.
+# The client port has no login until you enable authentication, so every pod that this policy
+# admits can read and change all data.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -17,6 +16,21 @@ spec:
     - ports:
         - port: client
           protocol: TCP
+      from:
+        # Clients in this namespace. For another namespace, add an entry like that of Prometheus.
+        - podSelector:
+            matchLabels:
+              balsa-client: "true"
+        # Prometheus, which scrapes /metrics.
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
+    # Members can use all ports of each other: the client port for "balsa status", the peer port,
+    # and with --event-bus clustered a random one. Applications on that event bus need the same
+    # access to members, and members to them.
     - from:
         - podSelector:
             matchLabels:

@@ -65,7 +65,8 @@ class HazelcastOverlayTest {
 
     assertThat(rules).hasSize(2);
     assertThat(portNames(rules.get(0))).containsExactly("client");
-    assertThat(portNames(rules.get(1))).containsExactly("peer", "hazelcast");
+    assertThat(portNames(rules.get(1))).containsExactly("client", "peer", "hazelcast");
+    assertThat(rules).noneMatch(rule -> rule.getFrom().isEmpty());
     assertThat(rules.get(1).getFrom())
         .extracting(from -> from.getPodSelector().getMatchLabels())
         .containsExactly(manifests.template().getMetadata().getLabels());

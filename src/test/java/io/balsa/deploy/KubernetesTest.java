@@ -2,6 +2,7 @@ package io.balsa.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.config.MadeUpHost;
 import io.balsa.config.ManagedConfig;
@@ -126,11 +127,22 @@ class KubernetesTest {
   }
 
   @Test
-  void onlyMembersReachMoreThanTheClientPort() {
+  void onlyLabelledClientsAndPrometheusReachTheClientPortAndOnlyMembersMore() {
     List<NetworkPolicyIngressRule> rules =
         manifests.only(NetworkPolicy.class).getSpec().getIngress();
     assertThat(rules).hasSize(2);
-    assertThat(rules.get(0).getFrom()).isEmpty();
+    assertThat(rules.get(0).getFrom())
+        .extracting(
+            from ->
+                from.getNamespaceSelector() == null
+                    ? "own"
+                    : from.getNamespaceSelector().getMatchLabels(),
+            from -> from.getPodSelector().getMatchLabels())
+        .containsExactly(
+            tuple("own", Map.of("balsa-client", "true")),
+            tuple(
+                Map.of("kubernetes.io/metadata.name", "monitoring"),
+                Map.of("app.kubernetes.io/name", "prometheus")));
     assertThat(rules.get(0).getPorts())
         .extracting(port -> port.getPort().getStrVal())
         .containsExactly("client");
