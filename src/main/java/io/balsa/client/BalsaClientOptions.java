@@ -61,9 +61,10 @@ public class BalsaClientOptions {
    * Creates an instance from the JSON form that {@link #toJson} returns. As in a member's options,
    * a list may be one string with commas, a null value selects the default, and the timeout may be
    * a string such as {@code "7s"}, also under the name {@code requestTimeout}. Unknown keys are
-   * ignored, with a warning if they resemble an option.
+   * ignored, unless they resemble an option that is absent.
    *
-   * @throws IllegalArgumentException if a value cannot be read; the message names the option
+   * @throws IllegalArgumentException if a value cannot be read, or for a key such as {@code
+   *     endpoint} in place of {@code endpoints}; the message names the option
    */
   public BalsaClientOptions(JsonObject json) {
     JsonOptions options = new JsonOptions(json);
@@ -79,7 +80,7 @@ public class BalsaClientOptions {
     seeds = options.addresses("seeds").orElse(null);
     clusterSecret = options.text("clusterSecret");
     clusterSecretFile = options.file("clusterSecretFile");
-    options.warnOfMisspeltKeys();
+    options.refuseMisspeltKeys();
   }
 
   /** Returns the members' client URLs. */

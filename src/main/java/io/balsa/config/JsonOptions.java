@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * value selects the default. An invalid value causes an {@link IllegalArgumentException} that names
  * the option.
  *
- * <p>Unlike a member, a client never refuses an unknown key, because programs may pass their whole
- * configuration.
+ * <p>Programs may pass their whole configuration, so a client ignores an unknown key, unless the
+ * key resembles an option that is absent.
  */
 public final class JsonOptions {
   private static final Logger LOG = LoggerFactory.getLogger(JsonOptions.class);
@@ -72,39 +73,29 @@ public final class JsonOptions {
     Object value = value(fullName);
     Object shortValue = value(name);
     if (value == null) {
-      return shortValue == null ? defaultMillis : shortMillis(name, shortValue, defaultMillis);
+      return shortValue == null ? defaultMillis : shortMillis(name, shortValue);
     }
     if (shortValue != null) {
       LOG.warn("ignored option {}: {} is the same option, and takes precedence", name, fullName);
     }
+    return value instanceof Number number ? number.longValue() : parseMillis(fullName, value);
+  }
+
+  /** The short name has no unit, so a small plain number may be meant as seconds. */
+  private static long shortMillis(String name, Object value) {
+    long ambiguousMax = MemberConfig.REQUEST_TIMEOUT_MAX.toSeconds();
+    if (setting(name, value).plainNumber().filter(number -> number <= ambiguousMax).isPresent()) {
+      throw invalid(name, value, "must be given with a unit, such as ms or s");
+    }
+    return parseMillis(name, value);
+  }
+
+  private static long parseMillis(String name, Object value) {
     try {
-      return value instanceof Number number ? number.longValue() : parseMillis(fullName, value);
+      return setting(name, value).millis(Duration.ofMillis(1), TEXT_DURATION_MAX);
     } catch (BadSettingException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
-  }
-
-  /**
-   * Releases up to 0.9.0 ignore the short name, so a program may use that key for a purpose of its
-   * own. A value that is invalid, or that may mean seconds, is therefore ignored with a warning.
-   */
-  private static long shortMillis(String name, Object value, long defaultMillis) {
-    Setting setting = setting(name, value);
-    long ambiguousMax = MemberConfig.REQUEST_TIMEOUT_MAX.toSeconds();
-    if (setting.plainNumber().filter(number -> number <= ambiguousMax).isPresent()) {
-      LOG.warn("ignored option {}", setting.remark("has no unit; add one, such as ms or s"));
-      return defaultMillis;
-    }
-    try {
-      return parseMillis(name, value);
-    } catch (BadSettingException e) {
-      LOG.warn("ignored option {}", e.getMessage());
-      return defaultMillis;
-    }
-  }
-
-  private static long parseMillis(String name, Object value) throws BadSettingException {
-    return setting(name, value).millis(Duration.ofMillis(1), TEXT_DURATION_MAX);
   }
 
   /** Reads a duration in seconds, from a number or a text such as {@code "10"} or {@code "1m"}. */
@@ -124,23 +115,43 @@ public final class JsonOptions {
   }
 
   /**
-   * Warns of each unknown key that resembles an option. Call it after all options have been read.
-   * The options of a member cause no warning, because a member and a client may share their JSON.
+   * Refuses an unknown key that resembles an absent option, whose default would silently apply.
+   * Call it after all options have been read. The options of a member pass, because a member and a
+   * client may share their JSON.
    */
-  public void warnOfMisspeltKeys() {
-    List<String> simplified = knownNames.stream().map(JsonOptions::simplified).toList();
+  public void refuseMisspeltKeys() {
     for (String key : json.keySet()) {
-      if (!knownNames.contains(key) && !isMemberOption(key)) {
-        Flag.nearest(simplified(key), simplified)
-            .map(nearest -> knownNames.get(simplified.indexOf(nearest)))
-            .ifPresent(
-                name ->
-                    LOG.warn(
-                        "ignored unknown option {}, did you mean {}?",
-                        BadSettingException.quoted(key),
-                        name));
+      Optional<String> meant = resembledOption(key).filter(this::isAbsent);
+      if (meant.isPresent() && json.get(key) != null) {
+        throw new IllegalArgumentException(
+            Text.format(
+                "unknown option %s, did you mean %s? If the key has another purpose, leave it out of the client's options",
+                BadSettingException.quoted(key), meant.get()));
       }
     }
+  }
+
+  private Optional<String> resembledOption(String key) {
+    if (knownNames.contains(key) || isMemberOption(key)) {
+      return Optional.empty();
+    }
+    String word = simplified(key);
+    List<String> simplified = knownNames.stream().map(JsonOptions::simplified).toList();
+    return Flag.nearest(word, simplified)
+        .filter(nearest -> nearest.regionMatches(0, word, 0, 1)) // "feeds" is no typo of "seeds".
+        .map(nearest -> knownNames.get(simplified.indexOf(nearest)))
+        // A duration's unit is often left out or changed, as in "ttl" for "ttlSeconds".
+        .or(() -> knownNames.stream().filter(name -> stem(name).equals(stem(key))).findFirst());
+  }
+
+  /** A duration has two names, with and without its unit. */
+  private boolean isAbsent(String option) {
+    return knownNames.stream()
+        .noneMatch(name -> stem(name).equals(stem(option)) && json.get(name) != null);
+  }
+
+  private static String stem(String name) {
+    return simplified(name).replaceFirst("(millis|ms|seconds)$", "");
   }
 
   private static boolean isMemberOption(String key) {

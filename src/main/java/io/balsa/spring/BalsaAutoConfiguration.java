@@ -165,9 +165,9 @@ public final class BalsaAutoConfiguration {
 
   @Bean
   static ContextRoutines balsaContextRoutines(ConfigurableApplicationContext context) {
-    new BalsaProperties(context.getEnvironment())
-        .unknownJobProperties()
-        .forEach(line -> LOG.warn("ignoring {}", line));
+    BalsaProperties properties = new BalsaProperties(context.getEnvironment());
+    properties.refuseNearMisses();
+    properties.unknownJobProperties().forEach(line -> LOG.warn("ignoring {}", line));
     return new ContextRoutines(context);
   }
 

@@ -270,6 +270,11 @@ final class BalsaProperties {
   ClientSettings client() {
     refuseAny(member, "client");
     client.withoutUnknown();
+    refuseNearMisses(CLIENT_NAMES.stream().map("client."::concat).toList());
+    if (!hasEndpoints()) { // The client would call whatever store is on localhost.
+      all().refuseSimilar("endpoints", "client.endpoints");
+      all().refuseSimilar(SEEDS, "client.seeds");
+    }
     ClientSettings settings = new ClientSettings();
     client.get("endpoints", urls -> urls.strip().split("\\s*,\\s*")).ifPresent(settings::endpoints);
     if (client.isEmpty(SEEDS)) { // Otherwise the client would call localhost.
@@ -332,9 +337,30 @@ final class BalsaProperties {
     return jobs().get("max-concurrent-runs", BalsaProperties::positiveNumber);
   }
 
+  /** Refuses a misspelt property of locks, jobs or health checks, whose default would apply. */
+  void refuseNearMisses() {
+    refuseNearMisses(
+        List.of(
+            "lock.ttl",
+            "jobs.max-concurrent-runs",
+            "health.timeout",
+            "health.strict",
+            "health.break-liveness"));
+  }
+
+  /** Other unknown names pass, because an application may have its own below {@code balsa}. */
+  private void refuseNearMisses(List<String> names) {
+    PropertyGroup all = all();
+    names.stream().filter(name -> !all.has(name)).forEach(name -> all.refuseSimilar(name, name));
+  }
+
+  private PropertyGroup all() {
+    return new PropertyGroup(environment, "balsa", List.of());
+  }
+
   /**
    * Describes the unknown properties below {@code balsa.jobs}. They must not fail the start,
-   * because earlier releases ignored them, and an application may use that prefix for its own jobs.
+   * because an application may use that prefix for its own jobs.
    */
   List<String> unknownJobProperties() {
     return jobs().describeUnknown();
@@ -385,7 +411,8 @@ final class BalsaProperties {
   }
 
   /**
-   * Reads a duration, and warns if it is a number without a unit that may be meant as seconds.
+   * Reads a duration, and objects to a number without a unit that may be meant as seconds. Such a
+   * number is refused if it comes to less than a second, and otherwise causes a warning.
    *
    * @param secondsMax the largest number that somebody might mean as seconds
    */
@@ -396,6 +423,16 @@ final class BalsaProperties {
           String text = unquoted(value);
           Duration duration = DurationText.parse(text);
           if (DurationText.lacksUnit(text) && duration.toMillis() <= secondsMax) {
+            if (duration.toSeconds() == 0) {
+              throw new IllegalArgumentException(
+                  "found '"
+                      + text
+                      + "', which has no unit and would mean milliseconds; write "
+                      + text
+                      + "s or "
+                      + text
+                      + "ms");
+            }
             LOG.warn(
                 "{} '{}': has no unit, so it means {} milliseconds; add a unit: ms, s, m, h or d",
                 group.fullName(name),

@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,6 +35,7 @@ final class PropertyGroup {
   private final ConfigurationPropertyName prefix;
   private final Map<String, String> namesByLetters = new LinkedHashMap<>();
   private final Map<String, String> values = new TreeMap<>();
+  private final Map<String, ConfigurationPropertyName> spellings = new TreeMap<>();
   private final Set<String> empty = new TreeSet<>();
   private final Set<String> converted = new TreeSet<>();
 
@@ -63,9 +65,11 @@ final class PropertyGroup {
       int index = isItem ? Integer.parseInt(words.remove(words.size() - 1)) : 0;
       String spelling = String.join("-", words);
       String name = namesByLetters.getOrDefault(letters(spelling), spelling);
+      spellings.putIfAbsent(name, candidate);
       String value = property.getValue().toString();
-      if (!values.containsKey(name)
-          && (property.getValue() instanceof Boolean || property.getValue() instanceof Double)) {
+      // A number below 8 has the same value in every base, so zone: 3 causes no warning.
+      boolean isNumber = property.getValue() instanceof Number && !value.matches("[0-7]");
+      if (!values.containsKey(name) && (isNumber || property.getValue() instanceof Boolean)) {
         converted.add(name);
       }
       if (!SERVICE_VARIABLE.matcher(name + "=" + value).matches()) {
@@ -109,7 +113,7 @@ final class PropertyGroup {
     return empty.contains(name);
   }
 
-  /** Whether YAML has read it as a boolean or a fraction, and so may have changed its spelling. */
+  /** Whether YAML has read it as a boolean or a number, and so may have changed it, as 010 to 8. */
   boolean isConverted(String name) {
     return converted.contains(name);
   }
@@ -130,6 +134,44 @@ final class PropertyGroup {
         .filter(name -> !namesByLetters.containsValue(name))
         .map(name -> fullName(name) + ": " + rule)
         .toList();
+  }
+
+  /** Returns whether a property is set, by a name such as {@code lock.ttl}. */
+  boolean has(String name) {
+    return given().stream().anyMatch(given -> letters(given).equals(letters(name)));
+  }
+
+  /**
+   * Refuses a property whose name is {@code name}, or is one typo away from it.
+   *
+   * @param meant the property to suggest instead
+   */
+  void refuseSimilar(String name, String meant) {
+    for (String given : given()) {
+      if (isSimilar(letters(given), letters(name))) {
+        throw new IllegalArgumentException(
+            spellings.get(given) + ": unknown property, did you mean " + fullName(meant) + "?");
+      }
+    }
+  }
+
+  /** Returns whether one letter was added, dropped or changed, or two neighbours were swapped. */
+  private static boolean isSimilar(String typed, String name) {
+    int at = Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+    if (at < 0) {
+      return true;
+    }
+    String swapped =
+        new StringBuilder(typed.substring(at, Math.min(at + 2, typed.length()))).reverse()
+            + from(typed, at + 2);
+    return from(typed, at + 1).equals(from(name, at))
+        || from(typed, at).equals(from(name, at + 1))
+        || from(typed, at + 1).equals(from(name, at + 1))
+        || swapped.equals(from(name, at));
+  }
+
+  private static String from(String text, int index) {
+    return text.substring(Math.min(index, text.length()));
   }
 
   /** The property as {@code reader} converts it; a refusal gets the property's name. */

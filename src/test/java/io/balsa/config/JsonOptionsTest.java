@@ -2,11 +2,11 @@ package io.balsa.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.kit.LogLines;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,10 +48,10 @@ class JsonOptionsTest {
     assertThat(log.find("WARN")).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"30", "`600`", "`soon`", "{}", "`2s`, `requestTimeoutMillis`: 7000"})
-  void aShortTimeoutNameThatAReleasedProgramMayPassIsIgnoredWithAWarning(String value) {
-    assertThat(read("`requestTimeout`: " + value).getRequestTimeoutMillis()).isEqualTo(7_000);
+  @Test
+  void theTimeoutsFullNameTakesPrecedence() {
+    assertThat(read("`requestTimeout`: `2s`, `requestTimeoutMillis`: 3").getRequestTimeoutMillis())
+        .isEqualTo(3);
     assertThat(log.find("WARN", "ignored option requestTimeout")).hasSize(1);
   }
 
@@ -76,6 +76,9 @@ class JsonOptionsTest {
     "endpoints, [null]",
     "endpoints, {`host`: `a`}",
     "seeds, [true]",
+    "requestTimeout, 30",
+    "requestTimeout, `600`",
+    "requestTimeout, `soon`",
     "requestTimeoutMillis, `soon`",
     "requestTimeoutMillis, `0s`",
     "requestTimeoutMillis, [1]"
@@ -102,22 +105,42 @@ class JsonOptionsTest {
     "endpoint, endpoints",
     "ENDPOINTS, endpoints",
     "trusted-ca-file, trustedCaFile",
+    "requestTimeoutSeconds, requestTimeoutMillis",
     "pasword, password"
   })
-  void aKeyThatResemblesAnOptionCausesAWarningWithoutItsValue(String key, String option) {
-    assertThat(read("`" + key + "`: `private`").toJson())
-        .isEqualTo(new BalsaClientOptions().toJson());
-    assertThat(log.find("WARN"))
-        .containsExactly(
-            "WARN ignored unknown option \"" + key + "\", did you mean " + option + "?");
+  void aKeyThatResemblesAnAbsentOptionIsRefusedWithoutItsValue(String key, String option) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("`" + key + "`: `private`"))
+        .withMessageStartingWith("unknown option \"" + key + "\", did you mean " + option + "?")
+        .withMessageNotContaining("private");
+    assertThatNoException().isThrownBy(() -> read("`" + key + "`: `a`, `" + option + "`: `1`"));
   }
 
   @Test
-  void otherKeysCauseNoWarning() {
-    for (String key : List.of("port", "host", "url", "http", "dataDir", "peerCertFile")) {
-      read("`" + key + "`: 1");
-    }
+  void aDurationWithoutTheUnitInItsNameIsRefused() {
+    JsonOptions options = new JsonOptions(JsonObject.of("ttl", 30));
+    assertThat(options.seconds("ttlSeconds", 10)).isEqualTo(10);
 
-    assertThat(log.find("WARN")).isEmpty();
+    assertThatIllegalArgumentException()
+        .isThrownBy(options::refuseMisspeltKeys)
+        .withMessageContaining("did you mean ttlSeconds?");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "port",
+        "host",
+        "url",
+        "http",
+        "feeds",
+        "ttlSeconds",
+        "backend-name",
+        "dataDir",
+        "peerCertFile",
+        ""
+      })
+  void otherKeysAreIgnored(String key) {
+    assertThat(read("`" + key + "`: 1").toJson()).isEqualTo(new BalsaClientOptions().toJson());
   }
 }

@@ -122,7 +122,7 @@ class BalsaPropertiesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"off, 1", "2.50, 1", "\"off\", 0", "3, 0"})
+  @CsvSource({"off, 1", "2.50, 1", "010, 1", "\"off\", 0", "3, 0"})
   void aZoneThatYamlHasConvertedIsAWarning(String zone, int warnings) throws IOException {
     byte[] yaml = ("balsa.member.zone: " + zone).getBytes(StandardCharsets.UTF_8);
 

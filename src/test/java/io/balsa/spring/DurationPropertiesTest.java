@@ -67,9 +67,9 @@ class DurationPropertiesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "30",
-        "+30",
-        "007",
+        "30000",
+        "+30000",
+        "007000",
         "5000000000",
         "10M",
         "+5S",
@@ -106,7 +106,15 @@ class DurationPropertiesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({REQUEST + ", 10", REQUEST + ", 600", HEALTH + ", 5", TTL + ", 30", TTL + ", 3600"})
+  @CsvSource({REQUEST + ", 10", REQUEST + ", 600", HEALTH + ", 5", TTL + ", 30", TTL + ", 999"})
+  void refusesANumberWithoutAUnitBelowASecond(String name, String value) {
+    assertThatThrownBy(() -> millis(name, value))
+        .hasMessageStartingWith(name + ": found '" + value + "', which has no unit")
+        .hasMessageEndingWith("write " + value + "s or " + value + "ms");
+  }
+
+  @ParameterizedTest
+  @CsvSource({TTL + ", 1000", TTL + ", 3600"})
   void warnsOfANumberThatMayBeMeantAsSeconds(String name, String value) {
     try (LogLines log = LogLines.of(BalsaProperties.class.getPackage())) {
       assertThat(millis(name, value)).hasToString(value);

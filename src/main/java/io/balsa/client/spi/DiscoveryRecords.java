@@ -45,7 +45,7 @@ final class DiscoveryRecords implements ServiceDiscoveryBackend, Shareable {
   private DiscoveryRecords(Vertx vertx, JsonObject config) {
     JsonOptions own = new JsonOptions(config);
     ttlSeconds = own.seconds("ttlSeconds", LockOptions.TTL_SECONDS);
-    own.warnOfMisspeltKeys();
+    own.refuseMisspeltKeys();
     BalsaClientOptions options = new BalsaClientOptions(config);
     ContextInternal ofVertx = ((VertxInternal) vertx).createEventLoopContext();
     client =

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.core.ClientErrors;
@@ -11,7 +12,6 @@ import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
-import io.balsa.kit.LogLines;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -107,7 +107,7 @@ class DiscoveryBackendTest {
   }
 
   @Test
-  void theConfigurationMayHaveStringsAndAMisspeltKeyCausesAWarning() {
+  void theConfigurationMayHaveStringsButNoMisspeltKeyInPlaceOfAnOption() {
     JsonObject config =
         new JsonObject()
             .put("backend-name", "balsa")
@@ -115,7 +115,7 @@ class DiscoveryBackendTest {
             .put("ttlSeconds", "1m")
             .put("ttl-seconds", 5);
     Vertx vertx = Vertx.vertx();
-    try (LogLines log = LogLines.warningsOf("io.balsa.config")) {
+    try {
       ServiceDiscovery discovery =
           ServiceDiscovery.create(
               vertx, new ServiceDiscoveryOptions().setBackendConfiguration(config));
@@ -124,8 +124,11 @@ class DiscoveryBackendTest {
       String lease = await(client.get("balsa/discovery/" + record.getRegistration())).leaseId();
       assertThat(await(member.link().send(LinkCalls.keepAlive(lease))).info().ttlSeconds())
           .isEqualTo(60);
-      assertThat(log.find("WARN"))
-          .containsExactly("WARN ignored unknown option \"ttl-seconds\", did you mean ttlSeconds?");
+      ServiceDiscoveryOptions misspelt =
+          new ServiceDiscoveryOptions()
+              .setBackendConfiguration(config.copy().putNull("ttlSeconds"));
+      assertThatThrownBy(() -> ServiceDiscovery.create(vertx, misspelt))
+          .hasMessageContaining("unknown option \"ttl-seconds\", did you mean ttlSeconds?");
     } finally {
       await(vertx.close());
     }
