@@ -12,6 +12,8 @@ x-member: &member
     BALSA_CLUSTER_SECRET: ${BALSA_CLUSTER_SECRET:-}
     BALSA_FOUND: ${BALSA_FOUND:-}
     BALSA_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+    # The published ports have no login, so web pages must not reach them under names of their own.
+    BALSA_HOST_WHITELIST: n1,n2,n3
     BALSA_INITIAL_CLUSTER_TOKEN: compose
     BALSA_QUOTA_BACKEND_BYTES: 512MiB
   healthcheck:

@@ -190,7 +190,9 @@ public class BalsaOptions {
   /**
    * Sets the last day (UTC) on which empty managed members may found a cluster, such as {@code
    * 2027-01-05}; at most seven days ahead. With {@code always}, they also start empty after a total
-   * loss. Write a fixed date: one that is computed at each start amounts to {@code always}.
+   * loss. Write a fixed date: one that is computed at each start amounts to {@code always}. For a
+   * trial on one machine, {@code local} works like {@code always}, but only with loopback peer
+   * URLs.
    */
   public BalsaOptions setFound(String found) {
     return put(Flag.FOUND, found);
@@ -519,7 +521,10 @@ public class BalsaOptions {
     return put(Flag.CORS, cors);
   }
 
-  /** Sets the host names that are allowed in HTTP requests to this member; {@code *} for all. */
+  /**
+   * Sets the host names that this member serves in HTTP requests beside its own; {@code *} for all.
+   * By default it serves all names, but only its own on loopback without TLS or a login.
+   */
   public BalsaOptions setHostWhitelist(List<String> hostWhitelist) {
     return put(Flag.HOST_WHITELIST, hostWhitelist);
   }
@@ -573,8 +578,8 @@ public class BalsaOptions {
   }
 
   /**
-   * Sets the address on which Hazelcast listens; by default that of the peer URL, or all addresses
-   * if the URL has a host name.
+   * Sets the address on which Hazelcast listens; by default that of the peer URL. Behind NAT, the
+   * default is the address of the interface that reaches the peers.
    */
   public BalsaOptions setHazelcastInterface(String hazelcastInterface) {
     return put(Flag.HAZELCAST_INTERFACE, hazelcastInterface);

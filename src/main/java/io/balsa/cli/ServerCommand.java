@@ -56,9 +56,8 @@ final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Map<Flag, String> flags = FlagOptions.values(spec);
-    Settings settings = Settings.of(flags, environment);
-    List<String> ignored = new ArrayList<>(ignoredFlags());
-    ignored.addAll(settings.ignoredKeys());
+    Settings settings = Settings.of(flags, environment).withIgnoredFlags(ignoredFlags());
+    List<String> ignored = settings.ignoredKeys();
     MemberConfig config = named(MemberConfig.of(settings), flags, environment);
     DevCommand.refuseItsDirectory(settings.get(Flag.DATA_DIR));
     Logger log = Launch.logger(config.process(), config.name());

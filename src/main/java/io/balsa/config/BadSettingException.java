@@ -58,7 +58,9 @@ public final class BadSettingException extends Exception {
     int end = Math.min(value.length(), SHOWN_CHARACTERS_MAX);
     for (int i = 0; i < end; i++) {
       char c = value.charAt(i);
-      if (Character.isISOControl(c) || (Character.isSpaceChar(c) && c != ' ')) {
+      if (Character.isISOControl(c)
+          || Character.getType(c) == Character.FORMAT
+          || (Character.isSpaceChar(c) && c != ' ')) {
         shown.append(Text.format("\\u%04x", (int) c));
       } else {
         shown.append(c);

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -8,7 +9,8 @@ import java.util.stream.Stream;
 /**
  * Settings of etcd 3.4 to 3.6 that Balsa does not have. Most are ignored, so that a member can
  * start with the configuration file or unit of etcd. The others decide who may connect and how, or
- * which cluster is created: they are refused unless they have the value that Balsa goes by.
+ * which cluster is created: they are refused unless they have the value that Balsa goes by. Those
+ * that only limit TLS are ignored as long as no port has a certificate.
  */
 public final class EtcdSettings {
   private static final Set<String> IGNORED =
@@ -114,6 +116,10 @@ public final class EtcdSettings {
           Map.entry("tls-max-version", "TLS1.3"),
           Map.entry("tls-min-version", "TLS1.2"));
 
+  private static final Set<String> TLS_LIMITS =
+      Set.of("cipher-suites", "tls-max-version", "tls-min-version");
+  private static final String UNSUPPORTED = "is an etcd setting that Balsa does not support";
+
   private EtcdSettings() {}
 
   /** The names as YAML keys; none is also the key of a {@link Flag}. */
@@ -154,8 +160,28 @@ public final class EtcdSettings {
     if (value.isEmpty() || isOff) {
       return false;
     }
+    if (TLS_LIMITS.contains(key)) {
+      return true; // See refuseTlsLimits.
+    }
     String instead = key.equals("force-new-cluster") ? ": use balsa recover" : "";
-    throw BadSettingException.of(
-        origin, value, "is an etcd setting that Balsa does not support" + instead);
+    throw BadSettingException.of(origin, value, UNSUPPORTED + instead);
+  }
+
+  /**
+   * Refuses the settings that limit TLS. Call this if a port has a certificate.
+   *
+   * @param ignored the ignored settings, each spelt as a YAML key, a flag or a variable
+   */
+  static void refuseTlsLimits(List<String> ignored) throws BadSettingException {
+    for (String name : ignored) {
+      String key = name.toLowerCase(Locale.ROOT).replace('_', '-').replaceFirst("^(--|etcd-)", "");
+      if (TLS_LIMITS.contains(key)) {
+        throw new BadSettingException(
+            name
+                + ": "
+                + UNSUPPORTED
+                + ": remove it to accept TLS 1.2 and 1.3 with the JDK's cipher suites");
+      }
+    }
   }
 }

@@ -51,7 +51,7 @@ public enum Flag {
   FOUND(
       null,
       "DATE",
-      "Last day (UTC) on which empty instances may found a new cluster, at most 7 days ahead. always: also start empty after a total loss"),
+      "Last day (UTC) on which empty instances may found a new cluster, at most 7 days ahead. always: also start empty after a total loss. local: the same, but only on loopback"),
   /** {@link ManagedSettings#instancesMin}. */
   MIN_INSTANCES(
       "3",
@@ -127,7 +127,9 @@ public enum Flag {
   HAZELCAST_PORT("5701", "PORT", "Hazelcast port, without auto-increment"),
   /** {@link HazelcastOptions#listenAddress}. */
   HAZELCAST_INTERFACE(
-      null, "ADDRESS", "IP address that Hazelcast binds to. Default: that of --listen-peer-urls"),
+      null,
+      "ADDRESS",
+      "IP address that Hazelcast binds to. Default: that of the peer URL, or of the interface that reaches the peers"),
   /** {@link HazelcastOptions#configFile}. */
   HAZELCAST_CONFIG(
       null, "FILE", "Hazelcast configuration file (XML or YAML). Explicit flags override it"),
@@ -256,7 +258,10 @@ public enum Flag {
   /** {@link WebAccess#origins}. */
   CORS(null, "ORIGIN,...", "Allowed CORS origins, or * for all. Default: same origin only"),
   /** {@link WebAccess#hosts}. */
-  HOST_WHITELIST("*", "HOST,...", "Allowed host names in HTTP requests, or * for all"),
+  HOST_WHITELIST(
+      null,
+      "HOST,...",
+      "Host names to serve in HTTP requests beside the member's own, or * for all. Default: all, but only its own on loopback without TLS or a login"),
   /** {@link WebAccess#pageWrites}. */
   PAGE_WRITES("false", "BOOL", "Allow the live page at / to change keys, as the logged-in user"),
   /** {@link MemberConfig#eventBus}. */

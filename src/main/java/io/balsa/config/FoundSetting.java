@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
 import io.balsa.engine.ManagedSettings;
 import io.balsa.engine.RestoreRequest;
@@ -9,6 +10,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,7 +22,8 @@ import java.util.regex.Pattern;
  *
  * <p>A permission that is left in the configuration could create a second cluster later. The value
  * is therefore the last day on which bootstrapping is allowed, such as {@code 2027-01-05}. The
- * value {@code always} never expires.
+ * value {@code always} never expires. Nor does {@code local}, which is for trials on one machine:
+ * it is refused with any peer URL but loopback, so it cannot be copied to production by mistake.
  */
 final class FoundSetting {
   private static final String EXAMPLE_PREFIX = Flag.FOUND.key() + "=";
@@ -33,9 +36,26 @@ final class FoundSetting {
 
   private FoundSetting() {}
 
-  /** Returns when the permission expires, as in {@link ManagedSettings#bootstrapUntilMillis}. */
-  static long untilMillis(Setting found, Instant now) throws BadSettingException {
-    return untilMillis(found, found.value().strip(), EXAMPLE_PREFIX, now);
+  /**
+   * Returns when the permission expires, as in {@link ManagedSettings#bootstrapUntilMillis}.
+   *
+   * @param peers the member's advertised peer URLs, and its seeds
+   */
+  static long untilMillis(Setting found, List<Endpoint> peers, Instant now)
+      throws BadSettingException {
+    String text = found.value().strip();
+    if (!text.equalsIgnoreCase("local")) {
+      return untilMillis(found, text, EXAMPLE_PREFIX, now);
+    }
+    for (Endpoint peer : peers) {
+      if (!Endpoint.isLoopback(peer.host())) {
+        throw found.refused(
+            Text.format(
+                "is only for trials on loopback, not for %s; set the last day on which a new cluster may start, such as %s",
+                peer, example(EXAMPLE_PREFIX, now)));
+      }
+    }
+    return ManagedSettings.BOOTSTRAP_ALWAYS;
   }
 
   /** Returns a message for {@link SettingsReview#mistakes} if the date is too far ahead. */

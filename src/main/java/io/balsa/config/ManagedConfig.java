@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Parses and holds the settings of {@code membership=managed}, the mode in which instances discover
@@ -82,9 +83,13 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
     Optional<Setting> zone = settings.given(Flag.ZONE);
     Optional<Setting> node = settings.given(Flag.NODE);
     Optional<Setting> found = settings.given(Flag.FOUND);
+    List<Endpoint> peers =
+        Stream.concat(
+                peerUrls.stream().flatMap(url -> Endpoint.toListenOn(url).stream()), seeds.stream())
+            .toList();
     long foundsUntilMillis =
         found.isPresent()
-            ? FoundSetting.untilMillis(found.get(), now)
+            ? FoundSetting.untilMillis(found.get(), peers, now)
             : ManagedSettings.BOOTSTRAP_NEVER;
     return new ManagedConfig(
         new ManagedSettings(

@@ -68,18 +68,10 @@ final class ManagedDefaults {
 
   private List<String> hazelcastHosts() throws BadSettingException {
     Optional<Setting> own = settings.given(Flag.HAZELCAST_INTERFACE);
-    Optional<Setting> members = settings.given(Flag.HAZELCAST_MEMBERS);
-    Optional<Setting> service = settings.given(Flag.HAZELCAST_SERVICE_DNS);
     if (own.isPresent() && !new Endpoint(false, own.get().address(), 1).isWildcard()) {
       return List.of(own.get().address());
     }
-    if (members.isPresent()) {
-      return hosts(
-          members.get().hostsAndPorts().stream()
-              .flatMap(member -> Endpoint.ofServer(member, false).stream())
-              .toList());
-    }
-    return service.isPresent() ? List.of(service.get().host()) : List.of();
+    return HazelcastAddress.peerHosts(settings);
   }
 
   /** Advertises this host's address in place of a wildcard. */

@@ -310,6 +310,9 @@ public record MemberConfig(
       DataDirPath.refuseNearMiss(settings.get(Flag.DATA_DIR));
     }
     Optional<PeerTls> peerTls = PeerSecurity.certificates(settings);
+    if (peerTls.isPresent() || listenClientUrls.stream().anyMatch(Endpoint::tls)) {
+      EtcdSettings.refuseTlsLimits(given.ignoredKeys());
+    }
     return new MemberConfig(
         name.value(),
         settings.get(Flag.DATA_DIR).directory(),
@@ -321,7 +324,7 @@ public record MemberConfig(
         listenPeerUrls,
         advertisePeerUrls,
         isManaged ? ManagedConfig.formerFounders(given) : founders(settings),
-        byHazelcast ? Optional.of(hazelcast(settings, listening)) : Optional.empty(),
+        byHazelcast ? Optional.of(hazelcast(settings, listening, host)) : Optional.empty(),
         managed,
         isNew,
         isManaged ? managed.get().settings().voters() : votersMax(settings, byHazelcast),
@@ -337,7 +340,7 @@ public record MemberConfig(
         PeerSecurity.of(settings, secrets, main(listenPeerUrls), peerTls, isManaged),
         BackupConfig.of(settings),
         settings.s3Client(),
-        web(settings),
+        web(settings, listenClientUrls),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
         MachineSettings.read(settings),
         settings.isEmbedded(),
@@ -424,21 +427,22 @@ public record MemberConfig(
     }
   }
 
-  private static HazelcastOptions hazelcast(Settings settings, List<Endpoint> listening)
-      throws BadSettingException {
+  private static HazelcastOptions hazelcast(
+      Settings settings, List<Endpoint> listening, ThisHost host) throws BadSettingException {
     Setting port = settings.get(Flag.HAZELCAST_PORT);
     Optional<Setting> file = settings.find(Flag.HAZELCAST_CONFIG);
     int number = file.isPresent() && !port.given() ? HazelcastOptions.PORT_OF_FILE : port.port();
     if (listening.stream().anyMatch(url -> url.port() == number)) {
       throw port.refused("must differ from the client and peer ports");
     }
-    Optional<Setting> address = settings.find(Flag.HAZELCAST_INTERFACE);
+    Optional<HazelcastOptions.Join> join = hazelcastJoin(settings, file.isPresent());
     return new HazelcastOptions(
         settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
         number,
-        address.isPresent() ? Optional.of(address.get().address()) : Optional.empty(),
+        HazelcastAddress.of(settings, advertisePeerUrls(settings), host),
         file.isPresent() ? Optional.of(file.get().xmlOrYaml()) : Optional.empty(),
-        hazelcastJoin(settings, file.isPresent()));
+        join,
+        settings.get(Flag.EVENT_BUS).oneOf(EventBus.class) == EventBus.CLUSTERED);
   }
 
   /** Empty if it is left to the Hazelcast file, or to the application's Hazelcast. */
@@ -588,11 +592,17 @@ public record MemberConfig(
             byRevision ? AutoCompaction.Mode.REVISION : AutoCompaction.Mode.PERIODIC, retained);
   }
 
-  private static WebAccess web(Settings settings) throws BadSettingException {
+  private static WebAccess web(Settings settings, List<Endpoint> clientUrls)
+      throws BadSettingException {
     Optional<Setting> origins = settings.find(Flag.CORS);
+    Optional<Setting> hosts = settings.find(Flag.HOST_WHITELIST);
+    // Clients on a network use names that the member cannot know, such as that of a load balancer.
+    boolean isPlainTextLocal =
+        clientUrls.stream().allMatch(url -> url.tls() || Endpoint.isLoopback(url.host()));
+    List<String> defaultHosts = isPlainTextLocal ? List.of() : List.of(WebAccess.ALL);
     return new WebAccess(
         origins.isPresent() ? origins.get().origins() : List.of(),
-        settings.get(Flag.HOST_WHITELIST).texts(),
+        hosts.isPresent() ? hosts.get().texts() : defaultHosts,
         List.of(),
         settings.get(Flag.PAGE_WRITES).bool());
   }

@@ -89,14 +89,22 @@ final class PathSpelling {
         : Optional.empty();
   }
 
-  /** Returns a warning if the text is a valid path but may be unintended, such as {@code none}. */
+  /**
+   * Returns the problem if the text is a word that switches a feature off, such as {@code none}.
+   */
+  static Optional<String> switchWord(String text) {
+    return SWITCH.matcher(text).matches()
+        ? Optional.of(
+            "is taken for the name of a directory; if that is meant, write ./"
+                + text
+                + ", or else leave the setting out")
+        : Optional.empty();
+  }
+
+  /**
+   * Returns a warning if the text is a valid path but may be unintended, such as {@code /srv/$A}.
+   */
   static Optional<String> doubt(String text) {
-    if (SWITCH.matcher(text).matches()) {
-      return Optional.of(
-          "is taken for the name of a directory; if that is meant, write ./"
-              + text
-              + ", or else leave the setting out");
-    }
     return SUSPECT.matcher(text).find()
         ? Optional.of(
             "is taken literally: # does not begin a comment, and $ does not begin a variable")

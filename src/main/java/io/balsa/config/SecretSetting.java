@@ -16,7 +16,7 @@ final class SecretSetting {
   private static final int CHARACTERS_MIN = 32;
   private static final int SECRETS_MAX = 8;
   private static final int FILE_BYTES_MAX = 64 << 10;
-  private static final String REMEDY =
+  static final String REMEDY =
       "; make a secret with \"" + COMMAND + "\", and rotate a running cluster to it";
 
   private SecretSetting() {}

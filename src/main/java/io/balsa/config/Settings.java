@@ -203,11 +203,12 @@ public final class Settings {
     return this;
   }
 
-  /** The settings alone, without the reports on their sources. */
+  /** The settings and the unknown variables, without the other reports on their sources. */
   Settings copy() {
     Settings copy = new Settings().withMachines(machines).sharingHeap(heapParts);
     copy.given.putAll(given);
     copy.blank.addAll(blank);
+    copy.unknownVariables.addAll(unknownVariables);
     copy.supplied.putAll(supplied);
     copy.s3Client = s3Client;
     copy.isEmbedded = isEmbedded;
@@ -238,7 +239,13 @@ public final class Settings {
     return List.copyOf(unknownVariables);
   }
 
-  /** Keys of the file and variables that only etcd has, see {@link EtcdSettings}. */
+  /** Adds the flags of the command line that only etcd has to the {@link #ignoredKeys}. */
+  public Settings withIgnoredFlags(List<String> flags) {
+    ignoredKeys.addAll(0, flags);
+    return this;
+  }
+
+  /** Flags, keys of the file and variables that only etcd has, see {@link EtcdSettings}. */
   public List<String> ignoredKeys() {
     return List.copyOf(ignoredKeys);
   }

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.OddCharacters;
 import io.balsa.data.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
  * <p>Release 0.5.0 accepted such values, so existing clusters may use them. A finding can therefore
  * stop only the bootstrap of a new cluster. A member that restarts with data or joins an existing
  * cluster just warns, and interprets the value as 0.5.0 did.
+ *
+ * <p>A restore continues an existing cluster, in an emergency. So some findings that stop an empty
+ * cluster, such as a duration without a unit, are only doubts while {@code restore-from} is set.
  *
  * @param mistakes findings about values that are clearly unintended. They prevent bootstrapping a
  *     new cluster
@@ -39,6 +43,8 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
     Reviewer reviewer = new Reviewer(settings);
     reviewer.mistakes.addAll(secrets.mistakes());
     reviewer.doubts.addAll(secrets.doubts());
+    reviewer.oddCharacters(secrets.current());
+    reviewer.variables();
     reviewer.dataDir();
     reviewer.backupDir();
     reviewer.restoreFrom(now);
@@ -61,15 +67,43 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
   }
 
   private static final class Reviewer {
+    private static final long MILLIS_PER_SECOND = 1_000;
     private static final List<Flag> NEED_PEERS =
         List.of(Flag.CLUSTER_SECRET, Flag.CLUSTER_SECRET_FILE, Flag.FOUND, Flag.ZONE);
 
     private final Settings settings;
     private final List<String> mistakes = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
+    private final List<String> mistakesUnlessRestoring;
 
     Reviewer(Settings settings) {
       this.settings = settings;
+      // With restore-from, the instances never bootstrap an empty cluster.
+      this.mistakesUnlessRestoring =
+          settings.given(Flag.RESTORE_FROM).isPresent() ? doubts : mistakes;
+    }
+
+    /** Such a character stays in the secret, because a running cluster may depend on it. */
+    void oddCharacters(List<String> secrets) throws BadSettingException {
+      Optional<String> odd = OddCharacters.describe(String.join(",", secrets));
+      if (odd.isPresent()) {
+        mistakesUnlessRestoring.add(
+            SecretSetting.source(settings)
+                .orElseThrow()
+                .remark("a secret has " + odd.get() + SecretSetting.REMEDY));
+      }
+    }
+
+    /** Finds a variable with other underscores than a missing setting, such as BALSA_DATADIR. */
+    void variables() {
+      for (String unknown : settings.unknownVariables()) {
+        Stream.of(Flag.values())
+            .filter(flag -> settings.given(flag).isEmpty() && !flag.variable().equals(unknown))
+            .map(Flag::variable)
+            .filter(known -> known.replace("_", "").equals(unknown.replace("_", "")))
+            .map(known -> unknown + ": unknown variable, did you mean " + known + "?")
+            .forEach(mistakesUnlessRestoring::add);
+      }
     }
 
     void dataDir() throws BadSettingException {
@@ -139,6 +173,9 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
             setting.remark(
                 mistake.get() + " (it is taken for " + shown(setting.path()) + caution + ")"));
       } else {
+        PathSpelling.switchWord(setting.value())
+            .map(setting::remark)
+            .ifPresent(mistakesUnlessRestoring::add);
         PathSpelling.doubt(setting.value()).map(setting::remark).ifPresent(doubts::add);
       }
     }
@@ -156,25 +193,23 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
     }
 
     /**
-     * Warns of a duration whose unit is ambiguous. A plain number that would be too large in
-     * seconds can only mean milliseconds, so it causes no warning.
+     * Reviews a duration whose unit is ambiguous. A plain number that would be too large in seconds
+     * can only mean milliseconds. A smaller one, such as 3600, is a mistake, unless it is a round
+     * number of milliseconds, such as 30000.
      */
     void duration(Flag flag, Duration max) {
       Setting duration = settings.get(flag);
-      duration
-          .plainNumber()
-          .filter(number -> number > 0 && number <= max.toSeconds())
-          .map(
-              number ->
-                  Text.format(
-                      "has no unit, so it means %d milliseconds; add a unit: ms, s, m, h or d",
-                      number))
-          .or(
-              () ->
-                  Optional.of("means minutes, not months; write m, or d for days")
-                      .filter(any -> duration.value().matches("[0-9]+M")))
-          .map(duration::remark)
-          .ifPresent(doubts::add);
+      long number = duration.plainNumber().orElse(0L);
+      if (number > 0 && number <= max.toSeconds()) {
+        List<String> findings = number % MILLIS_PER_SECOND == 0 ? doubts : mistakesUnlessRestoring;
+        findings.add(
+            duration.remark(
+                Text.format(
+                    "has no unit, so it means %d milliseconds; add a unit: ms, s, m, h or d",
+                    number)));
+      } else if (duration.value().matches("[0-9]+M")) {
+        doubts.add(duration.remark("means minutes, not months; write m, or d for days"));
+      }
     }
 
     void seeds() throws BadSettingException {
@@ -189,11 +224,16 @@ public record SettingsReview(List<String> mistakes, List<String> doubts) {
               .map(Setting::origin)
               .toList();
       if (settings.isBlank(Flag.SEEDS) || !signs.isEmpty()) {
-        doubts.add(
+        // A template for a cluster whose seeds were not filled in.
+        boolean isUnfilled =
+            settings.isBlank(Flag.SEEDS) && SecretSetting.source(settings).isPresent();
+        List<String> findings = isUnfilled ? mistakesUnlessRestoring : doubts;
+        findings.add(
             Text.format(
-                "seeds %s%s, so this instance is a cluster of its own and shares no data or lock with others: set seeds if it is meant to have peers",
+                "seeds %s%s, so this instance is a cluster of its own and shares no data or lock with others: set seeds if it is meant to have peers%s",
                 settings.isBlank(Flag.SEEDS) ? "is empty" : "is not set",
-                signs.isEmpty() ? "" : " despite " + String.join(" and ", signs)));
+                signs.isEmpty() ? "" : " despite " + String.join(" and ", signs),
+                isUnfilled ? ", or else leave out the cluster secret" : ""));
       }
     }
   }

@@ -4,7 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyFactory;
@@ -61,7 +60,8 @@ public final class PemKeys {
 
   private static List<Block> blocks(byte[] pem) {
     List<Block> blocks = new ArrayList<>();
-    Matcher block = BLOCK.matcher(new String(pem, StandardCharsets.ISO_8859_1));
+    // Not strict: the text between the blocks, such as the names in a CA bundle, may be Latin-1.
+    Matcher block = BLOCK.matcher(new String(pem, TextEncoding.of(pem)));
     while (block.find()) {
       blocks.add(new Block(block.group(1), block.group(2)));
     }

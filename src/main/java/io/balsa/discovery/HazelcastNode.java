@@ -151,11 +151,7 @@ final class HazelcastNode implements Presence {
         .setAttribute(CLIENT_URLS, String.join(",", self.clientUrls()));
     SerializationConfig serialization = config.getSerializationConfig();
     if (serialization.getJavaSerializationFilterConfig() == null) {
-      // Anyone who reaches the port can send Java objects. Hazelcast's default filter allows
-      // its own classes and safe classes of Java; the event bus also needs those of Vert.x.
-      JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig();
-      filter.getWhitelist().addPrefixes("io.vertx.");
-      serialization.setJavaSerializationFilterConfig(filter);
+      serialization.setJavaSerializationFilterConfig(filter(options.hasEventBus()));
     }
     NetworkConfig network = config.getNetworkConfig();
     if (options.port() != HazelcastOptions.PORT_OF_FILE) {
@@ -171,6 +167,22 @@ final class HazelcastNode implements Presence {
             });
     options.join().ifPresent(join -> join(network.getJoin(), join, network.getPort()));
     return config;
+  }
+
+  /** Limits the Java objects that Hazelcast reads, because anyone who reaches it can send some. */
+  private static JavaSerializationFilterConfig filter(boolean hasEventBus) {
+    JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig();
+    if (hasEventBus) {
+      filter.getWhitelist().addPrefixes("io.vertx."); // Beside Hazelcast's and the JDK's classes.
+    } else {
+      // Discovery stores nothing, so members exchange only Hazelcast's enums and exceptions.
+      filter
+          .setDefaultsDisabled(true)
+          .getWhitelist()
+          .addPrefixes("com.hazelcast.", "[")
+          .addPackages("java.lang", "java.io", "java.util", "java.util.concurrent");
+    }
+    return filter;
   }
 
   private static void join(JoinConfig config, HazelcastOptions.Join join, int port) {

@@ -1,6 +1,5 @@
 package io.balsa.discovery;
 
-import io.balsa.data.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,32 +9,20 @@ import java.util.Optional;
  *
  * @param clusterName keeps Hazelcast clusters apart
  * @param port the only port that is tried, or {@link #PORT_OF_FILE}
- * @param listenAddress empty for all addresses of the machine
+ * @param listenAddress empty if {@code configFile} decides
  * @param configFile Hazelcast's own XML or YAML file; these options override it
  * @param join empty if {@code configFile} configures it, or to use the application's Hazelcast
+ * @param hasEventBus whether the member's Vert.x event bus is clustered
  */
 public record HazelcastOptions(
     String clusterName,
     int port,
     Optional<String> listenAddress,
     Optional<Path> configFile,
-    Optional<Join> join) {
+    Optional<Join> join,
+    boolean hasEventBus) {
   /** As the port: that of {@code configFile}. */
   public static final int PORT_OF_FILE = 0;
-
-  /**
-   * The same with the listen address of {@code listenPeerUrl}, unless it is a name or a wildcard,
-   * or these options or the Hazelcast file choose an address.
-   */
-  public HazelcastOptions besidePeers(Endpoint listenPeerUrl) {
-    if (listenAddress.isPresent() || configFile.isPresent() || listenPeerUrl.isWildcard()) {
-      return this;
-    }
-    String host = listenPeerUrl.host().equals("localhost") ? "127.0.0.1" : listenPeerUrl.host();
-    return host.matches("[0-9.]+|.*:.*")
-        ? new HazelcastOptions(clusterName, port, Optional.of(host), configFile, join)
-        : this;
-  }
 
   /** Whether these options are enough to start a Hazelcast that finds the others. */
   boolean canJoin() {

@@ -7,6 +7,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -66,7 +67,7 @@ public final class ClientSettings {
 
   /** Sets the request timeout, which includes retries; 7 s by default. */
   public ClientSettings requestTimeout(Duration timeout) {
-    options.setRequestTimeoutMillis(timeout.toMillis());
+    options.setRequestTimeoutMillis(TimeUnit.MILLISECONDS.convert(timeout));
     return this;
   }
 

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -139,7 +140,7 @@ public final class MemberSettings {
 
   private static String text(Object value) {
     if (value instanceof Duration duration) {
-      return duration.toMillis() + "ms";
+      return TimeUnit.MILLISECONDS.convert(duration) + "ms";
     }
     if (value instanceof Collection<?> items) {
       return items.stream().map(MemberSettings::text).collect(Collectors.joining(","));

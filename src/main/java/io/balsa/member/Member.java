@@ -144,7 +144,7 @@ public final class Member {
   public static Future<HazelcastDiscovery> discover(Vertx vertx, MemberConfig config) {
     return HazelcastDiscovery.start(
         vertx,
-        config.hazelcast().orElseThrow().besidePeers(config.listenPeerUrl()),
+        config.hazelcast().orElseThrow(),
         new Sighting(config.name(), config.advertisePeerUrls(), config.advertiseClientUrls()));
   }
 

@@ -3,6 +3,7 @@ package io.balsa.net;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.data.OddCharacters;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.ByteArrayInputStream;
@@ -81,6 +82,11 @@ public final class SecretCertificates {
   public interface Secrets {
     /** Returns the accepted secrets. The first is used for this side's own certificate. */
     List<String> current();
+
+    /** Returns what to add to a rejection if a secret has {@link OddCharacters}; usually "". */
+    default String hint() {
+      return OddCharacters.hint("the cluster secret here", String.join(",", current()));
+    }
 
     /** The secret that a member of release 0.5.0 presents with the same settings. */
     String firstFormer();

@@ -1,6 +1,7 @@
 package io.balsa.net;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.OddCharacters;
 import io.balsa.data.PemKeys;
 import io.balsa.net.UnusableTlsException.Remedy;
 import java.io.IOException;
@@ -164,7 +165,9 @@ record TlsFile(Path path, String password) implements TlsSource {
       } else if (file.password().chars().allMatch(c -> c >= ' ' && c <= '~')) {
         reason = "cannot be opened: the password is wrong";
       } else {
-        reason = "cannot be opened: the password is wrong, or this Java takes only printable ASCII";
+        reason =
+            "cannot be opened: the password is wrong, or this Java takes only printable ASCII"
+                + OddCharacters.hint("the password", file.password());
       }
       return new UnusableTlsException(file, reason, Remedy.PASSWORD);
     }

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.api.etcd.EtcdApi;
 import io.balsa.api.http.HttpApi;
+import io.balsa.api.http.RebindingGuard;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.InboundCall;
 import io.balsa.port.LazyApi;
@@ -37,7 +38,7 @@ final class ClientApis implements Handler<HttpServerRequest> {
   }
 
   private Handler<HttpServerRequest> buildHttp() {
-    return new HttpApi(loop, request -> gateway.test(request));
+    return RebindingGuard.around(loop, new HttpApi(loop, request -> gateway.test(request)));
   }
 
   private Handler<HttpServerRequest> buildGrpc() {

@@ -3,15 +3,19 @@ package io.balsa.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -125,6 +129,53 @@ class EtcdFormsTest {
         .isEqualTo("\u00a0a\u00a0");
     assertThatThrownBy(() -> MemberConfig.of(file("name: one\u00a0")))
         .hasMessageContaining("name \"one\\u00a0\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://127.0.0.1:1, true",
+    "'http://localhost:1,http://[::1]:2', true",
+    "'http://127.0.0.1:1,http://10.0.0.7:1', false"
+  })
+  void onlyAMemberOnLoopbackChecksHostsByDefault(String urls, boolean checks) throws Exception {
+    assertThat(config(Way.FLAGS, "listen-client-urls: " + urls).web().guardsAgainstRebinding())
+        .isEqualTo(checks);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cipher-suites, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+    "tls-min-version, TLS1.3",
+    "tls-max-version, TLS1.2"
+  })
+  void aLimitOnTlsIsRefusedOnlyIfAPortHasACertificate(String key, String value) throws Exception {
+    String variable = "ETCD_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
+    Map<String, Settings> sources =
+        Map.of(
+            key,
+            file(key + ": " + value),
+            variable,
+            Settings.of(Map.of(), Map.of(variable, value)),
+            "--" + key,
+            Settings.of(Map.of(), Map.of()).withIgnoredFlags(List.of("--" + key)));
+    String keys = TestKeys.make(directory, "n1").toString();
+
+    for (Map.Entry<String, Settings> source : sources.entrySet()) {
+      Settings settings = source.getValue();
+      assertThat(MemberConfig.of(settings).clientTls()).isEmpty();
+      assertThat(settings.ignoredKeys()).containsExactly(source.getKey());
+
+      Map.of(
+              Flag.LISTEN_CLIENT_URLS,
+              "https://127.0.0.1:1",
+              Flag.CERT_FILE,
+              keys,
+              Flag.KEYSTORE_PASSWORD,
+              TestKeys.PASSWORD)
+          .forEach((flag, text) -> settings.with(flag, new Setting(flag.option(), text, true)));
+      assertThatThrownBy(() -> MemberConfig.of(settings))
+          .hasMessageStartingWith(source.getKey() + ": is an etcd setting that Balsa does not");
+    }
   }
 
   private MemberConfig config(Way way, String... lines) throws BadSettingException, IOException {

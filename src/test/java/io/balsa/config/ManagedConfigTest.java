@@ -262,7 +262,8 @@ class ManagedConfigTest {
       })
   void foundingIsPermittedToTheEndOfTheDay(String date) throws Exception {
     assertThat(
-            Instant.ofEpochMilli(FoundSetting.untilMillis(new Setting("found", date, true), NOW)))
+            Instant.ofEpochMilli(
+                FoundSetting.untilMillis(new Setting("found", date, true), List.of(), NOW)))
         .isEqualTo("2027-01-06T00:00:00Z");
   }
 
@@ -350,5 +351,46 @@ class ManagedConfigTest {
     assertThatThrownBy(() -> managed(line))
         .isInstanceOf(BadSettingException.class)
         .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          hazelcast-members=10.1.0.9:5701                                                      | 10.1.0.7
+          hazelcast-members=10.1.0.9:5701 initial-advertise-peer-urls=http://172.17.0.2:2380   | 172.17.0.2
+          hazelcast-members=10.1.0.9:5701 initial-advertise-peer-urls=http://own:2380          | 203.0.113.5
+          hazelcast-members=10.1.0.9:5701 initial-advertise-peer-urls=http://198.51.100.1:2380 | 10.1.0.7
+          hazelcast-members=10.1.0.9:5701 initial-advertise-peer-urls=http://not-in-dns:2380   | 10.1.0.7
+          hazelcast-members=10.1.0.9:5701 initial-advertise-peer-urls=http://looped:2380       | 10.1.0.7
+          hazelcast-members=10.1.0.9:5701,own:5701                                             | 203.0.113.5
+          hazelcast-members=10.1.0.9:5701 listen-peer-urls=http://172.17.0.2:2380              | 172.17.0.2
+          hazelcast-members=10.1.0.9:5701 listen-peer-urls=http://own:2380                     | 203.0.113.5
+          hazelcast-members=10.1.0.9:5701 hazelcast-interface=172.17.0.2                       | 172.17.0.2
+          hazelcast-members=127.0.0.1:5701                                                     | 127.0.0.1
+          hazelcast-members=127.0.0.1:5701 listen-peer-urls=http://0.0.0.0:2380                | 127.0.0.1
+          hazelcast-join=kubernetes hazelcast-service-dns=peers                                | 10.1.0.7
+          hazelcast-join=multicast                                                             | 172.17.0.2
+          """)
+  void hazelcastListensOnOneAddress(String line, String address) throws Exception {
+    dns.putAll(Map.of("own", "203.0.113.5", "looped", "127.0.0.1", "peers", "10.1.0.9"));
+
+    assertThat(managed("discovery=hazelcast " + line).hazelcast().orElseThrow().listenAddress())
+        .contains(address);
+  }
+
+  @Test
+  void foundLocalNeverExpiresButWorksOnlyOnLoopback() throws Exception {
+    assertThat(settings(managed("found=local seeds=127.0.0.1:2381")).bootstrapUntilMillis())
+        .isEqualTo(ManagedSettings.BOOTSTRAP_ALWAYS);
+    for (String copied :
+        List.of(
+            "seeds=app-peers",
+            "seeds=app-peers listen-peer-urls=http://127.0.0.1:2381",
+            "discovery=hazelcast hazelcast-members=10.1.0.9:5701")) {
+      assertThatThrownBy(() -> managed("found=local " + copied))
+          .hasMessageContainingAll("only for trials on loopback", "such as found=2027-01-05");
+    }
   }
 }

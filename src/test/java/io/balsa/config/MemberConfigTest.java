@@ -304,7 +304,7 @@ class MemberConfigTest {
   @Test
   void takesOriginsAsBrowsersSendThem() throws Exception {
     assertThat(config().web().origins()).isEmpty();
-    assertThat(config().web().hosts()).containsExactly("*");
+    assertThat(config().web().hosts()).isEmpty();
     assertThat(config("cors", "https://Example.org/, http://[::1]:8080").web().origins())
         .containsExactly("https://example.org", "http://[::1]:8080");
     assertThat(config("cors", "*").web().origins()).containsExactly("*");
@@ -609,9 +609,10 @@ class MemberConfigTest {
             new HazelcastOptions(
                 "mine",
                 5_701,
+                Optional.of("127.0.0.1"),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.of(new HazelcastOptions.TcpIp(List.of("127.0.0.1:5701", "h:5702")))));
+                Optional.of(new HazelcastOptions.TcpIp(List.of("127.0.0.1:5701", "h:5702"))),
+                false));
     assertThat(config().hazelcast()).isEmpty();
   }
 

@@ -70,15 +70,10 @@ class SettingsReviewTest {
       delimiter = '|',
       textBlock =
           """
-          BACKUP_DIR      | off             | write ./off
           BACKUP_DIR      | /srv/$APP       | taken literally
           BACKUP_DIR      | /srv/disk #2    | taken literally
-          BACKUP_INTERVAL | 1800            | means 1800 milliseconds; add a unit
           BACKUP_INTERVAL | 1M              | minutes, not months
-          UPGRADE_DELAY   | 72              | means 72 milliseconds
-          VOTER_TIMEOUT   | 3600            | means 3600 milliseconds
-          REQUEST_TIMEOUT | 30              | means 30 milliseconds
-          MACHINE_TIMEOUT | 20              | means 20 milliseconds
+          VOTER_TIMEOUT   | 30000           | means 30000 milliseconds
           """)
   void whatMayHaveBeenMeantIsOnlyAWarning(Flag flag, String typed, String reason) throws Exception {
     for (Source source : Source.values()) {
@@ -90,7 +85,73 @@ class SettingsReviewTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          BACKUP_DIR      | none  | write ./none
+          DATA_DIR        | null  | write ./null
+          BACKUP_INTERVAL | 86400 | means 86400 milliseconds; add a unit
+          UPGRADE_DELAY   | 3600  | means 3600 milliseconds
+          VOTER_TIMEOUT   | 3600  | means 3600 milliseconds
+          REQUEST_TIMEOUT | 30    | means 30 milliseconds
+          MACHINE_TIMEOUT | 20    | means 20 milliseconds
+          CLUSTER_SECRET  | hushhushhushhushhushhushhushhush\u00a0       | U+00A0 (NO-BREAK SPACE)
+          CLUSTER_SECRET  | hushhushhushhush\u200bhushhushhushhush       | U+200B (ZERO WIDTH SPACE)
+          CLUSTER_SECRET  | \u201chushhushhushhushhushhushhushhush\u201d | U+201C (LEFT DOUBLE QUOTATION MARK)
+          CLUSTER_SECRET  | hushhushhushhushhushhushhushhush\ufffd       | UTF-8 locale
+          """)
+  void aPlainMistakeStopsAnEmptyClusterButNoRestore(Flag flag, String typed, String reason)
+      throws Exception {
+    for (Source source : Source.values()) {
+      Map<Flag, String> all = new EnumMap<>(Flag.class);
+      all.putAll(Map.of(Flag.MEMBERSHIP, "managed", Flag.SEEDS, "127.0.0.1", Flag.BACKUP_DIR, "b"));
+      all.put(flag, typed);
+      MemberConfig founding = source.read(all, directory);
+      all.put(Flag.RESTORE_FROM, "/b@always");
+      SettingsReview restoring = source.read(all, directory).review();
+
+      assertThat(founding.review().mistakes())
+          .singleElement()
+          .asString()
+          .contains(reason)
+          .doesNotContain("hush");
+      assertThat(founding.peerSecurity().secrets()).allMatch(typed::equals);
+      assertThat(restoring.mistakes()).isEmpty();
+      assertThat(restoring.doubts()).singleElement().asString().contains(reason);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"manual", "managed"})
+  void aVariableWithOtherUnderscoresIsAMistakeIfItsSettingIsMissing(String mode) throws Exception {
+    Map<String, String> variables =
+        Map.of("BALSA_MEMBERSHIP", mode, "BALSA_BACKUPDIR", "b", "BALSA_HOME", "h");
+
+    assertThat(MemberConfig.of(Settings.of(Map.of(), variables)).review().mistakes())
+        .containsExactly("BALSA_BACKUPDIR: unknown variable, did you mean BALSA_BACKUP_DIR?");
+    assertThat(
+            MemberConfig.of(Settings.of(Map.of(Flag.BACKUP_DIR, "b"), variables))
+                .review()
+                .warnings())
+        .isEmpty();
+  }
+
+  @Test
+  void emptySeedsBesideASecretStopABootstrap() throws Exception {
+    Map<Flag, String> typed =
+        Map.of(Flag.MEMBERSHIP, "managed", Flag.SEEDS, "''", Flag.CLUSTER_SECRET, "hush".repeat(8));
+
+    assertThat(Source.OPTIONS.read(typed, directory).review().mistakes())
+        .singleElement()
+        .asString()
+        .contains("seeds is empty", "or else leave out the cluster secret");
+  }
+
+  @ParameterizedTest
   @CsvSource({
+    "CLUSTER_SECRET, a passphrase with spaces and an uml\u00e4ut",
+    "UPGRADE_DELAY, 3600ms",
     "BACKUP_DIR, ./off",
     "BACKUP_DIR, /srv/12:30/a#b",
     "BACKUP_INTERVAL, 7200000",

@@ -287,9 +287,6 @@ class SettingsTest {
 
     write("client-transport-security: {auto-tls: true}\n");
     assertThatThrownBy(this::read).hasMessageContaining(": auto-tls \"true\": is an etcd setting");
-    write("tls-min-version: TLS1.3\n");
-    assertThatThrownBy(this::read)
-        .hasMessageContaining(": tls-min-version \"TLS1.3\": is an etcd setting");
   }
 
   @ParameterizedTest

@@ -4,14 +4,21 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.serialization.SerializationService;
+import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
-import io.balsa.data.Endpoint;
+import com.hazelcast.spi.exception.TargetNotMemberException;
+import io.balsa.config.Flag;
+import io.balsa.config.MemberConfig;
+import io.balsa.config.Settings;
 import io.balsa.kit.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
@@ -19,12 +26,15 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,14 +43,17 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes in this process, which listen where their members do. */
+/** Three nodes in this process. The third is behind NAT, and has no clustered event bus. */
 @Tag("extended")
 class HazelcastNodeTest {
   private static final String LOOPBACK = "127.0.0.1";
+  private static final String PUBLIC_URL = "http://192.0.2.1:2380"; // Nothing connects to it.
 
   private static int port;
   private static HazelcastNode first;
   private static HazelcastNode second;
+  private static int thirdPort;
+  private static HazelcastNode third;
 
   /** No class of Balsa is among those that Hazelcast may read. */
   private record Foreign(String text) implements Serializable {}
@@ -53,6 +66,30 @@ class HazelcastNodeTest {
     new Thread(starting).start();
     second = start("n2", other, port);
     first = starting.get();
+    thirdPort = Ports.free();
+    Map<Flag, String> behindNat =
+        Map.of(
+            Flag.MEMBERSHIP,
+            "managed",
+            Flag.INSECURE_PEERS,
+            "true",
+            Flag.INITIAL_CLUSTER_TOKEN,
+            "node-test-" + Math.min(port, other),
+            Flag.LISTEN_PEER_URLS,
+            "http://0.0.0.0:2380",
+            Flag.INITIAL_ADVERTISE_PEER_URLS,
+            PUBLIC_URL,
+            Flag.DISCOVERY,
+            "hazelcast",
+            Flag.HAZELCAST_MEMBERS,
+            LOOPBACK + ":" + port,
+            Flag.HAZELCAST_PORT,
+            String.valueOf(thirdPort));
+    MemberConfig config = MemberConfig.of(Settings.embedded(behindNat));
+    third =
+        HazelcastNode.start(
+            config.hazelcast().orElseThrow(),
+            new Sighting("n3", config.advertisePeerUrls(), List.of()));
   }
 
   private static HazelcastNode start(String name, int port, int other) throws IOException {
@@ -60,13 +97,13 @@ class HazelcastNodeTest {
         new HazelcastOptions(
             "node-test-" + Math.min(port, other),
             port,
-            Optional.empty(),
+            Optional.of(LOOPBACK),
             Optional.empty(),
             Optional.of(
-                new HazelcastOptions.TcpIp(
-                    List.of(LOOPBACK + ":" + port, LOOPBACK + ":" + other))));
+                new HazelcastOptions.TcpIp(List.of(LOOPBACK + ":" + port, LOOPBACK + ":" + other))),
+            true);
 
-    return HazelcastNode.start(options.besidePeers(url("http://localhost:2380")), sighting(name));
+    return HazelcastNode.start(options, sighting(name));
   }
 
   private static Sighting sighting(String name) {
@@ -75,13 +112,15 @@ class HazelcastNodeTest {
 
   @AfterAll
   static void stop() {
+    third.leave();
     second.leave();
     first.leave();
   }
 
   @Test
   void eachSeesTheOtherAndIsReachedOverTheEventBus() throws Exception {
-    assertThat(first.look()).extracting(Sighting::name).containsExactlyInAnyOrder("n1", "n2");
+    assertThat(first.look()).extracting(Sighting::name).containsExactlyInAnyOrder("n1", "n2", "n3");
+    assertThat(first.look()).flatExtracting(Sighting::peerUrls).contains(PUBLIC_URL);
     Vertx here = await(first.clusteredVertx(new VertxOptions()), Duration.ofSeconds(90));
     Vertx there = await(second.clusteredVertx(new VertxOptions()), Duration.ofSeconds(90));
     try {
@@ -122,7 +161,8 @@ class HazelcastNodeTest {
 
   private static Config config(Path file, int port) throws IOException {
     return HazelcastNode.config(
-        new HazelcastOptions("c", port, Optional.empty(), Optional.of(file), Optional.empty()),
+        new HazelcastOptions(
+            "c", port, Optional.empty(), Optional.of(file), Optional.empty(), false),
         sighting("n1"));
   }
 
@@ -134,6 +174,8 @@ class HazelcastNodeTest {
     }
     String another = "127.0.0.2"; // As good as the first on Linux, for who listens at all of them.
     assertThatThrownBy(() -> new Socket(another, port).close())
+        .isInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> new Socket(another, thirdPort).close())
         .isInstanceOf(ConnectException.class);
   }
 
@@ -154,28 +196,22 @@ class HazelcastNodeTest {
   }
 
   @Test
-  void listensAtTheAddressForPeers() {
-    assertThat(addressBeside("http://10.0.0.1:2380")).contains("10.0.0.1");
-    assertThat(addressBeside("http://[::1]:2380")).contains("::1");
-    assertThat(addressBeside("http://localhost:2380")).contains(LOOPBACK);
-    assertThat(addressBeside("http://0.0.0.0:2380")).isEmpty();
-    assertThat(addressBeside("http://[::]:2380")).isEmpty();
-    assertThat(addressBeside("http://n1.example.com:2380")).isEmpty();
-    assertThat(
+  void withoutTheEventBusItReadsOnlyWhatDiscoveryNeeds() throws IOException {
+    Config config =
+        HazelcastNode.config(
             new HazelcastOptions(
-                    "c", 1, Optional.of("10.0.0.9"), Optional.empty(), Optional.empty())
-                .besidePeers(url("http://10.0.0.1:2380"))
-                .listenAddress())
-        .contains("10.0.0.9");
-  }
+                "c", 1, Optional.empty(), Optional.empty(), Optional.empty(), false),
+            sighting("n1"));
+    SerializationService service =
+        new DefaultSerializationServiceBuilder().setConfig(config.getSerializationConfig()).build();
+    Function<Object, Object> copy = object -> service.toObject(service.toData(object));
 
-  private static Optional<String> addressBeside(String peerUrl) {
-    return new HazelcastOptions("c", 1, Optional.empty(), Optional.empty(), Optional.empty())
-        .besidePeers(url(peerUrl))
-        .listenAddress();
-  }
-
-  private static Endpoint url(String url) {
-    return Endpoint.parse(url).orElseThrow();
+    assertThat(copy.apply(ClusterState.ACTIVE)).isEqualTo(ClusterState.ACTIVE);
+    assertThat(copy.apply(new TargetNotMemberException("gone")))
+        .isInstanceOf(TargetNotMemberException.class);
+    for (Object unneeded : List.of(new VertxException("text", true), URI.create("a"))) {
+      assertThatThrownBy(() -> copy.apply(unneeded))
+          .hasStackTraceContaining(unneeded.getClass().getName() + " is not allowed");
+    }
   }
 }

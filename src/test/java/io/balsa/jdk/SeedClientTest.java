@@ -101,7 +101,7 @@ class SeedClientTest {
         start(
             alone(port, OLD)
                 .listenClientUrls("http://127.0.0.1:0")
-                .set("host-whitelist", "127.0.0.1,test"));
+                .set("host-whitelist", "balsa.example"));
     new TestUsers("http://127.0.0.1:" + member.clientPorts().get(0)).enable();
     Path file = Files.writeString(directory.resolve("secret"), "# of the cluster\r\n" + OLD + "\n");
     BalsaStore client = connect(new ClientSettings().seeds(seed).clusterSecretFile(file));

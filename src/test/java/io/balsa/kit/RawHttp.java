@@ -113,7 +113,8 @@ public final class RawHttp implements Closeable {
 
   /** Sends a request; with a body that is not null, also its length. Headers are whole lines. */
   public void write(String method, String target, byte[] body, String... headers) {
-    StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: test\r\n");
+    StringBuilder head =
+        new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
     for (String header : headers) {
       head.append(header).append("\r\n");
     }

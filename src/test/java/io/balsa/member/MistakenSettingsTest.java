@@ -4,10 +4,14 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.BalsaOptions;
 import io.balsa.BalsaOptionsAccess;
 import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.SettingsAccess;
 import io.balsa.kit.Http;
@@ -21,6 +25,8 @@ import io.balsa.verticle.peer.PeerDirectory;
 import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +67,8 @@ class MistakenSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "manual, cluster-secret, /run/secrets/the-secret-of-the-cluster, is a path",
+    "manual, request-timeout, 599, has no unit",
+    "managed, upgrade-delay, 3600, has no unit",
     "managed, found, 2999-01-01, at most 7 days ahead",
     "managed, restore-from, /nowhere@2999-01-01, at most 7 days ahead"
   })
@@ -77,6 +85,52 @@ class MistakenSettingsTest {
       assertThat(member.get("k")).isPresent();
       awaitWarning(member, reason);
       assertThat(log.count("WARN", reason)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void anOpenPeerPortStopsOnlyAFounderThatHasNotAcceptedIt() throws Exception {
+    assumeTrue(
+        NetworkInterface.networkInterfaces()
+            .flatMap(NetworkInterface::inetAddresses)
+            .allMatch(InetAddress::isLoopbackAddress),
+        "opens a port on all interfaces, so it needs a network namespace of its own");
+    MemberSettings open =
+        settings()
+            .listenPeerUrl(peerUrl.replace("127.0.0.1", "0.0.0.0"))
+            .set("initial-advertise-peer-urls", peerUrl);
+    assertThatThrownBy(() -> BalsaMember.start(open).close())
+        .hasMessageContainingAll("0.0.0.0", "cluster-secret", "insecure-peers=true");
+    try (BalsaMember founder = BalsaMember.start(open.set("insecure-peers", true))) {
+      founder.put("k", "v");
+    }
+
+    try (BalsaMember member = BalsaMember.start(open.set("insecure-peers", false))) {
+      assertThat(member.get("k")).isPresent();
+      awaitWarning(member, "anyone who reaches the peer port");
+    }
+  }
+
+  @Test
+  void aRejectionNamesAnInvisibleCharacterButNotTheSecret() throws Exception {
+    String pasted = SECRET + "\u00a0";
+    ClientSettings client =
+        new ClientSettings()
+            .seeds(peerUrl)
+            .clusterSecret(pasted)
+            .requestTimeout(Duration.ofSeconds(1));
+    SecretGuard peer = new SecretGuard(new AcceptedSecrets(List.of(pasted), List.of()));
+    try (BalsaMember member = BalsaMember.start(settings().set("cluster-secret", SECRET));
+        BalsaStore store = BalsaStore.connect(client)) {
+      member.put("k", "v");
+
+      assertThatThrownBy(
+              () ->
+                  await(
+                      new PeerDirectory(vertx, Optional.of(peer.tls()), 10_000).describe(peerUrl)))
+          .hasMessageContaining("U+00A0 (NO-BREAK SPACE)")
+          .hasMessageNotContaining("hush");
+      until(() -> catchThrowable(() -> store.get("k")).getMessage().contains("U+00A0"));
     }
   }
 
@@ -119,7 +173,7 @@ class MistakenSettingsTest {
 
     assertThat(explicit)
         .allMatch(options -> BalsaOptionsAccess.config(options).review().warnings().isEmpty());
-    assertThat(BalsaOptionsAccess.config(plain).review().doubts()).hasSize(1);
+    assertThat(BalsaOptionsAccess.config(plain).review().mistakes()).hasSize(1);
   }
 
   private boolean answersWith(String secret) {

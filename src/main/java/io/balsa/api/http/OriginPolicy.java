@@ -41,12 +41,15 @@ final class OriginPolicy implements Handler<RoutingContext> {
 
   private final WebAccess web;
   private final Set<String> names = new HashSet<>(); // By which no other site can be called.
+  private final Set<String> corsHosts = new HashSet<>();
+  private String lastOwnHost; // A Host header that has passed, so that most requests parse none.
 
   OriginPolicy(ApiOptions options) {
     this.web = options.web();
     web.hosts().forEach(host -> names.add(host.toLowerCase(Locale.ROOT)));
     web.urls().forEach(url -> names.add(url.host()));
     options.listen().forEach(address -> names.add(address.host()));
+    web.origins().forEach(url -> Endpoint.ofUrl(url).ifPresent(own -> corsHosts.add(own.host())));
   }
 
   @Override
@@ -66,8 +69,8 @@ final class OriginPolicy implements Handler<RoutingContext> {
    * @throws ProblemException if the origin or the host is not allowed
    */
   void check(HttpServerRequest request) {
-    if (!web.hosts().contains(WebAccess.ALL) && !InboundCall.hasClusterSecret(request)) {
-      checkHost(host(request));
+    if (web.listsHosts() && !isForOwnHost(request) && !InboundCall.hasClusterSecret(request)) {
+      throw new ProblemException(foreignHost(request));
     }
     String origin = request.getHeader(ORIGIN);
     if (origin == null) {
@@ -85,15 +88,33 @@ final class OriginPolicy implements Handler<RoutingContext> {
         : request.getHeader(HttpHeaders.HOST);
   }
 
-  private void checkHost(String host) {
-    String name = host == null ? "" : host.toLowerCase(Locale.ROOT).replaceFirst(":[0-9]*$", "");
-    if (web.hosts().stream().noneMatch(name::equalsIgnoreCase)) {
-      throw new ProblemException(
-          Problem.foreignHost(
-              "Host: found "
-                  + Problem.quote(name)
-                  + ", expected a host in the setting host-whitelist"));
+  /**
+   * Returns whether the request's host is one that no other site can claim. Every browser sends a
+   * host, so a request without one passes.
+   */
+  boolean isForOwnHost(HttpServerRequest request) {
+    String host = host(request);
+    if (host == null || host.isEmpty() || host.equals(lastOwnHost)) {
+      return true;
     }
+    String name = withoutPort(host);
+    if (!isKnown(name) && !corsHosts.contains(name)) {
+      return false;
+    }
+    lastOwnHost = host;
+    return true;
+  }
+
+  static Problem foreignHost(HttpServerRequest request) {
+    return Problem.foreignHost(
+        "Host: found "
+            + Problem.quote(withoutPort(host(request)))
+            + ", expected an IP address, localhost, or a name in this member's client URLs;"
+            + " to serve that host, add it to the setting host-whitelist");
+  }
+
+  private static String withoutPort(String host) {
+    return host.toLowerCase(Locale.ROOT).replaceFirst(":[0-9]*$", "");
   }
 
   /** Links from other sites may lead here: what a page cannot read does it no good. */

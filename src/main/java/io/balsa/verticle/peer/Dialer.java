@@ -187,12 +187,12 @@ final class Dialer {
   }
 
   /** Vert.x reports a connection that is lost during the handshake as a failure of TLS. */
-  private static Throwable ofSecret(Throwable failure) {
+  private Throwable ofSecret(Throwable failure) {
     Throwable cause =
         failure instanceof SSLHandshakeException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    return SecretGuard.explain(cause).<Throwable>map(SSLHandshakeException::new).orElse(cause);
+    return guard.explain(cause).<Throwable>map(SSLHandshakeException::new).orElse(cause);
   }
 
   private static Throwable explained(boolean isTls, Throwable failure) {

@@ -38,6 +38,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   private static final String NO_SECRET = "it speaks plain text, without the cluster secret";
 
   private final SecretCertificates certificates;
+  private final String hint;
   private final SecretClients clients = new SecretClients();
   // This field and the next three are guarded by this object's lock.
   private final Warnings warnings = new Warnings(LOG);
@@ -53,6 +54,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
    */
   public SecretGuard(AcceptedSecrets secrets) throws GeneralSecurityException {
     this.certificates = new SecretCertificates(secrets);
+    this.hint = secrets.hint();
   }
 
   /** Returns the TLS options for all peer connections of the member. */
@@ -141,7 +143,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
     }
     return certificates.accepts(session)
         ? Optional.empty()
-        : Optional.of(SecretCertificates.OTHER_SECRET);
+        : Optional.of(SecretCertificates.OTHER_SECRET + hint);
   }
 
   /**
@@ -201,16 +203,16 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
   }
 
   /** Explains a failed handshake as a problem with the secret; empty if TLS is not the cause. */
-  static Optional<String> explain(Throwable failure) {
+  Optional<String> explain(Throwable failure) {
     if (isPlainText(failure)) {
       return Optional.of(
           NO_SECRET + "; to join a cluster that does not have it yet, set insecure-peers=true");
     }
     if (TlsFailure.isOtherSecret(failure)) {
-      return Optional.of(SecretCertificates.OTHER_SECRET);
+      return Optional.of(SecretCertificates.OTHER_SECRET + hint);
     }
     if (TlsFailure.isRejectedByOtherEnd(failure)) {
-      return Optional.of("it does not accept this member's cluster secret");
+      return Optional.of("it does not accept this member's cluster secret" + hint);
     }
     return TlsFailure.reason(failure)
         .map(reason -> "it does not prove the cluster secret: " + reason);

@@ -129,7 +129,7 @@ class OriginPolicyTest {
   @ParameterizedTest
   @CsvSource({
     "http://10.0.0.1:8080, 200",
-    "http://localhost, 200",
+    "http://localhost:8080, 200",
     "http://db1.example:8080, 200",
     "https://ingress.example, 200",
     "http://rebound.example, 403",
@@ -209,15 +209,16 @@ class OriginPolicyTest {
   }
 
   @Test
-  void servesTheHostsThatAreListedOnly() {
-    start(new WebAccess(List.of(), List.of("db.example", "localhost")));
+  void servesOnlyItsOwnAndTheListedHosts() {
+    start(new WebAccess(List.of(), List.of("db.example")));
 
     assertThat(send("GET", "/version", "DB.example:2379").status()).isEqualTo(200);
     assertThat(send("GET", "/version", "localhost").status()).isEqualTo(200);
+    assertThat(send("GET", "/version", "10.1.0.7:2379").status()).isEqualTo(200);
     assertProblem(
         send("GET", "/version", "evil.example:2379"),
         421,
-        "Host: found 'evil.example', expected a host in the setting host-whitelist");
+        "Host: found 'evil.example', expected an IP address, localhost, or a name in this member's client URLs; to serve that host, add it to the setting host-whitelist");
   }
 
   /** HAProxy's check without arguments; etcd answers it for any path. */

@@ -255,11 +255,13 @@ class BadInputTest {
         List.of(
             "\u0000\u0001\u0002x\r\n\r\n",
             "GET\r\n\r\n",
-            "GET /v1/kv/" + "k".repeat(70_000) + " HTTP/1.1\r\nHost: x\r\n\r\n",
-            "GET /v1/kv/key HTTP/1.1\r\nHost: x\r\nX: " + "x".repeat(70_000) + "\r\n\r\n",
-            "PUT /v1/kv/key HTTP/1.1\r\nHost: x\r\nContent-Length: -7\r\n\r\n",
-            "PUT /v1/kv/key HTTP/1.1\r\nHost: x\r\nContent-Length: " + MANY_NINES + "\r\n\r\n",
-            "PUT /v1/kv/key HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n")) {
+            "GET /v1/kv/" + "k".repeat(70_000) + " HTTP/1.1\r\nHost: localhost\r\n\r\n",
+            "GET /v1/kv/key HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(70_000) + "\r\n\r\n",
+            "PUT /v1/kv/key HTTP/1.1\r\nHost: localhost\r\nContent-Length: -7\r\n\r\n",
+            "PUT /v1/kv/key HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+                + MANY_NINES
+                + "\r\n\r\n",
+            "PUT /v1/kv/key HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n")) {
       String state = state();
       try {
         Answer answer = RawHttp.once(port, bytes.getBytes(StandardCharsets.ISO_8859_1));
@@ -277,7 +279,7 @@ class BadInputTest {
   void refusesTooLargeBodyWithoutLength() {
     String chunk = "10000\r\n" + "x".repeat(65_536) + "\r\n";
     byte[] request =
-        ("PUT /v1/kv/key HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+        ("PUT /v1/kv/key HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
                 + chunk.repeat(VALUE_BYTES_MAX / 65_536 + 1)
                 + "0\r\n\r\n")
             .getBytes(StandardCharsets.ISO_8859_1);

@@ -241,7 +241,7 @@ class HostileClientsTest {
   @Test
   void slowBodies() throws IOException {
     try (Crowd crowd = Crowd.open(client.base().toString(), 500)) {
-      crowd.send("PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 1572864\r\n\r\n");
+      crowd.send("PUT /v1/kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1572864\r\n\r\n");
       drip(crowd);
     }
   }
@@ -252,7 +252,7 @@ class HostileClientsTest {
     try (Crowd crowd = Crowd.open(client.base().toString(), 600)) {
       crowd.send(
           i ->
-              ("PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: "
+              ("PUT /v1/kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
                       + (VALUE_BYTES_MAX >> i / 30)
                       + "\r\n\r\n")
                   .getBytes(StandardCharsets.US_ASCII));
@@ -263,7 +263,7 @@ class HostileClientsTest {
   @Test
   void slowJson() throws IOException {
     try (Crowd crowd = Crowd.open(client.base().toString(), 500)) {
-      crowd.send("POST /v1/txn HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
+      crowd.send("POST /v1/txn HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
       drip(crowd, "1\r\n{\r\n");
     }
   }
@@ -272,7 +272,7 @@ class HostileClientsTest {
   @Test
   void bodiesThatAreNeverComplete() throws IOException {
     try (Crowd crowd = Crowd.open(client.base().toString(), 200)) {
-      crowd.send("PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 1572864\r\n\r\n");
+      crowd.send("PUT /v1/kv/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1572864\r\n\r\n");
       byte[] part = new byte[VALUE_BYTES_MAX / 64];
       for (int i = 0; i < 63; i++) {
         crowd.send(each -> part);
@@ -286,7 +286,7 @@ class HostileClientsTest {
   @Tag("slow")
   void answersThatNobodyReads() throws IOException {
     try (Crowd crowd = Crowd.open(client.base().toString(), 300)) {
-      crowd.send("GET /v1/kv/long0 HTTP/1.1\r\nHost: x\r\n\r\n".repeat(20));
+      crowd.send("GET /v1/kv/long0 HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(20));
       awaitServed(200);
     }
   }
@@ -318,7 +318,7 @@ class HostileClientsTest {
   void giantValues() {
     String chunk = "10000\r\n" + "x".repeat(65_536) + "\r\n";
     byte[] chunked =
-        ("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+        ("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
                 + chunk.repeat(600)
                 + "0\r\n\r\n")
             .getBytes(StandardCharsets.ISO_8859_1);
@@ -333,7 +333,7 @@ class HostileClientsTest {
           refusedOrCutOff(() -> RawHttp.once(clientPort, chunked), 413, 429);
         });
     byte[] endless =
-        "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nfffffffffff\r\n"
+        "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nfffffffffff\r\n"
             .getBytes(StandardCharsets.US_ASCII);
     refusedOrCutOff(() -> RawHttp.once(clientPort, endless), 400, 413);
   }
@@ -379,7 +379,7 @@ class HostileClientsTest {
   void manyWatches() throws IOException {
     try (Crowd crowd = Crowd.open(client.base().toString(), 3_000);
         Crowd streams = Crowd.open(client.base().toString(), 2)) {
-      crowd.send("GET /v1/watch?key=good HTTP/1.1\r\nHost: x\r\n\r\n");
+      crowd.send("GET /v1/watch?key=good HTTP/1.1\r\nHost: localhost\r\n\r\n");
       Http2Frames watches = new Http2Frames();
       for (int stream = 1; stream < 2 * 3_000; stream += 2) {
         watches.request(stream, headers("GET", "/v1/watch?key=none", "text/plain"));
@@ -394,7 +394,7 @@ class HostileClientsTest {
   @Test
   void watchesThatNobodyReads() throws IOException {
     try (Crowd crowd = Crowd.open(client.base().toString(), 100)) {
-      crowd.send("GET /v1/watch?key=watched HTTP/1.1\r\nHost: x\r\n\r\n");
+      crowd.send("GET /v1/watch?key=watched HTTP/1.1\r\nHost: localhost\r\n\r\n");
       byte[] value = new byte[100_000];
       for (int i = 0; i < 30; i++) {
         assertThat(client.send("PUT", "/v1/kv/watched", value).status()).isIn(200, 429);

@@ -362,7 +362,7 @@ final class Connections {
   private Throwable explained(Endpoint endpoint, Throwable failure) {
     return secret == null
         ? TlsFailure.ofConnecting(endpoint.tls(), failure)
-        : SecretTls.explained(failure);
+        : secret.explained(failure);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.client.link.http.Connections.Traffic;
 import io.balsa.data.Endpoint;
+import io.balsa.data.OddCharacters;
 import io.balsa.data.Text;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -28,16 +29,18 @@ final class Login {
   private final Connections connections;
   private final String user;
   private final Ask ask;
+  private final String hint; // Ends the message of a refused login.
   private Future<String> token; // Null while there is none; has null where none is needed.
   private Endpoint asked; // For that token.
   private Attempt<String> attempt; // The last one; null for none. Confined to home.
 
-  private Login(Vertx vertx, Connections connections, String user, Ask ask) {
+  private Login(Vertx vertx, Connections connections, String user, Ask ask, String hint) {
     this.vertx = vertx;
     this.home = ((VertxInternal) vertx).createEventLoopContext();
     this.connections = connections;
     this.user = user;
     this.ask = ask;
+    this.hint = hint;
   }
 
   /** Of the user in the options; null if there is none. */
@@ -45,12 +48,14 @@ final class Login {
     if (options.getUser() == null) {
       return null;
     }
-    JsonObject body =
-        new JsonObject()
-            .put("name", options.getUser())
-            .put("password", Objects.requireNonNullElse(options.getPassword(), ""));
+    String password = Objects.requireNonNullElse(options.getPassword(), "");
+    JsonObject body = new JsonObject().put("name", options.getUser()).put("password", password);
     return new Login(
-        vertx, connections, options.getUser(), EtcdGateway.ask("auth/authenticate", body));
+        vertx,
+        connections,
+        options.getUser(),
+        EtcdGateway.ask("auth/authenticate", body),
+        OddCharacters.hint("the name or password", options.getUser() + password));
   }
 
   /**
@@ -156,6 +161,6 @@ final class Login {
       return null;
     }
     String detail = Text.format("%s: user %s: %s", endpoint, user, answer.getString("error"));
-    throw new FaultException(Fault.loginRefused(reply.status(), detail));
+    throw new FaultException(Fault.loginRefused(reply.status(), detail + hint));
   }
 }

@@ -21,6 +21,7 @@ import javax.net.ssl.SSLHandshakeException;
 final class SecretTls {
   private final ContextInternal owner;
   private final Future<?> inUse;
+  private final String hint;
 
   /**
    * Starts generating the client's key in the background.
@@ -32,6 +33,7 @@ final class SecretTls {
       SecretCertificates.Secrets secrets,
       Function<ClientSSLOptions, Future<?>> use) {
     this.owner = owner;
+    this.hint = secrets.hint();
     // Use the internal pool: the application's workers may all be waiting for this client.
     this.inUse = owner.executeBlockingInternal(() -> options(secrets)).compose(use::apply);
   }
@@ -54,7 +56,7 @@ final class SecretTls {
   }
 
   /** Rewords a connection failure to name its likely cause, such as a different cluster secret. */
-  static Throwable explained(Throwable failure) {
+  Throwable explained(Throwable failure) {
     if (failure instanceof SSLHandshakeException && !isTlsFailure(failure.getCause())) {
       // Vert.x reports a connection that is lost during the handshake as a failure of TLS.
       return new IOException(
@@ -62,7 +64,7 @@ final class SecretTls {
     }
     if (TlsFailure.mayBeClosingPort(failure)) {
       return new SSLHandshakeException(
-          "it does not accept this client's cluster secret, or is stopping");
+          "it does not accept this client's cluster secret, or is stopping" + hint);
     }
     return TlsFailure.reason(failure)
         .map(
@@ -70,6 +72,7 @@ final class SecretTls {
                 TlsFailure.isOtherSecret(failure)
                     ? reason
                         + ", or a CA's certificate: seeds must name a peer port with this secret"
+                        + hint
                     : "it is not a peer port with a cluster secret: " + reason)
         .<Throwable>map(SSLHandshakeException::new)
         .orElse(failure);

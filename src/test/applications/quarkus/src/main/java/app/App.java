@@ -93,7 +93,7 @@ public class App implements QuarkusApplication {
         .listenPeerUrl(url.replace("127.0.0.1", host))
         .name("first")
         .set("data-dir", host)
-        .set("found", "always");
+        .set("found", "local");
   }
 
   private static int statusOf(String url) throws IOException {
