@@ -265,7 +265,7 @@ class BalsaAutoConfigurationTest {
           balsa.client.endpoints=ftp://x  | balsa.client: endpoint
           balsa.jobs.max-concurrent-runs=0 | balsa.jobs.max-concurrent-runs: found '0'
           balsa.lock.ttl=soon             | balsa.lock.ttl: found 'soon'
-          balsa.health.timout=1s          | balsa.health.timout: unknown property, expected one of timeout
+          balsa.health.timout=1s          | balsa.health.timout: unknown property, did you mean balsa.health.timeout
           """)
   void refusesBadClientProperties(String property, String message) {
     Contexts.client(Ports.freeUrl())
