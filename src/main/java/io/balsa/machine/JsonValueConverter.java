@@ -2,15 +2,14 @@ package io.balsa.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Converts the stored values of one command to and from JSON. Most commands read no unknown
  * component, so {@link UnknownComponents} takes over only when the first one appears.
  */
 final class JsonValueConverter implements Codec.ValueConverter, RecordTracker {
-  private record Read(String key, byte[] bytes, Class<?> type) {}
-
-  private final List<Read> earlierReads = new ArrayList<>();
+  private final List<Consumer<UnknownComponents>> earlierReads = new ArrayList<>();
   private UnknownComponents unknown; // Null until the command reads one.
 
   @Override
@@ -19,11 +18,11 @@ final class JsonValueConverter implements Codec.ValueConverter, RecordTracker {
     if (unknown == null) {
       Object value = JsonDecoder.decode(bytes, type, /* isCommand= */ false, this);
       if (unknown == null) {
-        earlierReads.add(new Read(key, bytes, type));
+        earlierReads.add(later -> later.decode(key, bytes, type));
         return (T) value;
       }
       // A record that replaces one of these must not be mistaken for a new record.
-      earlierReads.forEach(read -> unknown.decode(read.key(), read.bytes(), read.type()));
+      earlierReads.forEach(read -> read.accept(unknown));
     }
     return (T) unknown.decode(key, bytes, type);
   }
