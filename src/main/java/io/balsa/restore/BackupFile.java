@@ -10,7 +10,6 @@ import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -19,7 +18,6 @@ import java.util.HexFormat;
  */
 public final class BackupFile implements AutoCloseable {
   private static final int BLOCK_BYTES = 512; // The contents are a multiple of it.
-  private static final int PART_BYTES = 256 * 1024;
 
   private final StoredFile path;
   private final StoreFile file;
@@ -51,12 +49,33 @@ public final class BackupFile implements AutoCloseable {
   public static EtcdBackupCheck.Found verify(StoredFile path, Progress progress)
       throws IOException, StorageException {
     try (BackupFile backup = new BackupFile(path, false)) {
-      backup.sha256(true, progress);
-      return EtcdBackupCheck.check(backup.file, backup.contentBytes, progress);
+      return backup.check(progress);
     } catch (MalformedException e) {
       throw new StorageException(
           Text.format("snapshot: %s cannot be read: %s", path, e.getMessage()));
     }
+  }
+
+  /** Computes the checksum just behind the check of the structure, so a bucket is read once. */
+  private EtcdBackupCheck.Found check(Progress progress)
+      throws IOException, MalformedException, StorageException {
+    HashedFile hashed = new HashedFile(file, contentBytes);
+    EtcdBackupCheck.Found found;
+    try {
+      found =
+          EtcdBackupCheck.check(
+              hashed,
+              contentBytes,
+              (done, total) -> {
+                hashed.catchUp();
+                progress.reached(done, total);
+              });
+    } catch (MalformedException e) {
+      sha256(hashed, true, progress); // A wrong checksum is the better explanation.
+      throw e;
+    }
+    sha256(hashed, true, progress);
+    return found;
   }
 
   /** Reads what a backup of Balsa says about its cluster, without verifying it. */
@@ -87,17 +106,12 @@ public final class BackupFile implements AutoCloseable {
    * @param isExpected whether that must stand behind them
    */
   String sha256(boolean isExpected, Progress progress) throws IOException, StorageException {
-    MessageDigest digest = Sha256.digest();
-    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
-    for (long at = 0; at < contentBytes; at += part.limit()) {
-      part.clear().limit((int) Math.min(PART_BYTES, contentBytes - at));
-      if (file.read(part, at) < part.limit()) {
-        throw new StorageException(Text.format("snapshot: %s became shorter", path));
-      }
-      digest.update(part.flip());
-      progress.reached(at, contentBytes);
-    }
-    byte[] found = digest.digest();
+    return sha256(new HashedFile(file, contentBytes), isExpected, progress);
+  }
+
+  private String sha256(HashedFile hashed, boolean isExpected, Progress progress)
+      throws IOException, StorageException {
+    byte[] found = hashed.finish(progress);
     ByteBuffer expected = ByteBuffer.allocate(Sha256.BYTES);
     if (isExpected) {
       file.read(expected, contentBytes);
