@@ -20,6 +20,8 @@ final class Schedule {
   // time has to cover one poll period, the first attempt and its retry.
   private static final long STALL_MILLIS_MAX = 60_000;
   private static final long RETRY_STALL_MILLIS_MAX = 20_000;
+  // An fsync reports no progress, so it is allowed the time that it would need at 10 MB/s.
+  private static final long SYNC_BYTES_PER_MILLI = 10_000;
 
   private final long intervalMillis;
   private Listing listing = Listing.EMPTY;
@@ -159,7 +161,7 @@ final class Schedule {
    */
   long stallMillisMax(long doneBytes) {
     return Math.min(failed == null ? STALL_MILLIS_MAX : RETRY_STALL_MILLIS_MAX, graceMillis())
-        + doneBytes / ShutdownBackup.SYNC_BYTES_PER_MILLI;
+        + doneBytes / SYNC_BYTES_PER_MILLI;
   }
 
   /** How long a due backup may take. */

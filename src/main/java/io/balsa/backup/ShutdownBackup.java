@@ -39,9 +39,7 @@ public final class ShutdownBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownBackup.class);
   // Gives a cancelled job time to delete its temporary file.
   private static final long CLEANUP_MILLIS = 1_000;
-  private static final long STALL_MILLIS_MIN = 5_000;
-  // An fsync reports no progress, so it is allowed the time that it would need at 10 MB/s.
-  static final long SYNC_BYTES_PER_MILLI = 10_000;
+  private static final long STATUS_MILLIS_MAX = 5_000;
   private static final long CHECK_MILLIS = 100;
 
   private final ContextInternal context;
@@ -68,7 +66,7 @@ public final class ShutdownBackup {
     return withReplica(
             replica ->
                 ReplicaSource.send(replica, new Request.Status(), Reply.Status.class)
-                    .timeout(STALL_MILLIS_MIN, TimeUnit.MILLISECONDS))
+                    .timeout(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS))
         .map(reply -> reply.status().management().owesLastBackup())
         .otherwise(
             failure -> {
@@ -99,7 +97,7 @@ public final class ShutdownBackup {
                         }
                         ended.tryComplete();
                       });
-              enforceTimeouts(job, ended);
+              enforceTimeout(job, ended);
               return ended.future();
             })
         .otherwise(
@@ -132,21 +130,17 @@ public final class ShutdownBackup {
     }
   }
 
-  private void enforceTimeouts(DirectoryJob<?> job, Promise<Void> ended) {
+  /** A directory that stalls may recover, so only the total time is limited. */
+  private void enforceTimeout(DirectoryJob<?> job, Promise<Void> ended) {
     if (job.result().toCompletableFuture().isDone()) {
       return;
     }
-    ClockReading now = clock.get();
-    if (job.stalledMillis(now) > STALL_MILLIS_MIN + job.doneBytes() / SYNC_BYTES_PER_MILLI) {
-      job.cancel();
-      warn("it makes no progress");
-      ended.tryComplete();
-    } else if (now.millisSince(began) >= MILLIS_MAX - CLEANUP_MILLIS - CHECK_MILLIS) {
+    if (clock.get().millisSince(began) >= MILLIS_MAX - CLEANUP_MILLIS - CHECK_MILLIS) {
       job.cancel();
       warn("it takes longer than " + TimeUnit.MILLISECONDS.toSeconds(MILLIS_MAX) + " s");
       after(CLEANUP_MILLIS, ended::tryComplete);
     } else {
-      after(CHECK_MILLIS, () -> enforceTimeouts(job, ended));
+      after(CHECK_MILLIS, () -> enforceTimeout(job, ended));
     }
   }
 

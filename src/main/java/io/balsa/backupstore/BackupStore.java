@@ -56,7 +56,7 @@ public interface BackupStore {
    */
   Output create(String name, long reserveBytes) throws IOException, StorageException;
 
-  /** Renames a finished file. The new name never shows an incomplete file. */
+  /** Renames a finished file. If this returns, the whole file is stored under the new name. */
   void rename(String from, String to, Progress progress) throws IOException, StorageException;
 
   /** Deletes a file if it exists. */

@@ -15,12 +15,19 @@ public final class BackupStores {
   static final LocalFileSystem READ_FILES = new LocalFileSystem();
 
   private final Optional<AutoCloseable> s3Client;
+  private final BucketLimits limits;
   private volatile BucketClient client; // Null until a bucket is opened.
   private volatile boolean isClosed;
 
   /** Takes the application's {@code S3Client}, if it has supplied one. */
   public BackupStores(Optional<AutoCloseable> s3Client) {
+    this(s3Client, BucketLimits.DEFAULT);
+  }
+
+  /** Uses other limits than a member does, so that a test gets many requests from little data. */
+  public BackupStores(Optional<AutoCloseable> s3Client, BucketLimits limits) {
     this.s3Client = s3Client;
+    this.limits = limits;
   }
 
   /**
@@ -35,7 +42,8 @@ public final class BackupStores {
       return new DirectoryStore(READ_FILES, Path.of(location), Path.of(location));
     }
     try {
-      return new BucketStore(client(), url.get(), () -> isClosed || isCancelled.getAsBoolean());
+      return new BucketStore(
+          client(), url.get(), limits, () -> isClosed || isCancelled.getAsBoolean());
     } catch (LinkageError e) {
       throw BucketException.missingSdk(e);
     }

@@ -1,29 +1,27 @@
 package io.balsa.backupstore;
 
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
 
 /**
- * Sends a member's S3 requests, with a timeout and support for cancellation. It uses the
- * application's {@code S3Client} if one was supplied, and otherwise creates a client at the first
- * request. This class is thread-safe.
+ * Holds the connection to S3 that a member's requests share. It uses the application's {@code
+ * S3Client} if one was supplied, and otherwise creates a client at the first request. This class is
+ * thread-safe.
  */
 final class BucketClient {
   /**
@@ -37,12 +35,11 @@ final class BucketClient {
                   ((S3ServiceClientConfiguration.Builder) client)
                       .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED));
 
-  private static final long REQUEST_SECONDS_MAX = 180; // Including the SDK's retries.
-  private static final long CANCELLATION_CHECK_MILLIS = 100;
   private static final int ATTEMPTS_MAX = 5;
 
   private final Optional<AutoCloseable> supplied;
   private final AtomicBoolean hasWarnedOfCleanUp = new AtomicBoolean();
+  private volatile long movedNanos = System.nanoTime(); // When a body was last sent or received.
   private DefaultCredentialsProvider credentials; // These three fields are guarded by this.
   private S3Client own;
   private boolean isClosed;
@@ -51,40 +48,22 @@ final class BucketClient {
     this.supplied = supplied;
   }
 
-  /**
-   * Sends a request, and waits for its result. The request has its own thread, because not every
-   * HTTP client of the SDK can be interrupted, and a stop must not wait for a frozen server.
-   *
-   * @param permission the IAM action that the request needs, for the message
-   */
-  <T> T send(String permission, BooleanSupplier isCancelled, Function<S3Client, T> request)
-      throws BucketException {
-    FutureTask<T> task = new FutureTask<>(() -> request.apply(client()));
-    inBackground(task);
-    long start = System.nanoTime();
-    try {
-      while (!isCancelled.getAsBoolean()) {
-        try {
-          return task.get(CANCELLATION_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-          if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(REQUEST_SECONDS_MAX)) {
-            throw new BucketException(
-                "the S3 server does not respond within " + REQUEST_SECONDS_MAX + " s");
-          }
-        }
+  /** Wraps the body of a request or response, so that a slow transfer does not count as silence. */
+  InputStream watch(InputStream body) {
+    return new FilterInputStream(body) {
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = super.read(target, offset, length);
+        movedNanos = System.nanoTime();
+        return count;
       }
-    } catch (ExecutionException e) {
-      throw BucketErrors.explain(e.getCause(), permission);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      task.cancel(true);
-    }
-    throw stopping();
+    };
   }
 
-  private static BucketException stopping() {
-    return new BucketException("the member is stopping");
+  /** Returns for how long no body has moved, counting from {@code startNanos} at the earliest. */
+  long silentNanosSince(long startNanos) {
+    long now = System.nanoTime();
+    return Math.min(now - startNanos, now - movedNanos);
   }
 
   /** Returns true only the first time, so that a missing permission is logged once. */
@@ -92,9 +71,9 @@ final class BucketClient {
     return !hasWarnedOfCleanUp.getAndSet(true);
   }
 
-  private synchronized S3Client client() throws BucketException {
+  synchronized S3Client s3() throws BucketException {
     if (isClosed) {
-      throw stopping();
+      throw BucketException.stopping();
     }
     if (supplied.isPresent()) {
       if (supplied.get() instanceof S3Client client) {
@@ -107,7 +86,10 @@ final class BucketClient {
     }
     if (own == null) {
       Region region = region();
-      credentials = DefaultCredentialsProvider.builder().build();
+      // Read the profile files for each request. By default, SDKs before 2.41.5 read them only
+      // once, and so miss rotated credentials.
+      credentials =
+          DefaultCredentialsProvider.builder().profileFile(ProfileFile::defaultProfileFile).build();
       own = create(region, /* usesPaths= */ false);
       // Use path-style URLs with a custom endpoint. Few servers outside AWS have a host name for
       // each bucket, and the SDK has no external setting for path style.
@@ -162,7 +144,7 @@ final class BucketClient {
     }
   }
 
-  private static void inBackground(Runnable task) {
+  static void inBackground(Runnable task) {
     BackupThreads.start("balsa-s3", task);
   }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
@@ -40,6 +41,9 @@ final class BucketErrors {
     }
     if (root instanceof GeneralSecurityException || root instanceof SSLException) {
       return ofTls(root);
+    }
+    if (root instanceof XMLStreamException) {
+      return BucketException.incomplete("is not well-formed XML");
     }
     if (root instanceof IOException) {
       return new BucketException(

@@ -7,12 +7,10 @@ import java.util.function.Predicate;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
- * Streams a backup to S3 as a multipart upload, with only one part in memory at a time. A backup
- * that fits into one part is uploaded in a single request.
+ * Streams a backup to S3 as a multipart upload, with a few parts in memory at a time. A backup that
+ * fits into one part is uploaded in a single request.
  */
 final class BucketOutput implements BackupStore.Output {
-  private static final int PART_BYTES_MIN = 5 << 20; // S3's minimum for all parts but the last.
-
   private final BucketStore store;
   private final String name;
   private final Multipart upload;
@@ -30,12 +28,14 @@ final class BucketOutput implements BackupStore.Output {
       part =
           ByteBuffer.allocate(
               Math.toIntExact(
-                  Multipart.partBytes(data.remaining() + remainingBytes, PART_BYTES_MIN)));
+                  Multipart.partBytes(
+                      data.remaining() + remainingBytes, store.limits().partBytesMin())));
     }
     while (data.hasRemaining()) {
       if (!part.hasRemaining()) {
         upload.uploadPart(body());
-        part.clear();
+        // An attempt that was given up may still read the old buffer.
+        part = ByteBuffer.allocate(part.capacity());
       }
       int length = Math.min(part.remaining(), data.remaining());
       part.put(data.slice(data.position(), length));
@@ -49,7 +49,9 @@ final class BucketOutput implements BackupStore.Output {
     byte[] bytes = part.array();
     int length = part.position();
     return RequestBody.fromContentProvider(
-        () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream");
+        () -> store.watch(new ByteArrayInputStream(bytes, 0, length)),
+        length,
+        "application/octet-stream");
   }
 
   @Override

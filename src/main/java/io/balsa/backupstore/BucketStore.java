@@ -6,6 +6,7 @@ import static io.balsa.backupstore.BucketAction.GET;
 import static io.balsa.backupstore.BucketAction.LIST;
 import static io.balsa.backupstore.BucketAction.LIST_UPLOADS;
 import static io.balsa.backupstore.BucketAction.PUT;
+import static io.balsa.backupstore.BucketException.required;
 
 import io.balsa.data.BucketUrl;
 import io.balsa.data.Text;
@@ -13,6 +14,7 @@ import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,22 +22,27 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CopyObjectResult;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.S3Response;
 
 /**
  * Stores backups as objects directly below a prefix of an S3 bucket. The objects have the same
  * names and contents as the files in a backup directory.
+ *
+ * <p>The status 200 alone proves nothing, so each request checks its response for a field that only
+ * a real result has. For example, a listing without {@code IsTruncated} is a failure, and not an
+ * empty bucket.
  *
  * <p>A member aborts its own unfinished uploads, and those that other members began more than four
  * hours ago. MinIO does not list uploads by prefix, so there the upload of a killed member stays
@@ -44,11 +51,12 @@ import software.amazon.awssdk.services.s3.model.S3Response;
 final class BucketStore implements BackupStore {
   private static final Logger LOG = LoggerFactory.getLogger(BucketStore.class);
 
-  // One request can copy up to 5 GB, but shows no progress meanwhile.
-  private static final long COPY_BYTES = 128 << 20;
+  // A server is silent while it copies, so a copy gets the time that it would need at 100 MB/s.
+  private static final long COPY_BYTES_PER_MILLI = 100_000;
 
   private final BucketClient client;
   private final BucketUrl url;
+  private final BucketLimits limits;
   private final BooleanSupplier isCancelled;
 
   /**
@@ -57,9 +65,11 @@ final class BucketStore implements BackupStore {
    */
   private record Listed(String name, Duration age, String uploadId) {}
 
-  BucketStore(BucketClient client, BucketUrl url, BooleanSupplier isCancelled) {
+  BucketStore(
+      BucketClient client, BucketUrl url, BucketLimits limits, BooleanSupplier isCancelled) {
     this.client = client;
     this.url = url;
+    this.limits = limits;
     this.isCancelled = isCancelled;
   }
 
@@ -67,14 +77,28 @@ final class BucketStore implements BackupStore {
     return url;
   }
 
-  /** Sends a request about the named object, or about the prefix if the name is empty. */
-  <T> T send(BucketAction action, String name, Function<S3Client, T> request)
-      throws BucketException {
-    try {
-      return client.send(action.permission, isCancelled, request);
-    } catch (BucketException e) {
-      throw e.about(name.isEmpty() ? url.toString() : locate(name), action);
-    }
+  BucketLimits limits() {
+    return limits;
+  }
+
+  InputStream watch(InputStream body) {
+    return client.watch(body);
+  }
+
+  /** Starts a request about the named object, or about the prefix if the name is empty. */
+  <T> BucketRequest<T> start(BucketAction action, String name, BucketRequest.Call<T> call) {
+    String subject = name.isEmpty() ? url.toString() : locate(name);
+    return new BucketRequest<>(client, action, subject, limits.patience(), isCancelled, call);
+  }
+
+  <T> T send(BucketAction action, String name, BucketRequest.Call<T> call) throws BucketException {
+    return start(action, name, call).await();
+  }
+
+  /** Sends a request for which the server may have to copy this many bytes into the object. */
+  <T> T sendCopy(String name, long bytes, BucketRequest.Call<T> call) throws BucketException {
+    Duration patience = limits.patience().plusMillis(bytes / COPY_BYTES_PER_MILLI);
+    return new BucketRequest<>(client, PUT, locate(name), patience, isCancelled, call).await();
   }
 
   @Override
@@ -95,21 +119,37 @@ final class BucketStore implements BackupStore {
   }
 
   private List<Listed> objects() throws BucketException {
+    List<Listed> found = new ArrayList<>();
+    String token = null;
+    do {
+      ListObjectsV2Response page = page(token);
+      for (S3Object object : page.contents()) {
+        found.add(listed(page, object.key(), object.lastModified(), ""));
+      }
+      token = page.isTruncated() ? page.nextContinuationToken() : null;
+    } while (token != null);
+    found.removeIf(object -> object.name().isEmpty()); // Consoles create this object for a folder.
+    return found;
+  }
+
+  /** Lists one page. The SDK's paginator would take an incomplete page for the last page. */
+  private ListObjectsV2Response page(String token) throws BucketException {
     return send(
         LIST,
         "",
         s3 -> {
-          List<Listed> found = new ArrayList<>();
-          for (ListObjectsV2Response page :
-              s3.listObjectsV2Paginator(
-                  list -> list.bucket(url.bucket()).prefix(url.keyOf("")).delimiter("/"))) {
-            for (S3Object object : page.contents()) {
-              found.add(listed(page, object.key(), object.lastModified(), ""));
-            }
+          ListObjectsV2Response page =
+              s3.listObjectsV2(
+                  list ->
+                      list.bucket(url.bucket())
+                          .prefix(url.keyOf(""))
+                          .delimiter("/")
+                          .continuationToken(token));
+          if (required("IsTruncated", page.isTruncated())
+              && required("NextContinuationToken", page.nextContinuationToken()).equals(token)) {
+            throw BucketException.incomplete("repeats the previous page");
           }
-          found.removeIf(
-              object -> object.name().isEmpty()); // Consoles create such an object for a folder.
-          return found;
+          return page;
         });
   }
 
@@ -149,52 +189,42 @@ final class BucketStore implements BackupStore {
     return new Attributes(head.contentLength(), head.lastModified());
   }
 
-  private HeadObjectResponse head(String name) throws IOException {
-    return read(name, s3 -> s3.headObject(head -> head.bucket(url.bucket()).key(url.keyOf(name))));
+  HeadObjectResponse head(String name) throws IOException {
+    try {
+      return send(GET, name, s3 -> head(s3, name));
+    } catch (BucketException e) {
+      throw e.status() == 404 ? new NoSuchFileException(locate(name)) : e;
+    }
+  }
+
+  private HeadObjectResponse head(S3Client s3, String name) throws BucketException {
+    HeadObjectResponse head = s3.headObject(get -> get.bucket(url.bucket()).key(url.keyOf(name)));
+    required("Content-Length", head.contentLength());
+    required("Last-Modified", head.lastModified());
+    return head;
+  }
+
+  /** Checks, as part of a request, that an object that was just written has this size. */
+  HeadObjectResponse requireSize(S3Client s3, String name, long bytes) throws BucketException {
+    HeadObjectResponse head;
+    try {
+      head = head(s3, name);
+    } catch (S3Exception e) {
+      if (e.statusCode() != 404) {
+        throw e;
+      }
+      throw BucketException.incomplete("is wrong: the object does not exist");
+    }
+    if (head.contentLength() != bytes) {
+      throw BucketException.incomplete(
+          Text.format("is wrong: the object has %d bytes, not %d", head.contentLength(), bytes));
+    }
+    return head;
   }
 
   @Override
   public StoreFile open(String name) throws IOException {
-    HeadObjectResponse head = head(name);
-    return new RangeReader(
-        head.contentLength(), (from, length) -> fetch(name, head.eTag(), from, length));
-  }
-
-  private byte[] fetch(String name, String eTag, long from, int length) throws IOException {
-    byte[] bytes;
-    try {
-      bytes =
-          read(
-              name,
-              s3 ->
-                  s3.getObjectAsBytes(
-                          get ->
-                              get.bucket(url.bucket())
-                                  .key(url.keyOf(name))
-                                  .ifMatch(eTag)
-                                  .range(range(from, length)))
-                      .asByteArrayUnsafe());
-    } catch (BucketException e) {
-      if (e.status() != 412) {
-        throw e;
-      }
-      head(name); // Some servers also respond with 412 if the object was deleted. Then this throws.
-      throw new BucketException("it was replaced meanwhile").about(locate(name), GET);
-    }
-    if (bytes.length != length) {
-      throw new BucketException(
-              "the S3 server has returned " + bytes.length + " bytes for a range of " + length)
-          .about(locate(name), GET);
-    }
-    return bytes;
-  }
-
-  private <T> T read(String name, Function<S3Client, T> request) throws IOException {
-    try {
-      return send(GET, name, request);
-    } catch (BucketException e) {
-      throw e.status() == 404 ? new NoSuchFileException(locate(name)) : e;
-    }
+    return new RangeReader(this, name);
   }
 
   static String range(long from, long length) {
@@ -206,17 +236,7 @@ final class BucketStore implements BackupStore {
   @Override
   public boolean createEmpty(String name) throws IOException {
     try {
-      send(
-          PUT,
-          name,
-          s3 ->
-              s3.putObject(
-                  put ->
-                      put.bucket(url.bucket())
-                          .key(url.keyOf(name))
-                          .ifNoneMatch("*")
-                          .overrideConfiguration(BucketClient.UPLOAD),
-                  RequestBody.empty()));
+      put(name, RequestBody.empty(), /* ifNoneMatch= */ "*");
       return true;
     } catch (BucketException e) {
       return switch (e.status()) {
@@ -240,16 +260,24 @@ final class BucketStore implements BackupStore {
   }
 
   void put(String name, RequestBody body) throws BucketException {
+    put(name, body, /* ifNoneMatch= */ null);
+  }
+
+  private void put(String name, RequestBody body, String ifNoneMatch) throws BucketException {
     send(
         PUT,
         name,
         s3 ->
-            s3.putObject(
-                put ->
-                    put.bucket(url.bucket())
-                        .key(url.keyOf(name))
-                        .overrideConfiguration(BucketClient.UPLOAD),
-                body));
+            required(
+                "ETag",
+                s3.putObject(
+                        put ->
+                            put.bucket(url.bucket())
+                                .key(url.keyOf(name))
+                                .ifNoneMatch(ifNoneMatch)
+                                .overrideConfiguration(BucketClient.UPLOAD),
+                        body)
+                    .eTag()));
   }
 
   @Override
@@ -262,25 +290,49 @@ final class BucketStore implements BackupStore {
       throws IOException, StorageException {
     long bytes = attributes(from).bytes();
     progress.reached(bytes, bytes); // The caller's stall timeout grows with this size.
-    if (bytes <= COPY_BYTES) {
-      copyWhole(from, to);
-    } else {
-      copyLarge(from, to, bytes, progress);
+    try {
+      if (bytes <= limits.copyBytes()) {
+        copyWhole(from, to, bytes);
+      } else {
+        copyLarge(from, to, bytes, progress);
+      }
+      send(GET, to, s3 -> requireSize(s3, to, bytes));
+    } catch (BucketException e) {
+      deleteIfShorter(to, bytes);
+      throw e;
     }
     delete(from);
   }
 
-  private void copyWhole(String from, String to) throws BucketException {
-    send(
-        PUT,
+  /**
+   * Deletes what a failed copy has left, because it would count as a backup. A whole copy stays,
+   * because another member may already rely on it.
+   */
+  private void deleteIfShorter(String name, long bytes) {
+    try {
+      if (attributes(name).bytes() < bytes) {
+        delete(name);
+      }
+    } catch (IOException e) {
+      // Usually the object does not exist. The caller reports the failure of the copy.
+    }
+  }
+
+  private void copyWhole(String from, String to, long bytes) throws BucketException {
+    sendCopy(
         to,
-        s3 ->
-            s3.copyObject(
-                copy ->
-                    copy.sourceBucket(url.bucket())
-                        .sourceKey(url.keyOf(from))
-                        .destinationBucket(url.bucket())
-                        .destinationKey(url.keyOf(to))));
+        bytes,
+        s3 -> {
+          CopyObjectResult result =
+              s3.copyObject(
+                      copy ->
+                          copy.sourceBucket(url.bucket())
+                              .sourceKey(url.keyOf(from))
+                              .destinationBucket(url.bucket())
+                              .destinationKey(url.keyOf(to)))
+                  .copyObjectResult();
+          return required("ETag", required("CopyObjectResult", result).eTag());
+        });
   }
 
   /** Copies an object in parts, or in one request if the server lacks {@code UploadPartCopy}. */
@@ -288,10 +340,10 @@ final class BucketStore implements BackupStore {
       throws BucketException, StorageException {
     Multipart copy = new Multipart(this, to);
     try (copy) {
-      long partBytes = Multipart.partBytes(bytes, COPY_BYTES);
+      long partBytes = Multipart.partBytes(bytes, limits.copyBytes());
       for (long done = 0; done < bytes; done += partBytes) {
         progress.reached(bytes, bytes);
-        copy.copyPart(from, range(done, Math.min(partBytes, bytes - done)));
+        copy.copyPart(from, done, Math.min(partBytes, bytes - done));
       }
       copy.complete();
     } catch (BucketException inParts) {
@@ -302,7 +354,7 @@ final class BucketStore implements BackupStore {
       }
       progress.reached(bytes, bytes);
       try {
-        copyWhole(from, to);
+        copyWhole(from, to, bytes);
       } catch (BucketException whole) {
         throw new BucketException(
                 Text.format(
@@ -333,7 +385,7 @@ final class BucketStore implements BackupStore {
                 abort -> abort.bucket(url.bucket()).key(url.keyOf(name)).uploadId(uploadId)));
   }
 
-  private void remove(BucketAction action, String name, Function<S3Client, ?> request)
+  private void remove(BucketAction action, String name, BucketRequest.Call<?> request)
       throws BucketException {
     try {
       send(action, name, request);

@@ -1,6 +1,7 @@
 package io.balsa.backup;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -318,18 +319,33 @@ class BadDirectoryTest {
   }
 
   @Test
-  void aShutdownBackupWithoutProgressIsGivenUpAfterFiveSeconds() {
+  void aShutdownBackupOutlastsAStallWithinItsTimeLimit() {
     hangInTheFirstWrite();
     Future<Void> taken = takeLast();
     until(server::hasQueuedThreads);
 
     skippedMillis.addAndGet(5_100);
+    never("the backup is given up", Duration.ofMillis(300), taken::isComplete);
+    skippedMillis.set(-60_000); // A busy machine must not use up the remaining time.
+    server.release(100);
+
+    await(taken);
+    assertThat(log.count("INFO", "shutdown backup is complete")).isEqualTo(1);
+  }
+
+  @Test
+  void aShutdownBackupThatHangsIsGivenUpAtItsTimeLimit() {
+    hangInTheFirstWrite();
+    Future<Void> taken = takeLast();
+    until(server::hasQueuedThreads);
+
+    skippedMillis.addAndGet(15_000);
 
     await(taken);
     assertThat(log.find("WARN"))
         .singleElement()
         .asString()
-        .contains("took no shutdown", "no progress");
+        .contains("took no shutdown", "longer than 15 s");
     server.release(100);
     until("the late job deletes its file, and names none", () -> files().isEmpty());
   }

@@ -96,7 +96,7 @@ class BucketConnectionTest {
     serve(
         new HttpServerOptions().setSsl(true).setKeyCertOptions(identity),
         200,
-        "<ListBucketResult/>");
+        "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>");
   }
 
   private void trust(TestAuthority authority) throws Exception {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.engine.backup.Progress;
 import io.balsa.kit.TempVertx;
 import io.balsa.restore.BackupSource;
+import io.balsa.storage.file.StoreFile;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -14,6 +15,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,9 +37,14 @@ import software.amazon.awssdk.services.s3.S3Client;
  */
 @Tag("extended")
 class OtherServersTest {
-  private static final String NO_OBJECTS = "<ListBucketResult></ListBucketResult>";
+  private static final String NO_OBJECTS =
+      "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
   private static final String NEW_UPLOAD =
       "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>";
+
+  // On a busy machine, a repeated request would take the next request's response from the script.
+  private static final BucketLimits PATIENT =
+      new BucketLimits(Duration.ofHours(1), 5 << 20, 128 << 20, 2 << 20, 0);
 
   @TempVertx private static Vertx vertx;
 
@@ -65,7 +72,7 @@ class OtherServersTest {
           "the-key",
           "aws.secretAccessKey",
           "the-secret");
-  private final BackupStores stores = new BackupStores(Optional.empty());
+  private final BackupStores stores = new BackupStores(Optional.empty(), PATIENT);
   private BackupStore store;
 
   @BeforeEach
@@ -91,6 +98,8 @@ class OtherServersTest {
         .response()
         .setStatusCode(response.status())
         .putHeader("Date", "Tue, 01 Jan 2030 12:00:00 GMT")
+        .putHeader("Last-Modified", "Tue, 01 Jan 2030 12:00:00 GMT")
+        .putHeader("ETag", "1")
         .putHeader("x-amz-bucket-region", "eu-west-3")
         .end(response.body());
   }
@@ -119,21 +128,26 @@ class OtherServersTest {
   /** A server that does not know the call may take it for an empty upload, and respond with 200. */
   @ParameterizedTest
   @CsvSource({
-    "501, <Error><Code>NotImplemented</Code></Error>",
-    "400, <Error><Code>InvalidArgument</Code></Error>",
-    "200, ''"
+    "501, <Error><Code>NotImplemented</Code></Error>, 1",
+    "400, <Error><Code>InvalidArgument</Code></Error>, 1",
+    "200, '', 3"
   })
-  void aLargeObjectIsCopiedWholeIfTheServerCopiesNoPart(int status, String body) throws Exception {
+  void aLargeObjectIsCopiedWholeIfTheServerCopiesNoPart(int status, String body, int attempts)
+      throws Exception {
     beginCopyOf(200 << 20);
-    script.add(new Response(status, body));
+    script.addAll(Collections.nCopies(attempts, new Response(status, body)));
     refuseNext(403, "AccessDenied"); // A failed abort only wastes storage.
     script.add(new Response(200, "<CopyObjectResult><ETag>1</ETag></CopyObjectResult>"));
+    script.add(new Response(200, "", 200 << 20));
 
     store.rename("a.tmp", "a.db", Progress.NONE);
 
     assertThat(requestLines())
         .endsWith(
-            "DELETE /bucket/p/a.db?uploadId=1", "PUT /bucket/p/a.db", "DELETE /bucket/p/a.tmp");
+            "DELETE /bucket/p/a.db?uploadId=1",
+            "PUT /bucket/p/a.db",
+            "HEAD /bucket/p/a.db",
+            "DELETE /bucket/p/a.tmp");
   }
 
   @Test
@@ -162,7 +176,45 @@ class OtherServersTest {
 
     assertThatThrownBy(() -> store.rename("a.tmp", "a.db", Progress.NONE))
         .hasMessageContaining("rejects the credentials");
-    assertThat(requestLines()).endsWith("DELETE /bucket/p/a.db?uploadId=1");
+    assertThat(requestLines())
+        .contains("DELETE /bucket/p/a.db?uploadId=1")
+        .doesNotContain("DELETE /bucket/p/a.tmp");
+  }
+
+  @Test
+  void aCopyThatIsReportedButDoesNotExistKeepsItsSource() {
+    script.add(new Response(200, "", 100));
+    script.add(new Response(200, "<CopyObjectResult><ETag>1</ETag></CopyObjectResult>"));
+    script.addAll(Collections.nCopies(4, new Response(404, "")));
+
+    assertThatThrownBy(() -> store.rename("a.tmp", "a.db", Progress.NONE))
+        .hasMessageContainingAll("s3://bucket/p/a.db", "the object does not exist");
+    assertThat(requestLines()).noneMatch(line -> line.startsWith("DELETE"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', has no IsTruncated",
+    "<Error><Code>InternalError</Code></Error>, has no IsTruncated",
+    "<ListBucketResult><IsTruncated>false</IsTruncated><Cont, is not well-formed XML",
+    "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>, has no NextContinuationToken",
+    "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>a</NextContinuationToken></ListBucketResult>, repeats the previous page"
+  })
+  void anIncompleteListingIsNotAnEmptyBucket(String body, String flaw) {
+    script.addAll(Collections.nCopies(4, new Response(200, body)));
+
+    assertThatThrownBy(store::list).hasMessageContainingAll("cannot be listed", flaw);
+  }
+
+  @Test
+  void aWholeObjectIsNotTakenForARange() throws IOException {
+    script.add(new Response(200, "", (2 << 20) + 1));
+    script.addAll(Collections.nCopies(3, new Response(200, "x".repeat((2 << 20) + 1))));
+
+    try (StoreFile file = store.open("a")) {
+      assertThatThrownBy(() -> file.read(ByteBuffer.allocate(1), 2 << 20))
+          .hasMessageContaining("does not match the requested range");
+    }
   }
 
   @ParameterizedTest
@@ -277,7 +329,7 @@ class OtherServersTest {
     script.add(new Response(200, NEW_UPLOAD));
     try (S3Client supplied = S3Client.create()) {
       BackupStore bucket =
-          new BackupStores(Optional.of(supplied)).open("s3://bucket/p", () -> false);
+          new BackupStores(Optional.of(supplied), PATIENT).open("s3://bucket/p", () -> false);
       try (BackupStore.Output output = bucket.create("a", 0)) {
         output.write(ByteBuffer.allocate(6 << 20), 0);
       }
