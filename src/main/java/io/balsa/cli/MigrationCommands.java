@@ -7,6 +7,7 @@ import io.balsa.data.Text;
 import io.balsa.migration.EtcdStore;
 import io.balsa.migration.Follower;
 import io.balsa.migration.MigrationException;
+import io.balsa.migration.Preparation;
 import io.balsa.migration.Reconciliation;
 import io.balsa.migration.Reconciliation.Extra;
 import io.balsa.migration.Reconciliation.Summary;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Copies a running etcd into Balsa, and checks that both have the same data. */
@@ -32,8 +34,8 @@ final class MigrationCommands {
       new ClusterOptions("--to", "Client URLs of the destination store", false, "--to-", Map.of());
   private static final String SWITCH_ADVICE =
       """
-      note: revisions start anew in the destination, and users and roles are not copied.
-      A running client would miss events, so never point one at the destination. To switch safely:
+      note: the keys have other revisions in the destination, and users and roles are not copied.
+      To switch safely:
         1. stop all clients of the source
         2. run import again with --delete-extra, or let import --follow catch up
         3. check that compare says equal, and stop import --follow
@@ -83,7 +85,8 @@ final class MigrationCommands {
       description = {
         "Copy the keys of a running etcd, and their leases with the same ids.",
         "Safe to run again: only differences are copied.",
-        "Revisions, users and roles are not copied, so clients must be restarted."
+        "First raises the revision of --to above that of --from, so that fencing tokens keep rising.",
+        "The keys get new revisions, and users and roles are not copied, so restart the clients."
       },
       sortOptions = false)
   static final class Import implements Callable<Integer> {
@@ -102,6 +105,21 @@ final class MigrationCommands {
         description = "Delete keys that only --to has. Default: only count them.")
     private boolean deleteExtra;
 
+    @Option(
+        names = "--discard-history",
+        description = "Raise the revision of --to even if it has keys. This ends its watches.")
+    private boolean discardHistory;
+
+    @Option(
+        names = "--keep-revision",
+        description = "Do not raise the revision of --to. A resumed watch can then miss changes.")
+    private boolean keepRevision;
+
+    @Option(
+        names = "--allow-no-login",
+        description = "Copy even if only --from requires a login or a client certificate.")
+    private boolean allowNoLogin;
+
     @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP)
     private boolean progress;
 
@@ -113,6 +131,11 @@ final class MigrationCommands {
 
     @Override
     public Integer call() throws Exception {
+      if (discardHistory && keepRevision) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "--discard-history and --keep-revision exclude each other: pass one of them");
+      }
       PrintWriter out = spec.commandLine().getOut();
       ProgressLines lines = new ProgressLines(spec, streams, progress, "copying");
       PrintWriter err = spec.commandLine().getErr();
@@ -121,9 +144,12 @@ final class MigrationCommands {
       return MigrationCommands.run(
           spec,
           (from, to) -> {
-            if (from.requiresLogin() && !to.requiresLogin()) {
-              report.warning(
-                  "the source requires a login and the destination does not, so everyone can read and write the copied keys: create the users and roles in the destination, and enable authentication there");
+            Preparation preparation = new Preparation(from, to, ByteString.copyFromUtf8(prefix));
+            if (!allowNoLogin) {
+              preparation.checkLogin();
+            }
+            if (!keepRevision) {
+              preparation.raiseRevision(discardHistory, report);
             }
             if (follow) {
               say(err, SWITCH_ADVICE); // The operator switches while the command runs.
@@ -237,6 +263,11 @@ final class MigrationCommands {
       @Override
       public void result(String line) {
         say(spec.commandLine().getOut(), line);
+      }
+
+      @Override
+      public void note(String line) {
+        say(spec.commandLine().getErr(), "note: " + line);
       }
 
       @Override

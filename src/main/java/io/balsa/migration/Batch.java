@@ -1,48 +1,66 @@
 package io.balsa.migration;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
-import io.balsa.data.Text;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Collects changes, and writes them to the destination in as few transactions as possible.
  *
  * <p>The keys that one transaction creates share a create revision, which decides their place in a
  * {@linkplain Queues queue}. So two keys join a queue in one transaction only if they did so in the
- * source.
+ * source. Transactions that only add keys to queues form a chain, which a {@link ChainWriter}
+ * writes without waiting for each commit.
  */
 final class Batch {
   private static final int OPERATIONS_MAX = 100;
   private static final long BYTES_MAX = 512 << 10;
+  private static final int CHAIN_KEYS_MAX = 1_000;
 
-  private final EtcdStore to;
   private final LeaseCopy leases;
-  private final SourceKeys sourceKeys; // Null unless the import follows the source.
+  private final SourceKeys sourceKeys;
+  private final ChainWriter writer;
+  // The transactions ahead of the one that is being collected, and their keys.
+  private final List<List<Change>> chain = new ArrayList<>();
+  private final Set<ByteString> chainKeys = new HashSet<>();
   private final Map<ByteString, Change> changes = new LinkedHashMap<>(); // The last for each key.
   private final Map<ByteString, Long> createRevisionByQueue = new HashMap<>();
-  private long bytes;
-  private long revision;
+  private long bytes; // With those of the chain.
 
   Batch(EtcdStore to, LeaseCopy leases, SourceKeys sourceKeys) {
-    this.to = to;
     this.leases = leases;
     this.sourceKeys = sourceKeys;
+    this.writer = new ChainWriter(to);
   }
 
   /** The destination's revision after the last transaction, or 0 if nothing was written. */
   long revision() {
-    return revision;
+    return writer.revision();
   }
 
-  /** Whether all of {@code more} can share a transaction with the collected changes. */
+  /** Whether {@code more} can be added without first writing the collected changes. */
   boolean hasRoomFor(List<Change> more) {
+    return bytes + more.stream().mapToLong(Change::bytes).sum() <= BYTES_MAX
+        && more.stream().noneMatch(change -> chainKeys.contains(change.key()))
+        && (chain.isEmpty() ? fitsTransaction(more) || extendsChain(more) : extendsChain(more));
+  }
+
+  private boolean fitsTransaction(List<Change> more) {
     return changes.size() + more.size() <= OPERATIONS_MAX
-        && bytes + more.stream().mapToLong(Change::bytes).sum() <= BYTES_MAX
         && more.stream().allMatch(this::keepsOrder);
+  }
+
+  private boolean extendsChain(List<Change> more) {
+    return chainKeys.size() < CHAIN_KEYS_MAX
+        && Stream.concat(changes.values().stream(), more.stream())
+            .allMatch(change -> change.kind() == Change.Kind.ENQUEUE)
+        && more.stream().noneMatch(change -> changes.containsKey(change.key()));
   }
 
   void add(Change change) throws MigrationException {
@@ -53,6 +71,8 @@ final class Batch {
   void add(List<Change> together) throws MigrationException {
     if (!hasRoomFor(together)) {
       flush();
+    } else if (!fitsTransaction(together)) {
+      endTransaction();
     }
     for (Change change : together) {
       if (changes.size() >= OPERATIONS_MAX || !keepsOrder(change)) {
@@ -76,49 +96,36 @@ final class Batch {
         && (other == null || other == change.pair().getCreateRevision());
   }
 
+  private void endTransaction() {
+    if (!changes.isEmpty()) {
+      chain.add(List.copyOf(changes.values()));
+      chainKeys.addAll(changes.keySet());
+      changes.clear();
+      createRevisionByQueue.clear();
+    }
+  }
+
   /** Writes the collected changes, except for the keys whose leases have ended in the source. */
   void flush() throws MigrationException {
-    if (changes.isEmpty()) {
+    endTransaction();
+    if (chain.isEmpty()) {
       return;
     }
-    leases.copy(changes.values().stream().map(Change::lease).toList());
-    List<Change> live = changes.values().stream().filter(each -> leases.has(each.lease())).toList();
-    if (!live.isEmpty()) {
-      write(live);
+    leases.copy(chain.stream().flatMap(List::stream).map(Change::lease).toList());
+    List<List<Change>> live =
+        chain.stream()
+            .map(all -> all.stream().filter(change -> leases.has(change.lease())).toList())
+            .filter(transaction -> !transaction.isEmpty())
+            .toList();
+    // Before the calls, because a call that fails may still write.
+    live.forEach(transaction -> transaction.forEach(change -> sourceKeys.add(change.key())));
+    for (int written = 0; written < live.size(); ) {
+      written += writer.writeSome(live, written);
+      leases.renew();
     }
-    changes.clear();
-    createRevisionByQueue.clear();
+    live.forEach(sourceKeys::removeDeleted);
+    chain.clear();
+    chainKeys.clear();
     bytes = 0;
-    leases.renew();
-  }
-
-  /** Writes one transaction, or its halves if it exceeds the destination's limits. */
-  private void write(List<Change> part) throws MigrationException {
-    List<RequestOp> operations = part.stream().map(Change::operation).toList();
-    if (sourceKeys != null) {
-      part.forEach(change -> sourceKeys.add(change.key())); // A call that fails may still write.
-    }
-    try {
-      revision = to.apply(operations);
-    } catch (MigrationException e) {
-      if (!e.isTooLarge()) {
-        throw e;
-      }
-      if (part.size() == 1) {
-        throw tooLarge(part.get(0));
-      }
-      write(part.subList(0, part.size() / 2));
-      write(part.subList(part.size() / 2, part.size()));
-    }
-    if (sourceKeys != null) {
-      sourceKeys.removeDeleted(operations);
-    }
-  }
-
-  private MigrationException tooLarge(Change change) {
-    return new MigrationException(
-        Text.format(
-            "%s: the key %s with its value of %d bytes is too large: raise the setting max-request-bytes on the destination's members, and run import again",
-            to.name(), Reconciliation.shown(change.key()), change.pair().getValue().size()));
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthStatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthenticateRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.CompactionRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrantRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrpcClient;
@@ -15,11 +16,14 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.TxnResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
+import io.balsa.api.etcd.proto.etcdserverpb.WatchProgressRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
 import io.balsa.net.ForeignText;
@@ -33,6 +37,7 @@ import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.common.MessageSizeOverflowException;
 import io.vertx.grpc.common.ServiceMethod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,15 +54,18 @@ import java.util.function.Function;
  * calls are safe to repeat.
  */
 public final class EtcdStore implements AutoCloseable {
-  static final int UNAVAILABLE = GrpcStatus.UNAVAILABLE.code;
-  static final int RESOURCE_EXHAUSTED = GrpcStatus.RESOURCE_EXHAUSTED.code;
-  static final int FAILED_PRECONDITION = GrpcStatus.FAILED_PRECONDITION.code;
+  private static final int UNAVAILABLE = GrpcStatus.UNAVAILABLE.code;
+  private static final int FAILED_PRECONDITION = GrpcStatus.FAILED_PRECONDITION.code;
   private static final String REMAINING_SECONDS = "balsa-remaining-seconds";
+  private static final String RAISE_REVISION = "balsa-raise-revision";
   private static final String NO_TOKEN = ""; // The store has no users.
 
   private static final long ANSWER_SECONDS_MAX = 30; // For calls with many keys.
   private static final long SMALL_ANSWER_SECONDS_MAX = 5;
   private static final long LOGIN_SECONDS_MAX = 10;
+  // For a store that is overloaded, or a new cluster that has yet to agree on its cluster version.
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long PAUSE_MILLIS = 100;
   private static final int ROUNDS_MAX = 3;
   private static final int CALLS_IN_FLIGHT_MAX = 256;
   // A stream costs far more than a message, but older members answer its messages one by one.
@@ -74,6 +82,10 @@ public final class EtcdStore implements AutoCloseable {
   private long streams; // How many the client has opened.
   private String token;
   private Watch watch; // Null unless one is open.
+  // Set when a watch's response was too large. Fragments are not the default, because etcd's time
+  // to
+  // cut them is quadratic in their number of events: a backlog of small changes would take minutes.
+  private volatile boolean needsFragments;
 
   private record Call<Q, R>(
       ServiceMethod<R, Q> method, Q message, Map<String, String> metadata, long secondsMax) {}
@@ -191,8 +203,51 @@ public final class EtcdStore implements AutoCloseable {
         .getRevision();
   }
 
+  /** Sends transactions without waiting for each other. The responses have the same order. */
+  List<TxnResponse> applyConcurrently(List<TxnRequest> transactions) throws MigrationException {
+    return callForEach(
+        transactions,
+        ANSWER_SECONDS_MAX,
+        each -> send(new Call<>(KVGrpcClient.Txn, each, Map.of(), ANSWER_SECONDS_MAX)));
+  }
+
+  /**
+   * Raises the store's revision, unless it is that high, and compacts the history below it. etcd
+   * and Balsa 0.10.0 take the call for a compaction, and refuse it as one of a future revision.
+   */
+  void raiseRevision(long revision) throws MigrationException {
+    CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
+    Map<String, String> metadata = Map.of(RAISE_REVISION, "true");
+    long sinceNanos = System.nanoTime();
+    while (true) {
+      try {
+        call(new Call<>(KVGrpcClient.Compact, request, metadata, ANSWER_SECONDS_MAX), 1);
+        return;
+      } catch (MigrationException e) {
+        if (!e.isOfMember()) {
+          throw e;
+        }
+        pauseOrThrow(e, sinceNanos);
+      }
+    }
+  }
+
+  /** Whether a client can read a key with neither a password nor a certificate. */
+  boolean isOpen(ByteString key) throws MigrationException {
+    revision(key); // Finds a member that answers.
+    StoreOptions anonymous =
+        new StoreOptions(name(), List.of(url()), "", "", null, options.trust());
+    try (EtcdStore store = new EtcdStore(vertx, anonymous)) {
+      store.revision(key);
+      return true;
+    } catch (MigrationException e) {
+      revision(key); // A refused handshake looks like an outage, which must not count as a refusal.
+      return false;
+    }
+  }
+
   /** Whether the store has authentication enabled. */
-  public boolean requiresLogin() throws MigrationException {
+  boolean requiresLogin() throws MigrationException {
     if (!options.user().isEmpty()) {
       return retried(ROUNDS_MAX, () -> !token.equals(NO_TOKEN));
     }
@@ -211,6 +266,7 @@ public final class EtcdStore implements AutoCloseable {
   List<LeaseTimeToLiveResponse> timeToLive(List<Long> leases) throws MigrationException {
     return callForEach(
         leases,
+        SMALL_ANSWER_SECONDS_MAX,
         lease ->
             send(
                 small(
@@ -220,7 +276,7 @@ public final class EtcdStore implements AutoCloseable {
 
   /** Grants leases concurrently. The result for a lease is false if the store has it already. */
   List<Boolean> grant(List<Grant> grants) throws MigrationException {
-    return callForEach(grants, this::sendGrant);
+    return callForEach(grants, SMALL_ANSWER_SECONDS_MAX, this::sendGrant);
   }
 
   private Future<Boolean> sendGrant(Grant grant) {
@@ -238,7 +294,9 @@ public final class EtcdStore implements AutoCloseable {
 
   /** Renews leases concurrently. The result for a lease is false if the store does not have it. */
   List<Boolean> keepAlive(List<Long> leases) throws MigrationException {
-    return callForEach(parts(leases, RENEWALS_PER_STREAM), this::sendRenewals).stream()
+    return callForEach(
+            parts(leases, RENEWALS_PER_STREAM), SMALL_ANSWER_SECONDS_MAX, this::sendRenewals)
+        .stream()
         .flatMap(List::stream)
         .toList();
   }
@@ -290,21 +348,24 @@ public final class EtcdStore implements AutoCloseable {
    * Watches keys at the member that answered the last call, until {@link #cancelWatch}. The watch
    * fails when that member has no leader, or when a later call leaves it.
    *
-   * @param from the first revision wanted
+   * @param after the last revision that is not wanted
    */
-  Changes watch(KeySpan span, long from) {
+  Changes watch(KeySpan span, long after) {
+    // One revision early: some releases of etcd omit a deletion at the very revision of a
+    // compaction, in place of cancelling the watch.
     WatchRequest create =
         WatchRequest.newBuilder()
             .setCreateRequest(
                 WatchCreateRequest.newBuilder()
                     .setKey(span.key())
                     .setRangeEnd(span.end())
-                    .setStartRevision(from)
+                    .setStartRevision(after)
+                    .setFragment(needsFragments)
                     .setProgressNotify(true))
             .build();
     Endpoint member = url();
     String shown = token;
-    Changes changes = new Changes();
+    Changes changes = new Changes(after);
     watch = new Watch(changes, openStream(WatchGrpcClient.Watch));
     watch
         .request()
@@ -328,8 +389,23 @@ public final class EtcdStore implements AutoCloseable {
   /** Completes with the status message when the call has ended. */
   private Future<String> read(
       GrpcClientResponse<WatchRequest, WatchResponse> response, Changes changes, Endpoint member) {
-    response.handler(each -> take(each, changes, member));
-    return response.end().transform(ended -> Future.succeededFuture(response.statusMessage()));
+    response.handler(
+        each -> {
+          take(each, changes, member);
+          if (changes.isOver()) {
+            response.request().cancel(); // The rest would be dropped, and may be gigabytes.
+          }
+        });
+    return response
+        .end()
+        .transform(
+            ended -> {
+              if (ended.cause() instanceof MessageSizeOverflowException && !needsFragments) {
+                needsFragments = true;
+                changes.end();
+              }
+              return Future.succeededFuture(response.statusMessage());
+            });
   }
 
   private void take(WatchResponse response, Changes changes, Endpoint member) {
@@ -346,6 +422,17 @@ public final class EtcdStore implements AutoCloseable {
     return new MigrationException(
         text.endsWith("permission denied") ? GrpcStatus.PERMISSION_DENIED.code : UNAVAILABLE,
         Text.format("%s: the watch at %s has ended: %s", name(), member, text));
+  }
+
+  /** Asks the watch for the revision up to which it has sent all changes. It may not answer. */
+  void requestProgress() {
+    WatchRequest progress =
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build();
+    if (watch != null && !watch.changes().isOver()) {
+      watch.request().compose(request -> request.write(progress));
+    }
   }
 
   /** Ends the watch, if there is one. If it has broken, the next call goes to another member. */
@@ -365,6 +452,7 @@ public final class EtcdStore implements AutoCloseable {
   private void leave() {
     close();
     token = null;
+    needsFragments = false;
     endpoint = (endpoint + 1) % options.endpoints().size();
   }
 
@@ -389,8 +477,8 @@ public final class EtcdStore implements AutoCloseable {
     return retried(rounds, () -> ask(call));
   }
 
-  /** Makes a small call for each item, many at once. A retry begins at the call that failed. */
-  private <T, R> List<R> callForEach(List<T> items, Function<T, Future<R>> send)
+  /** Makes a call for each item, many at once. A retry begins at the call that failed. */
+  private <T, R> List<R> callForEach(List<T> items, long secondsMax, Function<T, Future<R>> send)
       throws MigrationException {
     if (items.isEmpty()) {
       return List.of();
@@ -405,7 +493,7 @@ public final class EtcdStore implements AutoCloseable {
             if (next < items.size() && inFlight.size() < CALLS_IN_FLIGHT_MAX) {
               inFlight.add(send.apply(items.get(next)));
             } else {
-              results.add(await(inFlight.remove(), SMALL_ANSWER_SECONDS_MAX));
+              results.add(await(inFlight.remove(), secondsMax));
             }
           }
           return results;
@@ -425,6 +513,7 @@ public final class EtcdStore implements AutoCloseable {
     closeIfWornOut();
     int attemptsLeft = rounds * options.endpoints().size();
     boolean isRenewed = options.user().isEmpty();
+    long sinceNanos = System.nanoTime();
     while (true) {
       try {
         logIn();
@@ -433,6 +522,10 @@ public final class EtcdStore implements AutoCloseable {
         if (e.isOfToken() && !isRenewed) { // It has expired.
           isRenewed = true;
           token = null;
+          continue;
+        }
+        if (e.is(Refusal.TOO_MANY_REQUESTS)) {
+          pauseOrThrow(e, sinceNanos);
           continue;
         }
         if (!e.isOfMember()) {
@@ -448,6 +541,23 @@ public final class EtcdStore implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Pauses before the next attempt, unless the attempts have taken too long. */
+  private void pauseOrThrow(MigrationException failure, long sinceNanos) throws MigrationException {
+    if (System.nanoTime() - sinceNanos > PATIENCE_NANOS) {
+      throw failure;
+    }
+    try {
+      Thread.sleep(PAUSE_MILLIS);
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  private MigrationException interrupted() {
+    Thread.currentThread().interrupt();
+    return new MigrationException(name() + ": interrupted");
   }
 
   private void logIn() throws MigrationException {
@@ -493,6 +603,13 @@ public final class EtcdStore implements AutoCloseable {
       if (e.getCause() instanceof MigrationException told) {
         throw told;
       }
+      if (e.getCause() instanceof MessageSizeOverflowException) {
+        throw new MigrationException(
+            GrpcStatus.RESOURCE_EXHAUSTED.code,
+            Text.format(
+                "%s: %s has sent a response of more than %d bytes: migrate offline",
+                name(), url(), MESSAGE_BYTES_MAX));
+      }
       throw new MigrationException(
           UNAVAILABLE,
           Text.format(
@@ -502,8 +619,7 @@ public final class EtcdStore implements AutoCloseable {
           UNAVAILABLE,
           Text.format("%s: %s does not respond within %d s", name(), url(), secondsMax));
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new MigrationException(name() + ": interrupted");
+      throw interrupted();
     }
   }
 
@@ -520,7 +636,9 @@ public final class EtcdStore implements AutoCloseable {
                     : failed(response))
         .recover(
             failure ->
-                failure instanceof MigrationException || response.status() == null
+                failure instanceof MigrationException
+                        || failure instanceof MessageSizeOverflowException
+                        || response.status() == null
                     ? Future.failedFuture(failure)
                     : failed(response));
   }
@@ -529,6 +647,7 @@ public final class EtcdStore implements AutoCloseable {
     return Future.failedFuture(
         new MigrationException(
             response.status().code,
+            response.statusMessage(),
             Text.format("%s: %s: %s", name(), url(), response.statusMessage())));
   }
 

@@ -3,6 +3,7 @@ package io.balsa.migration;
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
+import io.balsa.data.Revisions;
 import io.balsa.data.Text;
 import io.balsa.migration.Reconciliation.Extra;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class Follower {
   private static final long RETRY_MILLIS = 500;
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long REQUESTED_PROGRESS = -1; // The watch ID of such a response.
 
   private final EtcdStore from;
   private final EtcdStore to;
@@ -37,7 +39,14 @@ public final class Follower {
   private final SourceKeys keys = new SourceKeys();
   private final Set<ByteString> queuesToRepair = new LinkedHashSet<>(); // Their prefixes.
   private long followed; // All changes up to this revision are copied.
+  // The source's answer to a progress request. It is only shown, and no watch resumes there,
+  // because
+  // older releases of etcd let that answer overtake events (etcd-io/etcd#15220).
+  private long confirmed;
   private long present; // The revision of the source at the last probe.
+  private boolean isProbeUntold;
+  private long destinationStart; // The destination's revision when following began.
+  private boolean mustStayAhead; // Whether that revision was raised above the source's.
   private long changes;
   private boolean mustCompare = true;
   private boolean isRetrying;
@@ -70,8 +79,8 @@ public final class Follower {
    * @param report receives lines for people
    * @param stop ends the work when it is at zero, within a second unless a store hangs
    * @return the last revision of the first store that was copied
-   * @throws MigrationException if a store does not answer at the start, refuses for good, or the
-   *     source has gone back to an earlier revision
+   * @throws MigrationException if a store does not answer at the start, refuses for good, or has
+   *     gone back to an earlier revision
    */
   public static long run(
       EtcdStore from,
@@ -90,8 +99,9 @@ public final class Follower {
   }
 
   private long run() throws MigrationException, InterruptedException {
-    from.revision(span.key()); // A wrong URL is no outage.
-    to.revision(span.key());
+    present = from.revision(span.key()); // A wrong URL is no outage.
+    destinationStart = to.revision(span.key());
+    mustStayAhead = destinationStart - present > Revisions.MARGIN / 2;
     while (stop.getCount() > 0) {
       try {
         probe();
@@ -103,7 +113,11 @@ public final class Follower {
         recover(e);
       }
     }
-    return followed;
+    return reached();
+  }
+
+  private long reached() {
+    return Math.max(followed, confirmed);
   }
 
   private void recover(MigrationException failure) throws MigrationException, InterruptedException {
@@ -115,7 +129,7 @@ public final class Follower {
     long now = System.nanoTime();
     if (!isRetrying || now - toldNanos >= TELL_NANOS) {
       report.result(
-          Text.format("copied up to revision %d, retrying: %s", followed, failure.getMessage()));
+          Text.format("copied up to revision %d, retrying: %s", reached(), failure.getMessage()));
       toldNanos = now;
     }
     isRetrying = true;
@@ -129,7 +143,7 @@ public final class Follower {
     queuesToRepair.clear();
     keys.clearPlaces();
     Reconciliation.Summary found =
-        new Reconciliation(from, to, prefix, report, leases, keys).run(onExtra);
+        new Reconciliation(from, to, prefix, report, leases, keys).runOnce(onExtra);
     followed = found.revision();
     mustCompare = false;
     report.result(
@@ -142,10 +156,7 @@ public final class Follower {
 
   /** Copies the changes of one watch. */
   private void follow() throws MigrationException, InterruptedException {
-    // One revision early: some releases of etcd omit a deletion at the very revision of a
-    // compaction, in place of cancelling the watch.
-    long copied = followed;
-    Changes watch = from.watch(span, copied);
+    Changes watch = from.watch(span, followed);
     try {
       while (stop.getCount() > 0 && !watch.isOverrun()) {
         List<WatchResponse> responses = watch.poll(POLL_MILLIS);
@@ -158,7 +169,7 @@ public final class Follower {
           mustCompare = true;
           return;
         }
-        apply(responses, copied);
+        apply(responses);
         repairQueues();
         leases.renew();
         if (leases.hasLostCopy()) {
@@ -166,6 +177,10 @@ public final class Follower {
           return;
         }
         probeIfDue();
+      }
+      if (watch.isAtHugeRevision()) {
+        report.result("a revision is too large to follow: comparing both stores again");
+        mustCompare = true;
       }
     } finally {
       from.cancelWatch();
@@ -179,15 +194,22 @@ public final class Follower {
   private void repairQueues() throws MigrationException {
     for (ByteString queue : queuesToRepair) {
       ByteString within = queue.startsWith(prefix) ? queue : prefix;
-      new Reconciliation(from, to, within, report, leases, keys).runAt(followed);
+      new Reconciliation(from, to, within, report, leases, keys).repairQueueAt(followed);
     }
     queuesToRepair.clear();
   }
 
+  /** After a probe, the line for people waits a moment for the changes that are on their way. */
   private void probeIfDue() throws MigrationException {
-    if (System.nanoTime() - probedNanos >= PROBE_NANOS) {
-      probe();
+    long sinceNanos = System.nanoTime() - probedNanos;
+    if (isProbeUntold && (reached() >= present || sinceNanos >= PROBE_NANOS / 2)) {
+      isProbeUntold = false;
       tell();
+    }
+    if (sinceNanos >= PROBE_NANOS) {
+      probe();
+      isProbeUntold = true;
+      from.requestProgress(); // The last revisions may have changed only keys without the prefix.
     }
   }
 
@@ -201,11 +223,20 @@ public final class Follower {
               "%s: is at revision %d, but revision %d was copied: if it was restored on purpose, run import again with --delete-extra",
               from.name(), present, followed));
     }
+    if (mustStayAhead && present >= destinationStart) {
+      throw new MigrationException(
+          Text.format(
+              "%s: has reached revision %d, so the destination may no longer be ahead of it: run import again with --discard-history",
+              from.name(), present));
+    }
   }
 
-  /** Copies the events after revision {@code copied}. A response has whole revisions. */
-  private void apply(List<WatchResponse> responses, long copied) throws MigrationException {
-    Map<Long, List<Change>> revisions = changesByRevision(responses, copied);
+  /** Copies the events of responses, which have whole revisions. */
+  private void apply(List<WatchResponse> responses) throws MigrationException {
+    Map<Long, List<Change>> revisions = changesByRevision(responses);
+    if (!revisions.isEmpty()) {
+      confirmed = 0;
+    }
     leases.copy(revisions.values().stream().flatMap(List::stream).map(Change::lease).toList());
     Batch batch = new Batch(to, leases, keys);
     long added = followed;
@@ -213,7 +244,7 @@ public final class Follower {
       List<Change> live =
           revision.getValue().stream().filter(change -> leases.has(change.lease())).toList();
       if (!batch.hasRoomFor(live)) {
-        batch.flush();
+        flush(batch);
         followed = added;
         if (stop.getCount() == 0) {
           return;
@@ -229,19 +260,27 @@ public final class Follower {
       added = Math.max(added, revision.getKey());
       changes += revision.getValue().size();
     }
-    batch.flush();
-    followed = responses.stream().mapToLong(Follower::progressOf).reduce(added, Math::max);
+    flush(batch);
+    followed = added;
+    responses.forEach(this::takeProgress);
   }
 
-  private Map<Long, List<Change>> changesByRevision(List<WatchResponse> responses, long copied)
+  private void flush(Batch batch) throws MigrationException {
+    batch.flush();
+    if (batch.revision() != 0 && batch.revision() < destinationStart) {
+      throw new MigrationException(
+          Text.format(
+              "%s: has gone back from revision %d to %d, so it has lost the copied keys: run import again with --discard-history",
+              to.name(), destinationStart, batch.revision()));
+    }
+  }
+
+  private Map<Long, List<Change>> changesByRevision(List<WatchResponse> responses)
       throws MigrationException {
     Map<Long, List<Change>> revisions = new LinkedHashMap<>();
     for (WatchResponse response : responses) {
       for (Event event : response.getEventsList()) {
         long revision = event.getKv().getModRevision();
-        if (revision <= copied) {
-          continue;
-        }
         if (MachinePrefix.covers(event.getKv().getKey())) {
           throw MachinePrefix.foundIn(from);
         }
@@ -251,10 +290,16 @@ public final class Follower {
     return revisions;
   }
 
-  /** The revision of a response without events, up to which nothing changed. */
-  private static long progressOf(WatchResponse response) {
-    boolean isProgress = response.getEventsCount() == 0 && !response.getCreated();
-    return isProgress ? response.getHeader().getRevision() : 0;
+  /** A response without events names a revision up to which nothing has changed. */
+  private void takeProgress(WatchResponse response) {
+    if (response.getEventsCount() > 0 || response.getCreated()) {
+      return;
+    }
+    if (response.getWatchId() == REQUESTED_PROGRESS) {
+      confirmed = response.getHeader().getRevision();
+    } else {
+      followed = Math.max(followed, response.getHeader().getRevision());
+    }
   }
 
   private void tell() {
@@ -265,7 +310,7 @@ public final class Follower {
       report.result(
           Text.format(
               "copied up to revision %d of %d, %d changes, %d leases",
-              followed, present, changes, leases.count()));
+              reached(), Math.max(present, reached()), changes, leases.count()));
     }
   }
 }

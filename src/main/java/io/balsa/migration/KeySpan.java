@@ -22,6 +22,12 @@ record KeySpan(ByteString key, ByteString end) {
     return new KeySpan(prefix.isEmpty() ? ZERO : prefix, ZERO);
   }
 
+  /** Whether the end lies above a key. */
+  boolean endsAfter(ByteString other) {
+    return end.equals(ZERO)
+        || ByteString.unsignedLexicographicalComparator().compare(other, end) < 0;
+  }
+
   /** The keys of the range after {@code last}. */
   KeySpan after(ByteString last) {
     return new KeySpan(last.concat(ZERO), end);

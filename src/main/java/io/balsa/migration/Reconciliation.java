@@ -1,11 +1,12 @@
 package io.balsa.migration;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
+import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -15,6 +16,8 @@ import java.util.Set;
  */
 public final class Reconciliation {
   private static final int LEASES_TO_ADOPT_MAX = 1_000;
+  private static final int EXACT_WALKS_MAX = 3;
+  private static final long NEWEST = 0; // As a revision: each page is read at the newest one.
 
   /** What to do with a key that only the second store has. */
   public enum Extra {
@@ -28,7 +31,7 @@ public final class Reconciliation {
    * The differences that were found. After an import they are repaired, except for extra keys that
    * were to be kept.
    *
-   * @param revision at which the first store was read
+   * @param revision at which the first store was read; the lowest, if it was read at several
    * @param otherRevision of the second store after the last write
    * @param missing keys that only the first store has
    * @param different keys with another value or lease
@@ -62,14 +65,18 @@ public final class Reconciliation {
   private final KeySpan span;
   private final Report report;
   private final LeaseCopy leases;
-  private final SourceKeys sourceKeys; // Null unless a follower compares.
-  private final Batch batch;
-  private final Queues queues = new Queues();
+  private final SourceKeys sourceKeys;
   private final Set<Long> leasesToAdopt = new HashSet<>();
+  private boolean hasSubfolders = true;
+
+  // Each walk begins these anew.
+  private Batch batch;
+  private Queues queues;
   private long missing;
   private long different;
   private long extra;
   private long kept;
+
   private long toldNanos = System.nanoTime();
 
   /**
@@ -77,7 +84,7 @@ public final class Reconciliation {
    * @param report receives each difference of a comparison, and how far it is
    */
   public Reconciliation(EtcdStore from, EtcdStore to, ByteString prefix, Report report) {
-    this(from, to, prefix, report, new LeaseCopy(from, to, report), null);
+    this(from, to, prefix, report, new LeaseCopy(from, to, report), new SourceKeys());
   }
 
   Reconciliation(
@@ -94,7 +101,6 @@ public final class Reconciliation {
     this.report = report;
     this.leases = leases;
     this.sourceKeys = sourceKeys;
-    this.batch = new Batch(to, leases, sourceKeys);
   }
 
   /**
@@ -104,7 +110,7 @@ public final class Reconciliation {
    * @throws MigrationException if a store cannot be read
    */
   public Summary compare(long fromRevision, long toRevision) throws MigrationException {
-    return walk(fromRevision, toRevision, null);
+    return walkThroughCompactions(fromRevision, toRevision, null);
   }
 
   /**
@@ -115,34 +121,88 @@ public final class Reconciliation {
    */
   public Summary run(Extra onExtra) throws MigrationException {
     MachinePrefix.checkSource(from, prefix);
-    Summary summary = walk(0, 0, onExtra);
-    if (sourceKeys == null && leases.hasLostCopy()) { // A follower compares again by itself.
+    Summary summary = walkThroughCompactions(0, 0, onExtra);
+    if (leases.hasLostCopy()) {
       throw new MigrationException(
           to.name() + ": a copied lease has expired, and its keys with it: run import again");
     }
     return summary;
   }
 
-  /** Changes the second store to match an earlier revision of the first, and keeps extra keys. */
-  void runAt(long revision) throws MigrationException {
-    walk(revision, 0, Extra.KEEP);
+  /** Like {@link #run}, for a follower, which handles a compaction or a lost lease itself. */
+  Summary runOnce(Extra onExtra) throws MigrationException {
+    MachinePrefix.checkSource(from, prefix);
+    return walk(from.revision(span.key()), NEWEST, onExtra);
   }
 
-  private Summary walk(long fromRevision, long toRevision, Extra onExtra)
+  /**
+   * Changes the queue with this prefix to match an earlier revision of the first store, and keeps
+   * extra keys. Keys in subfolders belong to other queues, and are not read.
+   */
+  void repairQueueAt(long revision) throws MigrationException {
+    hasSubfolders = false;
+    walk(revision, NEWEST, Extra.KEEP);
+  }
+
+  /**
+   * Begins again at the newest revision if a store compacts the revision that is being read. A
+   * store may do that faster than it can be read, so the last attempt does not keep to one
+   * revision.
+   *
+   * @param fromRevision 0 for the newest, as in {@code toRevision}
+   * @param onExtra null to change nothing
+   */
+  private Summary walkThroughCompactions(long fromRevision, long toRevision, Extra onExtra)
       throws MigrationException {
-    RangeResponse all = from.count(span.key(), span.end(), fromRevision);
-    long revision = fromRevision == 0 ? all.getHeader().getRevision() : fromRevision;
-    long otherRevision =
-        toRevision == 0
-            ? to.count(span.key(), span.end(), 0).getHeader().getRevision()
-            : toRevision;
-    Walk ours = new Walk(from, span, revision);
-    // An import writes only keys that were read before, so it can read the newest revision,
-    // which is never compacted.
-    Walk theirs = new Walk(to, span, onExtra == null ? otherRevision : 0);
+    for (int i = 0; i < EXACT_WALKS_MAX; i++) {
+      // An import writes only keys that were read before, so it can read the newest revision of the
+      // second store, which is never compacted.
+      long otherRevision = onExtra == null ? orPresent(to, toRevision) : NEWEST;
+      try {
+        return walk(orPresent(from, fromRevision), otherRevision, onExtra);
+      } catch (MigrationException e) {
+        if (!e.is(Refusal.COMPACTED)) {
+          throw e;
+        }
+        checkReadable(from, fromRevision);
+        checkReadable(to, toRevision);
+        report.note("the revision that was being read is compacted: comparing both stores again");
+      }
+    }
+    report.warning(
+        "a store compacts faster than it can be read, so each key is taken at its newest revision: the result is exact only if no client changes these keys meanwhile");
+    return walk(fromRevision, toRevision, onExtra);
+  }
+
+  private long orPresent(EtcdStore store, long revision) throws MigrationException {
+    return revision == NEWEST ? store.revision(span.key()) : revision;
+  }
+
+  private void checkReadable(EtcdStore store, long revision) throws MigrationException {
+    try {
+      store.count(span.key(), ByteString.EMPTY, revision);
+    } catch (MigrationException e) {
+      throw e.is(Refusal.COMPACTED)
+          ? new MigrationException(
+              Text.format(
+                  "%1$s: revision %2$d is compacted: give a later --%1$s-revision, or none",
+                  store.name(), revision))
+          : e;
+    }
+  }
+
+  private Summary walk(long revision, long otherRevision, Extra onExtra) throws MigrationException {
+    batch = new Batch(to, leases, sourceKeys);
+    queues = new Queues();
+    missing = different = extra = kept = 0;
+    long firstRevision = orPresent(from, revision);
+    long firstOtherRevision = orPresent(to, otherRevision);
+    long all = from.count(span.key(), span.end(), revision).getCount();
+    Walk ours = new Walk(from, prefix, hasSubfolders, revision);
+    Walk theirs = new Walk(to, prefix, hasSubfolders, otherRevision);
     while (ours.peek() != null || theirs.peek() != null) {
       int order = order(ours.peek(), theirs.peek());
-      if (order <= 0 && sourceKeys != null) {
+      if (order <= 0 && onExtra != null) {
         sourceKeys.add(ours.peek().getKey());
       }
       if (order < 0) {
@@ -171,27 +231,25 @@ public final class Reconciliation {
           different++;
           differs("different", pair.getKey(), onExtra);
           put(pair, onExtra);
-        } else if (sourceKeys != null) {
+        } else if (onExtra != null) {
           adopt(pair.getLease()); // An earlier run has copied it, and nobody renews it.
         }
       }
-      tell(ours, all.getCount());
+      tell(ours, all);
     }
     leases.copy(leasesToAdopt);
     List<ByteString> misplaced = queues.misplaced();
     misplaced.forEach(key -> differs("misplaced", key, onExtra));
     if (onExtra != null) {
       repairQueues(revision);
-    }
-    batch.flush();
-    if (sourceKeys != null) {
+      batch.flush();
       queues.pairs().stream()
           .filter(pair -> leases.has(pair.getLease()))
           .forEach(pair -> sourceKeys.addPlaced(pair.getKey()));
     }
     return new Summary(
-        revision,
-        Math.max(otherRevision, batch.revision()),
+        firstRevision,
+        Math.max(firstOtherRevision, batch.revision()),
         ours.keys(),
         ours.bytes(),
         missing,
@@ -223,11 +281,11 @@ public final class Reconciliation {
   }
 
   private void delete(KeyValue pair, Extra onExtra) throws MigrationException {
-    if (onExtra == Extra.DELETE || sourceKeys != null && sourceKeys.contains(pair.getKey())) {
+    if (onExtra == Extra.DELETE || sourceKeys.contains(pair.getKey())) {
       batch.add(Change.delete(pair.getKey()));
     } else {
       kept++;
-      if (sourceKeys != null) {
+      if (onExtra != null) {
         sourceKeys.addExtra(pair.getKey());
       }
     }
@@ -244,29 +302,35 @@ public final class Reconciliation {
   /** Creates the missing and the misplaced keys of all queues, in the source's order. */
   private void repairQueues(long revision) throws MigrationException {
     leases.copy(queues.leasesOfMissingKeys());
-    List<List<Queues.Entry>> rounds = queues.repair(leases::has);
-    long all = rounds.stream().mapToLong(List::size).sum();
-    long done = 0;
-    for (List<Queues.Entry> round : rounds) {
-      for (Queues.Entry entry : round) {
-        if (!entry.isMissing()) {
-          batch.add(Change.delete(entry.pair().getKey()));
-        }
+    List<Queues.Entry> entries = queues.repair(leases::has).stream().flatMap(List::stream).toList();
+    for (Queues.Entry entry : entries) {
+      if (!entry.isMissing()) {
+        batch.add(Change.delete(entry.pair().getKey()));
       }
-      for (Queues.Entry entry : round) {
-        batch.add(new Change(Change.Kind.ENQUEUE, withValue(entry, revision)));
-        done++;
-        if (isProgressDue()) {
-          report.progress(Text.format("%d of %d leased keys put in order so far", done, all));
-        }
+    }
+    long done = 0;
+    for (Queues.Entry entry : entries) {
+      Optional<KeyValue> pair = withValue(entry, revision);
+      if (pair.isPresent()) {
+        batch.add(new Change(Change.Kind.ENQUEUE, pair.get()));
+      }
+      done++;
+      if (isProgressDue()) {
+        report.progress(
+            Text.format("%d of %d leased keys put in order so far", done, entries.size()));
       }
     }
   }
 
-  private KeyValue withValue(Queues.Entry entry, long revision) throws MigrationException {
-    return entry.hasValue()
-        ? entry.pair()
-        : from.range(entry.pair().getKey(), ByteString.EMPTY, revision, 1).getKvs(0);
+  /** Empty if the newest revision is read, and the key has left its place in the meantime. */
+  private Optional<KeyValue> withValue(Queues.Entry entry, long revision)
+      throws MigrationException {
+    if (entry.hasValue()) {
+      return Optional.of(entry.pair());
+    }
+    return from.range(entry.pair().getKey(), ByteString.EMPTY, revision, 1).getKvsList().stream()
+        .filter(pair -> pair.getCreateRevision() == entry.pair().getCreateRevision())
+        .findFirst();
   }
 
   private void tell(Walk ours, long all) throws MigrationException {

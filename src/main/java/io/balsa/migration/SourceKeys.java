@@ -1,7 +1,6 @@
 package io.balsa.migration;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.data.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -31,10 +30,10 @@ final class SourceKeys {
   }
 
   /** Forgets the keys that a transaction has deleted in the copy. */
-  void removeDeleted(List<RequestOp> applied) {
-    for (RequestOp operation : applied) {
-      if (operation.hasRequestDeleteRange()) {
-        hashes.remove(hash(operation.getRequestDeleteRange().getKey()));
+  void removeDeleted(List<Change> applied) {
+    for (Change change : applied) {
+      if (change.kind() == Change.Kind.DELETE) {
+        hashes.remove(hash(change.key()));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.balsa.mvcc;
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
 import io.balsa.data.Refusal;
+import io.balsa.data.Revisions;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
@@ -537,13 +538,13 @@ public final class Store {
   }
 
   private Result raise(long to) {
-    if (to < 1 || to > Command.RaiseRevision.REVISION_MAX) {
+    if (to < 1 || to > Revisions.JUMP_MAX) {
       return new Refused(
           Refusal.INVALID,
           "cannot raise the revision to "
               + to
               + ": choose a revision from 1 to "
-              + Command.RaiseRevision.REVISION_MAX);
+              + Revisions.JUMP_MAX);
     }
     if (to > revision) {
       history.raise(to);

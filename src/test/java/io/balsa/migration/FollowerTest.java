@@ -241,6 +241,36 @@ class FollowerTest {
   }
 
   @Test
+  void endsWhenTheCopyComesBackEmpty() throws Exception {
+    copy.put("own", 0);
+    copy.put("own", 0);
+    follow();
+
+    copy.member.stop().await();
+    copy.start("empty");
+    mayRetry.complete(null);
+    source.put("next", 0);
+
+    assertThat(following)
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("to: has gone back from revision 3 to 2");
+  }
+
+  @Test
+  void endsWhenTheSourceOvertakesTheRaisedCopy() throws Exception {
+    new Preparation(source.api, copy.api, ByteString.EMPTY).raiseRevision(false, told::add);
+    follow();
+
+    new Preparation(copy.api, source.api, ByteString.EMPTY).raiseRevision(true, told::add);
+
+    assertThat(following)
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("the destination may no longer be ahead");
+  }
+
+  @Test
   void aLeaseKeepsItsRemainingTimeAndALostCopyOfItIsMadeAgain() throws Exception {
     source.api.grant(List.of(new EtcdStore.Grant(LEASE, 600, 100)));
     source.put("a", LEASE);

@@ -1,6 +1,8 @@
 package io.balsa.migration;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
@@ -17,9 +19,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real etcd moves into Balsa. */
@@ -134,6 +138,37 @@ class MigrationTest {
     assertThat(reconciliation().run(Extra.KEEP).extra()).isEqualTo(1);
     assertThat(reconciliation().run(Extra.DELETE).extra()).isEqualTo(1);
     assertThat(reconciliation().compare(0, 0).isEqual()).isTrue();
+  }
+
+  @Test
+  void anEtcdAsTheDestinationIsRefusedAndUnchanged() throws Exception {
+    EtcdStore etcd = from;
+    EtcdStore balsa = to;
+
+    assertThatThrownBy(
+            () -> new Preparation(balsa, etcd, ByteString.EMPTY).raiseRevision(false, told::add))
+        .hasMessageContainingAll("--bump-revision 2000000001 --mark-compacted", "--keep-revision");
+
+    assertThat(etcd.count(key(0), ByteString.EMPTY, 1).getHeader().getRevision()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("extended")
+  void aFollowerOfAPrefixSaysThatItHasCaughtUp() throws Exception {
+    CountDownLatch stop = new CountDownLatch(1);
+    FutureTask<Long> following =
+        new FutureTask<>(() -> Follower.run(from, to, key(1), Extra.KEEP, told::add, stop));
+    new Thread(following, "follower").start();
+    try (EtcdStore writer = store("from", twins.etcdPort())) {
+      until("the first copy", () -> told.contains("all keys copied as of revision 1"));
+      writer.apply(List.of(put(key(1), value(1), 0)));
+      writer.apply(List.of(put(key(2), value(1), 0)));
+
+      until("the line", () -> told.contains("copied up to revision 3 of 3, 1 changes, 0 leases"));
+    } finally {
+      stop.countDown();
+    }
+    assertThat(following.get(30, TimeUnit.SECONDS)).isEqualTo(3);
   }
 
   @Test

@@ -23,7 +23,7 @@ class WalkTest {
     List<Endpoint> endpoints = List.of(new Endpoint(false, "127.0.0.1", member.port()));
     try (EtcdStore store =
         new EtcdStore(member.vertx(), new StoreOptions("from", endpoints, "", "", null, null))) {
-      Walk walk = new Walk(store, KeySpan.of(ByteString.EMPTY), revision);
+      Walk walk = new Walk(store, ByteString.EMPTY, true, revision);
       assertThat(walk.next().getKey().toStringUtf8()).isEqualTo("a");
 
       long later = await(member.client().put("c", "v")).revision();

@@ -24,14 +24,10 @@ public sealed interface Command {
   /**
    * Makes {@code revision} the store's revision, and compacts the history below it. No key changes.
    * The command has no effect on a store that has reached that revision, so it is safe to repeat.
+   *
+   * @param revision at most {@link io.balsa.data.Revisions#JUMP_MAX}
    */
-  record RaiseRevision(long revision) implements Command {
-    /**
-     * The highest target. It leaves as many revisions again below 2^53, where JSON numbers stop
-     * being exact.
-     */
-    public static final long REVISION_MAX = 1L << 52;
-  }
+  record RaiseRevision(long revision) implements Command {}
 
   /**
    * Makes a lease.

@@ -1,6 +1,7 @@
 package io.balsa.engine.replica.cluster;
 
 import io.balsa.data.Refusal;
+import io.balsa.data.Revisions;
 import io.balsa.engine.BackupListing;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
@@ -27,9 +28,6 @@ public final class ClusterDuties {
 
   // For founders that start together: one of an older release cannot join afterwards.
   private static final long FOUNDERS_NANOS = 3_000_000_000L;
-
-  // A stray file must not take the revisions beyond what JSON numbers hold.
-  private static final long PLAUSIBLE_REVISION_MAX = 1L << 52;
 
   private record Reported(int version, long term) {}
 
@@ -180,7 +178,7 @@ public final class ClusterDuties {
    */
   private long clockLead() {
     return state.options().backupListing.backups().stream()
-        .filter(backup -> backup.revision() < PLAUSIBLE_REVISION_MAX)
+        .filter(backup -> backup.revision() < Revisions.JUMP_MAX) // Ignores a stray file.
         .max(Comparator.comparingLong(BackupListing.ListedBackup::revision))
         .map(
             highest ->
