@@ -13,11 +13,8 @@ import java.util.List;
  * run several members. Each has its own data directory and ports, and shares the application's
  * event loops. This interface is thread-safe.
  *
- * <p>Balsa depends on Vert.x 5.2; an application that imports the Vert.x BOM should use 5.2.3.
- * Later versions may not work, because Balsa uses internal Vert.x classes.
- *
- * <p>Java caches DNS lookups for 30 s. If the names in peer URLs change their IP addresses, set the
- * security property {@code networkaddress.cache.ttl} to 1.
+ * <p>A member runs on Vert.x 5.1 and 5.2. Later versions may not work, because Balsa uses internal
+ * Vert.x classes.
  */
 @VertxGen
 public interface Balsa {
@@ -29,7 +26,8 @@ public interface Balsa {
    * embedded client and of that Vert.x's event-bus clients, and their {@code withLock} calls that
    * belong to no verticle. It waits up to 30 s for that work. It then undeploys the application's
    * verticles, and serves them for up to 30 s more, so that they can finish their open requests and
-   * write in their {@code stop} methods.
+   * write in their {@code stop} methods. A request that waits in {@code withLock} fails if it does
+   * not get its lock within 5 s. The member logs any step that fails, and goes on with the next.
    *
    * <p>The future completes when the member serves clients. The cluster may not have a leader yet;
    * requests wait for one. With Hazelcast discovery, a founder without data first waits for all
