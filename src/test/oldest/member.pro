@@ -1,0 +1,20 @@
+# ProGuard resolves every reference while it reads the classes, and fails if one does not resolve.
+# It changes nothing here. The two options after these make it read the classes all the same.
+-dontshrink
+-dontoptimize
+-dontobfuscate
+-dontpreverify
+-keep class io.balsa.Balsa
+-printseeds /dev/null
+
+-dontnote
+-libraryjars <java.home>/jmods(!**.jar;!module-info.class)
+
+# The methods of VarHandle accept any signature.
+-dontwarn java.lang.invoke.VarHandle
+
+# Only the server runs this code, and its jar brings its own libraries.
+-dontwarn io.balsa.Main,io.balsa.cli.**,io.balsa.logging.**,io.vertx.spi.cluster.hazelcast.**
+
+# The manual allows no other version of these libraries than Balsa's own.
+-dontwarn at.favre.**,org.jose4j.**,org.yaml.**,io.vertx.codegen.annotations.**
