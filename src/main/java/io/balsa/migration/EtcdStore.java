@@ -548,16 +548,7 @@ public final class EtcdStore implements AutoCloseable {
     if (System.nanoTime() - sinceNanos > PATIENCE_NANOS) {
       throw failure;
     }
-    try {
-      Thread.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
-  }
-
-  private MigrationException interrupted() {
-    Thread.currentThread().interrupt();
-    return new MigrationException(name() + ": interrupted");
+    await(vertx.timer(PAUSE_MILLIS), SMALL_ANSWER_SECONDS_MAX);
   }
 
   private void logIn() throws MigrationException {
@@ -619,7 +610,8 @@ public final class EtcdStore implements AutoCloseable {
           UNAVAILABLE,
           Text.format("%s: %s does not respond within %d s", name(), url(), secondsMax));
     } catch (InterruptedException e) {
-      throw interrupted();
+      Thread.currentThread().interrupt();
+      throw new MigrationException(name() + ": interrupted");
     }
   }
 
