@@ -17,7 +17,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -125,13 +124,12 @@ class FailedStopStepTest {
                     return method.invoke(link, arguments);
                   });
             });
-    await(client.get("k"));
+    await(client.lease(10)); // An idle client could be garbage collected.
 
     await(closing.close());
 
     assertThat(log.find("WARN", "close a client's connections")).hasSize(1);
     assertHasStoppedInOrder();
-    Reference.reachabilityFence(client);
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {
