@@ -19,7 +19,8 @@ final class HazelcastAddress {
   private HazelcastAddress() {}
 
   /**
-   * Returns the address, or empty if a Hazelcast file decides. Blocks for DNS lookups.
+   * Returns the address, or empty if a Hazelcast file decides or the operator asks for all
+   * interfaces. Blocks for DNS lookups.
    *
    * @param advertisedUrls the member's advertised peer URLs
    */
@@ -27,7 +28,8 @@ final class HazelcastAddress {
       throws BadSettingException {
     Optional<Setting> chosen = settings.find(Flag.HAZELCAST_INTERFACE);
     if (chosen.isPresent()) {
-      return Optional.of(chosen.get().address());
+      return Optional.of(chosen.get().address())
+          .filter(address -> !new Endpoint(false, address, 1).isWildcard());
     }
     if (settings.find(Flag.HAZELCAST_CONFIG).isPresent()) {
       return Optional.empty();

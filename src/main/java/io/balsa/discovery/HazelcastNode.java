@@ -28,6 +28,7 @@ import java.util.UUID;
 final class HazelcastNode implements Presence {
   // The cluster manager of Vert.x expects it of every member, also of one without an event bus.
   private static final String VERTX_NODE_ID = "__vertx.nodeId";
+  private static final String LOCAL_ADDRESS = "hazelcast.local.localAddress";
   private static final String NAME = "balsa.name";
   private static final String PEER_URLS = "balsa.peer-urls";
   private static final String CLIENT_URLS = "balsa.client-urls";
@@ -105,7 +106,7 @@ final class HazelcastNode implements Presence {
     } else { // Behind NAT: this machine does not have that address.
       options
           .getEventBusOptions()
-          .setHost(System.getProperty("hazelcast.local.localAddress"))
+          .setHost(hazelcast.getConfig().getProperty(LOCAL_ADDRESS))
           .setClusterPublicHost(host);
     }
     return Vertx.builder()
@@ -158,12 +159,15 @@ final class HazelcastNode implements Presence {
       network.setPort(options.port());
     }
     network.setPortAutoIncrement(false);
+    // Hazelcast's list of interfaces would also drop the peers that are given by host name. And
+    // outgoing sockets must stay unbound: behind NAT, Hazelcast would bind them to its public
+    // address.
     options
         .listenAddress()
         .ifPresent(
             address -> {
-              config.setProperty("hazelcast.socket.bind.any", "false");
-              network.getInterfaces().clear().addInterface(address).setEnabled(true);
+              config.setProperty(LOCAL_ADDRESS, System.getProperty(LOCAL_ADDRESS, address));
+              config.setProperty("hazelcast.socket.server.bind.any", "false");
             });
     options.join().ifPresent(join -> join(network.getJoin(), join, network.getPort()));
     return config;

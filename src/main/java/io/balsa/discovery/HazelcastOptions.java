@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param clusterName keeps Hazelcast clusters apart
  * @param port the only port that is tried, or {@link #PORT_OF_FILE}
- * @param listenAddress empty if {@code configFile} decides
+ * @param listenAddress empty for all addresses of the machine, unless {@code configFile} chooses
+ *     one
  * @param configFile Hazelcast's own XML or YAML file; these options override it
  * @param join empty if {@code configFile} configures it, or to use the application's Hazelcast
  * @param hasEventBus whether the member's Vert.x event bus is clustered

@@ -381,6 +381,14 @@ class ManagedConfigTest {
   }
 
   @Test
+  void hazelcastListensEverywhereOnlyOnRequest() throws Exception {
+    MemberConfig config =
+        managed("discovery=hazelcast hazelcast-members=10.1.0.9:5701 hazelcast-interface=0.0.0.0");
+
+    assertThat(config.hazelcast().orElseThrow().listenAddress()).isEmpty();
+  }
+
+  @Test
   void foundLocalNeverExpiresButWorksOnlyOnLoopback() throws Exception {
     assertThat(settings(managed("found=local seeds=127.0.0.1:2381")).bootstrapUntilMillis())
         .isEqualTo(ManagedSettings.BOOTSTRAP_ALWAYS);

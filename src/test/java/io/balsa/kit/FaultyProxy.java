@@ -47,8 +47,14 @@ public final class FaultyProxy {
 
   /** Listens on this port, and relays to another address, such as one in a network namespace. */
   public static FaultyProxy start(Vertx vertx, int port, String targetHost, int target) {
+    return start(vertx, "127.0.0.1", port, targetHost, target);
+  }
+
+  /** The same on another address than loopback, such as the bridge between network namespaces. */
+  public static FaultyProxy start(
+      Vertx vertx, String host, int port, String targetHost, int target) {
     FaultyProxy proxy = new FaultyProxy(vertx, targetHost, target);
-    await(proxy.server.listen(port, "127.0.0.1"));
+    await(proxy.server.listen(port, host));
     return proxy;
   }
 

@@ -18,6 +18,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
 import io.balsa.kit.TestUsers;
@@ -152,6 +153,56 @@ class ForwardedPortTest {
 
     members.get(2).kill();
     awaitOneDown();
+  }
+
+  /** The members reach each other only through ports of a gateway, whose address neither has. */
+  @Test
+  void hazelcastBehindNatListensOnOneAddressAndFindsItsPeer() throws IOException {
+    String gateway = places.get(0).host().replaceFirst("\\d+$", "254");
+    Path hosts =
+        Files.writeString(servers.directory().resolve("hosts"), gateway + " gateway.test\n");
+    List<Integer> hazelcastPorts = List.of(Ports.free(), Ports.free());
+    List<String> discovery =
+        List.of(
+            "--membership=managed",
+            "--min-instances=2",
+            "--found=always",
+            "--cluster-secret-file=" + secretFile,
+            "--discovery=hazelcast",
+            "--hazelcast-members=gateway.test:%d,gateway.test:%d"
+                .formatted(hazelcastPorts.toArray()));
+    members = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      int publicPeerPort = Ports.free();
+      FaultyProxy.start(vertx, gateway, publicPeerPort, places.get(i).host(), peerPort);
+      FaultyProxy.start(vertx, gateway, hazelcastPorts.get(i), places.get(i).host(), 5701);
+      List<String> jvm =
+          List.of(
+              "-Djdk.net.hosts.file=" + hosts,
+              "-Dhazelcast.local.publicAddress=" + gateway + ":" + hazelcastPorts.get(i));
+      Path directory = servers.directory().resolve("host" + i);
+      ServerProcess member =
+          servers
+              .closeLater(TestCluster.prepare(List.of(places.get(i)), directory, jvm, List.of()))
+              .members()
+              .get(0);
+      member.setDiscovery(discovery);
+      member.start(
+          BalsaJar.jar(),
+          Map.of(
+              "--listen-peer-urls", "http://0.0.0.0:" + peerPort,
+              "--initial-advertise-peer-urls", "http://" + gateway + ":" + publicPeerPort));
+      members.add(member);
+    }
+
+    members.forEach(ServerProcess::awaitReady);
+
+    List<String> listListeners = new ArrayList<>(places.get(0).entrance());
+    listListeners.addAll(List.of("ss", "-Hltn", "sport = :5701"));
+    assertThat(Subprocess.run(listListeners.toArray(String[]::new)).ok().lines())
+        .singleElement()
+        .asString()
+        .contains(places.get(0).host());
   }
 
   private void startWithLoopbackUrls(Path jar) {
