@@ -430,6 +430,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- A lock of the JDK API lasts until the end of a Spring transaction. -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>7.0.11</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- Only for the HealthIndicator of Spring Boot 3, which is in another package. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>
@@ -529,12 +536,6 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <version>${spring-boot.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-tx</artifactId>
-      <version>7.0.11</version>
       <scope>test</scope>
     </dependency>
     <dependency>

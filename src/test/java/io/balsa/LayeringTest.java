@@ -88,6 +88,8 @@ class LayeringTest {
                   "config.TemporaryStore",
                   "machine",
                   "client",
+                  "client.scope",
+                  "client.spi",
                   "Balsa",
                   "BalsaOptions")),
           entry(
@@ -106,6 +108,7 @@ class LayeringTest {
                   "client.recipe.KeyLatch",
                   "client.recipe.RecipeKeys",
                   "client.recipe.TypedMachine",
+                  "client.scope.BareLock",
                   "client.scope.HeldScope",
                   "client.scope.PeriodicJob",
                   "client.scope.ScopedCall",
@@ -157,6 +160,7 @@ class LayeringTest {
                   "protocol.NodeListing",
                   "client",
                   "client.core",
+                  "client.lease.ExpiryLeases",
                   "client.lock.StandingLease",
                   "client.spi",
                   "Balsa",
@@ -465,6 +469,7 @@ class LayeringTest {
           "port.netty",
           "port.LazyApi",
           "client.core.LazyFuture",
+          "client.core.WithdrawableFuture",
           "StartedMember",
           "VertxCloseHook",
           "ApplicationVerticles",
@@ -620,6 +625,7 @@ class LayeringTest {
         List.of(
             "client.core.VertxScheduler",
             "client.core.LazyFuture", // Overrides Future.timeout, which only applications call.
+            "client.core.WithdrawableFuture",
             "client.link.bus",
             "client.link.http",
             "client.link.local",
@@ -792,7 +798,12 @@ class LayeringTest {
   void fewClassesUseTheImplementationOfVertx() {
     // Vert.x generates the classes of rxjava3 itself.
     List<String> users =
-        List.of("port.netty", "bus.QuietConsumer", "client.core.LazyFuture", "rxjava3..");
+        List.of(
+            "port.netty",
+            "bus.QuietConsumer",
+            "client.core.LazyFuture",
+            "client.core.WithdrawableFuture",
+            "rxjava3..");
     assertThat(usesOfVertx("impl", users)).isEmpty();
   }
 

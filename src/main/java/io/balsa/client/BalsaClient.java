@@ -40,10 +40,10 @@ import java.util.function.Function;
  * {@link #exactlyOnce}. Unless stated otherwise, the request timeout bounds a call with all its
  * retries.
  *
- * <p><b>Timeouts.</b> Limit the wait for a lock, a permit or leadership only with {@code
- * LockOptions.setWaitMillis}. {@code Future.timeout} and circuit breakers abandon the call without
- * cancelling it, and RxJava's {@code timeout} can drop a lock that has just been granted. The
- * client then holds a lock that nobody can release, or runs the work after its caller has given up.
+ * <p><b>Timeouts.</b> Limit the wait for a lock, a permit or leadership with {@code
+ * LockOptions.setWaitMillis}. A {@code timeout} or an expired {@code await} on the call's future
+ * also withdraws the request, and so does disposing an RxJava subscription. A circuit breaker tells
+ * Balsa nothing, so put it round {@code withLock}, which always releases its lock.
  *
  * <p><b>Keys and names.</b> A key has 1 to 4,096 bytes; strings are encoded as UTF-8. The prefix
  * {@code balsa/} is reserved: {@code balsa/lock/NAME/}, {@code balsa/semaphore/NAME/} and {@code
@@ -52,7 +52,8 @@ import java.util.function.Function;
  * balsa/service/NAME/ID}. A valid name has 1 to 128 characters, without spaces, control characters,
  * commas, slashes or equals signs. Jobs, services and their instances need valid names. Any text
  * but the empty string names a lock, semaphore, election, latch or counter: a text that is not a
- * valid name is escaped in the keys, so {@code a/b} and {@code a%2Fb} are one lock or counter.
+ * valid name is escaped in the keys, so {@code a/b} and {@code a%2Fb} are one lock. A counter or
+ * latch refuses {@code a%2Fb}, which is the escaped form of another name, as {@code invalid}.
  *
  * <p><b>Lifecycle.</b> A client from {@link #create} or {@link #onEventBus} is closed with the
  * verticle that created it, after that verticle's {@code stop} method. A client created outside a
@@ -104,9 +105,9 @@ public interface BalsaClient {
   }
 
   /**
-   * Writes a key, optionally with a lease or a condition (compare-and-swap). Refused as {@code
-   * precondition-failed} if a condition does not hold, and as {@code lease-not-found} if the lease
-   * has expired or was revoked.
+   * Writes a key, optionally with a lease, a TTL or a condition (compare-and-swap). Refused as
+   * {@code precondition-failed} if a condition does not hold, and as {@code lease-not-found} if the
+   * lease has expired or was revoked.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, Buffer value, PutOptions options) {
@@ -244,7 +245,8 @@ public interface BalsaClient {
 
   /**
    * Streams the current items of a key or prefix and then every change, to maintain a local cache.
-   * The stream recovers from a compaction or a restore; see {@link MirrorStream}.
+   * The stream outlasts outages, compactions and restores, and then reports what has changed; see
+   * {@link MirrorStream}.
    *
    * @param options the keys to mirror; the start revision {@code from} must not be set
    * @throws RefusedException of the kind {@code invalid} if {@code from} is set
@@ -280,8 +282,6 @@ public interface BalsaClient {
    * waiter's key or lease is gone, as after an outage longer than the TTL. In both cases the
    * request leaves the queue. Refused as {@code invalid} if the name is empty or an option is
    * invalid.
-   *
-   * <p>Put no timeout on the result; see "Timeouts" in the description of this interface.
    */
   Future<BalsaLock> lock(String name, LockOptions options);
 
@@ -458,9 +458,13 @@ public interface BalsaClient {
    * This method is idempotent. It succeeds even if a lease cannot be revoked; that lease expires
    * after its TTL.
    *
-   * <p>Work that has not ended within the limit is logged, and no lease is revoked: they all
-   * expire. If the work's function itself calls this method, the future succeeds at once, and the
-   * client closes when the work has ended. A later stage of the work must not wait for the future.
+   * <p>The holder of a lock, permit or leadership is notified through {@link BalsaLock#ended}, and
+   * the close waits up to one TTL for the release. A lock that is not released by then is logged,
+   * and expires after its TTL.
+   *
+   * <p>Work that has not ended within the 30 s is logged, and no lease is revoked: they all expire.
+   * If the work's function itself calls this method, the future succeeds at once, and the client
+   * closes when the work has ended. A later stage of the work must not wait for the future.
    */
   Future<Void> close();
 }

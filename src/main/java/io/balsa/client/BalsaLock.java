@@ -50,12 +50,16 @@ public interface BalsaLock {
    * the TTL (1 s by default) before another client can acquire the lock. A paused process gets
    * {@code lease-lost} only when it resumes, which may be too late: use {@link #held} or {@link
    * #fencingToken}.
+   *
+   * <p>The kind is {@code client-closed} if the client is being closed. The lock is still held
+   * then: stop the work, and {@link #unlock}.
    */
   Future<Void> ended();
 
   /**
-   * Returns whether work under this lock should stop, because the lock is lost or released, or its
-   * {@code withLock} call is cancelled, for example at a shutdown. Sends no request.
+   * Returns whether work under this lock should stop, because the lock is lost or released, or a
+   * shutdown has cancelled the work. Sends no request, and is true as soon as the lease is overdue
+   * by this process's clock.
    *
    * <p>Once this method has returned true after a loss or cancellation, the work of {@code
    * withLock} does not count as completed. Unlike a call of {@link #ended}, a call that returns

@@ -64,9 +64,9 @@ public interface Election {
    * Streams the current leader, and then each new leader or proclaimed value. Nothing is emitted
    * while there is no leader. After a pause, only the latest item is delivered.
    *
-   * <p>The stream starts when its handler is set, and fails over like a watch. It ends when the
-   * client is closed or the handler is set to null. If the user loses the permission to read the
-   * election, a stream with an exception handler fails, and any other stream keeps trying.
+   * <p>The stream starts when its handler is set, and outlasts outages. It ends when the client is
+   * closed or the handler is set to null. If the user loses the permission to read the election, a
+   * stream with an exception handler fails, and any other stream keeps trying.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   ReadStream<KeyValue> observe();

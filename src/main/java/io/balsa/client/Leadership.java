@@ -29,9 +29,17 @@ public interface Leadership {
 
   /**
    * Returns a future that succeeds after {@link #resign}, and fails like {@link BalsaLock#ended}
-   * when the leadership is lost.
+   * when the leadership is lost or the client is being closed.
    */
   Future<Void> ended();
+
+  /**
+   * Returns whether the leader should stop, because the leadership is lost or given up, or the
+   * client is being closed. Sends no request.
+   */
+  default boolean isCancelled() {
+    return ended().isComplete();
+  }
 
   /**
    * Gives up the leadership, so that the next candidate is elected. Also succeeds if the leadership

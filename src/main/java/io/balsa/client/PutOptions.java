@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 @DataObject
 public class PutOptions {
   private String leaseId;
+  private Long ttlSeconds;
   private Long ifModRevision;
   private Boolean ifExists;
 
@@ -16,6 +17,7 @@ public class PutOptions {
   /** Creates a copy of {@code other}. */
   public PutOptions(PutOptions other) {
     leaseId = other.leaseId;
+    ttlSeconds = other.ttlSeconds;
     ifModRevision = other.ifModRevision;
     ifExists = other.ifExists;
   }
@@ -23,6 +25,7 @@ public class PutOptions {
   /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public PutOptions(JsonObject json) {
     leaseId = json.getString("lease");
+    ttlSeconds = json.getLong("ttlSeconds");
     ifModRevision = json.getLong("ifModRevision");
     ifExists = json.getBoolean("ifExists");
   }
@@ -38,6 +41,22 @@ public class PutOptions {
    */
   public PutOptions setLeaseId(String leaseId) {
     this.leaseId = leaseId;
+    return this;
+  }
+
+  /** Returns the time after which the key is deleted; null if the key does not expire. */
+  public Long getTtlSeconds() {
+    return ttlSeconds;
+  }
+
+  /**
+   * Lets the key expire; null for no expiry. The cluster deletes the key after this time, and about
+   * two seconds later at most, even if the client is closed meanwhile. Another put of the key
+   * replaces the expiry. The put is refused as {@code invalid} if the time is less than 1, or if it
+   * also has a lease.
+   */
+  public PutOptions setTtlSeconds(Long ttlSeconds) {
+    this.ttlSeconds = ttlSeconds;
     return this;
   }
 
@@ -71,6 +90,9 @@ public class PutOptions {
     JsonObject json = new JsonObject();
     if (leaseId != null) {
       json.put("lease", leaseId);
+    }
+    if (ttlSeconds != null) {
+      json.put("ttlSeconds", ttlSeconds);
     }
     if (ifModRevision != null) {
       json.put("ifModRevision", ifModRevision);

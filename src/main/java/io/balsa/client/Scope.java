@@ -9,13 +9,10 @@ import io.vertx.core.Future;
  * of an election. It lets the work guard its writes, and signals when the work should stop. The
  * client releases the lock or leadership when the work has ended.
  *
- * <p>Work should check {@link #isCancelled} between its steps, and let the current step finish. Do
- * not cut the work short with a timeout or with RxJava's {@code takeUntil}. They do not stop a
- * running step, such as a JDBC call, so the lock would pass to another instance while that step
- * still runs.
- *
- * <p>Put blocking steps into {@code executeBlocking}. Work that blocks the thread of a worker or
- * virtual-thread verticle is not cancelled by the undeployment, which waits behind that work.
+ * <p>Work should check {@link #isCancelled} between its steps, and let the current step finish. If
+ * a timeout or a cancellation ends the work, the release waits up to 30 s for the ordered {@code
+ * executeBlocking} steps of the work's context. Balsa cannot see a step on any other thread, such
+ * as one of RxJava's {@code Schedulers.io()}.
  *
  * <p>A process that pauses, for example for garbage collection, may learn too late that it has lost
  * the lock. To guard a write to Balsa, add the condition {@link #held} to its transaction. To guard
@@ -39,6 +36,9 @@ public interface Scope {
    */
   Future<Void> cancelled();
 
-  /** Returns whether {@link #cancelled} has succeeded. Sends no request. */
+  /**
+   * Returns whether the work should stop; see {@link #cancelled}. Sends no request, and is true as
+   * soon as the lease is overdue by this process's clock.
+   */
   boolean isCancelled();
 }

@@ -1,12 +1,11 @@
 package io.balsa.clustering;
 
-import static io.balsa.bus.Steps.ifFailed;
-
 import io.balsa.client.Condition;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.lease.ExpiryLeases;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -133,19 +132,15 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
   Future<Void> declareDead(Stored node) {
     Buffer value = value(node.entry());
     return expiry
-        .covering(NOTICE_MILLIS)
-        .compose(
+        .write(
+            NOTICE_MILLIS,
             lease ->
-                client
-                    .txn(
-                        ifUnchanged(node)
-                            .when(Condition.missing(keys.nodes() + node.name()))
-                            .then(Operation.delete(key(node.name())))
-                            .then(
-                                Operation.put(
-                                    key(node.name() + ORPHAN + node.modRevision()), value))
-                            .then(Operation.put(keys.haNotice(node.name()), value, lease)))
-                    .andThen(ifFailed(failure -> expiry.forget(lease))))
+                client.txn(
+                    ifUnchanged(node)
+                        .when(Condition.missing(keys.nodes() + node.name()))
+                        .then(Operation.delete(key(node.name())))
+                        .then(Operation.put(key(node.name() + ORPHAN + node.modRevision()), value))
+                        .then(Operation.put(keys.haNotice(node.name()), value, lease))))
         .mapEmpty();
   }
 

@@ -8,6 +8,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.lease.ExpiryLeases;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Text;
 import io.balsa.protocol.NodeListing;
@@ -118,7 +119,7 @@ final class Node {
         Math.max(HOLD_MILLIS_MIN, TimeUnit.SECONDS.toMillis(options.getTtlSeconds()) / 2);
     others = new HeldDeletions(loop, lease::isOverdue, holdMillis, this::otherChanged);
     locks = new Locks(loop, lease);
-    expiry = new ExpiryLeases(client);
+    expiry = StoredMap.expiryLeases(client);
     mapQueue = new MapQueue(loop.scheduler());
     probe = new BusProbe(loop.vertx());
     blocklist = new NodeBlocklist(loop.scheduler(), probe, nodes, routes);

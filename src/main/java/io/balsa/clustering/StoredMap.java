@@ -1,7 +1,5 @@
 package io.balsa.clustering;
 
-import static io.balsa.bus.Steps.ifFailed;
-
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
@@ -12,6 +10,7 @@ import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.lease.ExpiryLeases;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.client.spi.TimedKeys;
 import io.vertx.core.Future;
@@ -161,18 +160,14 @@ final class StoredMap {
       TimedKeys keys, Buffer key, Buffer value, long ttlMillis, PutOptions options) {
     Buffer expiring =
         Buffer.buffer(EXPIRES + (System.currentTimeMillis() + ttlMillis) + ":").appendBuffer(value);
-    return expiry
-        .covering(ttlMillis)
-        .compose(
-            lease ->
-                keys.put(key, expiring, new PutOptions(options).setLeaseId(lease))
-                    .andThen(
-                        ifFailed(
-                            failure -> {
-                              if (ClientErrors.isLeaseNotFound(failure)) {
-                                expiry.forget(lease);
-                              }
-                            })));
+    return expiry.write(
+        ttlMillis, lease -> keys.put(key, expiring, new PutOptions(options).setLeaseId(lease)));
+  }
+
+  /** Returns leases that end at most a fifth of an entry's TTL late, or 4 s if that is more. */
+  static ExpiryLeases expiryLeases(InternalClient client) {
+    return new ExpiryLeases(
+        client::expiringLease, System::nanoTime, ttlMillis -> Math.max(2_000, ttlMillis / 10));
   }
 
   Future<Void> clear() {

@@ -48,10 +48,10 @@ import java.util.stream.Stream;
  *
  * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Any text but the empty
  * string names a lock, semaphore, election, latch or counter. Balsa escapes a name where necessary,
- * so {@code a/b} and {@code a%2Fb} are one lock or counter. A job's name has 1 to 128 characters
- * without spaces, control characters, commas, slashes and equals signs. An invalid name is refused
- * as {@code invalid}: for a lock or semaphore when it is acquired, otherwise when the object is
- * obtained.
+ * so {@code a/b} and {@code a%2Fb} are one lock. A counter or latch refuses {@code a%2Fb}, which is
+ * the escaped form of another name. A job's name has 1 to 128 characters without spaces, control
+ * characters, commas, slashes and equals signs. An invalid name is refused as {@code invalid}: for
+ * a lock or semaphore when it is acquired, otherwise when the object is obtained.
  *
  * <p>A time to live (TTL) is rounded up to whole seconds. A TTL that is not positive causes an
  * {@link IllegalArgumentException}.
@@ -236,8 +236,39 @@ public class BalsaStore implements AutoCloseable {
     return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).stage();
   }
 
+  /**
+   * Writes a string value that expires, and returns the revision of the write. The cluster deletes
+   * the key after the TTL, and about two seconds later at most, even if this client is closed
+   * meanwhile. Another put of the key replaces the expiry.
+   */
+  public long put(String key, String value, Duration ttl) {
+    return writeExpiring(key, Buffer.buffer(value), ttl).get();
+  }
+
+  /** Asynchronous variant of {@link #put(String, String, Duration)}. */
+  public CompletionStage<Long> putAsync(String key, String value, Duration ttl) {
+    return writeExpiring(key, Buffer.buffer(value), ttl).stage();
+  }
+
+  /** Works like {@link #put(String, String, Duration)} for a binary value. */
+  public long put(String key, byte[] value, Duration ttl) {
+    return writeExpiring(key, Buffer.buffer(value), ttl).get();
+  }
+
+  /** Asynchronous variant of {@link #put(String, byte[], Duration)}. */
+  public CompletionStage<Long> putAsync(String key, byte[] value, Duration ttl) {
+    return writeExpiring(key, Buffer.buffer(value), ttl).stage();
+  }
+
+  private Call<Long> writeExpiring(String key, Buffer value, Duration ttl) {
+    return put(Buffer.buffer(key), value, new PutOptions().setTtlSeconds(Ttl.seconds(ttl)));
+  }
+
   private Call<Long> write(Buffer key, Buffer value, String leaseId) {
-    PutOptions options = new PutOptions().setLeaseId(leaseId);
+    return put(key, value, new PutOptions().setLeaseId(leaseId));
+  }
+
+  private Call<Long> put(Buffer key, Buffer value, PutOptions options) {
     return write(() -> client.put(key, value, options).map(PutResult::revision));
   }
 
@@ -684,9 +715,14 @@ public class BalsaStore implements AutoCloseable {
    * time that has been spent waiting for work since {@link #announceStop}. Work that was cancelled
    * earlier is awaited only until 30 s after that cancellation.
    *
-   * <p>Work that has not ended by then is logged, and nothing is released: all leases expire after
-   * their TTLs. Called on the thread of such work, this method does not wait; the store closes when
-   * the work has ended.
+   * <p>The holder of a lock, permit or leadership is notified as of a loss, and the close waits up
+   * to one TTL for the release. A hold that is not released by then is logged, and expires after
+   * its TTL. A {@code lock()} of the calling thread, or of a thread that has ended, is released at
+   * once.
+   *
+   * <p>Work that has not ended within the 30 s is logged, and nothing is released: all leases
+   * expire after their TTLs. Called on the thread of such work, this method does not wait; the
+   * store closes when the work has ended.
    *
    * @throws IllegalStateException if the store has not closed after 75 s, which is longer than any
    *     regular shutdown takes

@@ -5,6 +5,8 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.CallSite;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.WithdrawableStage;
+import io.balsa.client.core.Withdrawal;
 import io.balsa.config.BadSettingException;
 import io.balsa.watchdog.ErrorTrap;
 import io.balsa.watchdog.HeapMonitor;
@@ -123,12 +125,42 @@ final class Call<T> {
     }
   }
 
-  /** A stage whose completion by the caller, as by a cancellation, abandons the call. */
+  /**
+   * A stage whose completion by the caller, as by a cancellation, abandons the call. If the result
+   * needs a release, an expired {@code get}, or giving up on a derived stage, abandons it too.
+   */
   CompletionStage<T> stage() {
     if (MachineThreads.isCurrent()) {
       return CompletableFuture.failedFuture(MachineThreads.callRefused());
     }
-    return send(loop.threads()::complete, EventLoops.isCurrent() ? null : new Throwable());
+    CompletableFuture<T> outcome =
+        send(loop.threads()::complete, EventLoops.isCurrent() ? null : new Throwable());
+    return releaser == null ? outcome : withdrawable(outcome);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The returned stage gets the outcome.
+  private CompletionStage<T> withdrawable(CompletableFuture<T> outcome) {
+    Withdrawal withdrawal = withdrawal(outcome);
+    WithdrawableStage<T> stage = new WithdrawableStage<>(withdrawal, /* isResultLock= */ true);
+    outcome.whenComplete(
+        (result, failure) -> {
+          if (withdrawal.tryDeliver() || failure != null) {
+            stage.settle(result, failure);
+          } else {
+            release(result);
+            stage.settle(null, waitGivenUp());
+          }
+        });
+    return stage;
+  }
+
+  /** Returns a withdrawal that abandons the call to which the given {@link #stage} belongs. */
+  static Withdrawal withdrawal(CompletableFuture<?> stage) {
+    return new Withdrawal(() -> stage.completeExceptionally(waitGivenUp()));
+  }
+
+  private static BalsaException waitGivenUp() {
+    return ClientErrors.waitGivenUp("call tryLockAsync or tryAcquireAsync");
   }
 
   /** Abandons the call on every abnormal exit. */
@@ -284,8 +316,14 @@ final class Call<T> {
 
   /** Releases a result that the application can never receive. */
   private void succeed(CompletableFuture<T> outcome, T result) {
+    if (!outcome.complete(result)) {
+      release(result);
+    }
+  }
+
+  private void release(T result) {
     Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
-    if (!outcome.complete(result) && releaser != null && value != null) {
+    if (releaser != null && value != null) {
       releaser.apply(result).run();
     }
   }

@@ -2,13 +2,20 @@ package io.balsa.jdk;
 
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Queues for a lock or a leadership, and queues again if its place is lost, as after a pause. */
 final class Contender<T extends Hold> {
+  // How much longer than one TTL a transaction waits, so that it outlasts a crashed holder.
+  private static final long TRANSACTION_WAIT_SECONDS = 20;
+  // Both sides of a deadlock begin to wait together. If one gives up first, the other succeeds.
+  private static final long JITTER_MILLIS = 2_000;
 
   private final Loop loop;
   private final String name;
@@ -21,11 +28,50 @@ final class Contender<T extends Hold> {
     this.enqueue = enqueue;
   }
 
-  /** Any thread: the stack trace says where the hold was taken. */
+  /** Waits as long as necessary. Any thread: the stack trace says where the hold was taken. */
   Call<T> acquire() {
+    return acquire(this::attempt);
+  }
+
+  /**
+   * Works like {@link #acquire()}, but limits the wait while the caller's Spring transaction is
+   * open. Transactions keep their locks, and so can deadlock with each other or with a database.
+   */
+  Call<T> acquire(long ttlSeconds) {
+    return SpringTransaction.current()
+        .map(transaction -> acquire(abandoned -> attemptIn(transaction, ttlSeconds, abandoned)))
+        .orElseGet(this::acquire);
+  }
+
+  private Future<T> attemptIn(SpringTransaction transaction, long ttlSeconds, Future<?> abandoned) {
+    Scheduler scheduler = loop.scheduler();
+    long millis =
+        TimeUnit.SECONDS.toMillis(ttlSeconds + TRANSACTION_WAIT_SECONDS)
+            - scheduler.random().nextLong(JITTER_MILLIS);
+    Promise<Void> giveUp = Promise.promise();
+    abandoned.onComplete(none -> giveUp.tryComplete());
+    Scheduler.Pending timer =
+        scheduler.after(
+            millis,
+            () -> {
+              if (!transaction.hasEnded()) { // An asynchronous call can outlive it.
+                giveUp.tryComplete();
+              }
+            });
+    return attempt(giveUp.future())
+        .andThen(done -> timer.cancel())
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
+                        ? ClientErrors.lockTimeoutInTransaction(name, millis)
+                        : failure));
+  }
+
+  private Call<T> acquire(Function<Future<?>, Future<T>> attempt) {
     Throwable site = site();
     return loop.open(
-            abandoned -> attempt(abandoned).map(hold -> guarded(hold, site)),
+            abandoned -> attempt.apply(abandoned).map(hold -> guarded(hold, site)),
             (T hold) -> hold.tenure()::releaseAsync)
         .endless();
   }

@@ -46,7 +46,8 @@ public class Election {
   }
 
   /**
-   * Campaigns, and waits until this candidate is the leader.
+   * Campaigns, and waits until this candidate is the leader. Close the leadership before the store,
+   * or when {@link Hold#lost} completes: closing the store waits one TTL for that.
    *
    * @param value what observers see while this candidate leads, such as its address
    * @throws InterruptedException if interrupted while waiting; the candidate is withdrawn
@@ -57,9 +58,8 @@ public class Election {
   }
 
   /**
-   * Asynchronous variant of {@link #campaign}. Cancelling the stage withdraws the candidate. A
-   * cancelled Kotlin coroutine can leak the leadership, as {@link FencedLock#lockAsync} explains;
-   * {@link #whileLeading} cannot.
+   * Asynchronous variant of {@link #campaign}. Giving up on the stage withdraws the candidate; see
+   * {@link FencedLock#lockAsync}.
    */
   public CompletionStage<Leadership> campaignAsync(String value) {
     return candidate(Buffer.buffer(value)).stage();

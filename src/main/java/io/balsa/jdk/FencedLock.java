@@ -1,7 +1,6 @@
 package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.scope.ScopedCall;
@@ -11,6 +10,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -39,6 +39,12 @@ import java.util.function.Function;
  * held. {@code tryLock} returns false only if another holder or waiter is ahead, and returns or
  * throws within its waiting time plus the request timeout.
  *
+ * <p><b>Spring transactions.</b> If an exclusive or write lock is taken or released while a Spring
+ * transaction is open on the thread, its release waits until the transaction has ended, and its
+ * loss makes the commit fail with {@link LockLostException}. The thread can take the lock again
+ * meanwhile. Because transactions can deadlock, a wait without a limit of its own lasts at most the
+ * TTL plus 20 s inside a transaction, and is then refused as {@code lock-timeout}.
+ *
  * <p>If a thread ends while it holds the lock, the client logs where it was taken. The lock stays
  * held until it is lost or the client is closed.
  */
@@ -46,6 +52,8 @@ public class FencedLock implements Lock {
   private final ScopedCalls calls;
   private final CallbackThreads threads;
   private final ThreadHolds holds;
+  private final KeptLocks keptLocks;
+  private final long ttlSeconds;
   private final String text;
   private final ThreadHolds.Name name;
   private final Contender<Hold> contender;
@@ -62,15 +70,18 @@ public class FencedLock implements Lock {
     this.text = Objects.requireNonNull(text, "name");
     this.name = new ThreadHolds.Name(RecipeKeys.storedName(text), isRead);
     LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
-    Function<Future<?>, Future<BalsaLock>> request =
+    Function<Future<?>, Future<Hold>> request =
         giveUp ->
-            name.isRead()
-                ? client.readLock(text, options, giveUp)
-                : client.lock(text, options, giveUp);
+            isRead
+                ? client.readLock(text, options, giveUp).map(lock -> Hold.of(loop, lock))
+                : client
+                    .lock(text, options, giveUp)
+                    .map(lock -> new TransactionalLock(loop, client, text, name.stored(), lock))
+                    .map(TransactionalLock::firstHold);
     this.threads = loop.threads();
-    this.contender =
-        new Contender<>(
-            loop, name.stored(), giveUp -> request.apply(giveUp).map(lock -> Hold.of(loop, lock)));
+    this.keptLocks = loop.keptLocks();
+    this.ttlSeconds = ttlSeconds;
+    this.contender = new Contender<>(loop, name.stored(), request);
   }
 
   /** Returns the lock's name. */
@@ -98,7 +109,7 @@ public class FencedLock implements Lock {
     ScopedCall call = beginCall();
     try {
       if (!reenter()) {
-        enter(contender.acquire().until(call.cancelled()).get());
+        enter(contender.acquire(ttlSeconds).until(call.cancelled()).get());
       }
       return runAndUnlock(call, work);
     } finally {
@@ -168,7 +179,7 @@ public class FencedLock implements Lock {
     try {
       unlock();
     } catch (BalsaException notReleasedYet) {
-      checkNotLost(hold);
+      hold.checkNotLost(name());
     }
   }
 
@@ -180,7 +191,7 @@ public class FencedLock implements Lock {
   public <T> CompletionStage<T> callAsync(Function<Hold, ? extends CompletionStage<T>> work) {
     Objects.requireNonNull(work, "work");
     ScopedCall call = beginCall();
-    CompletionStage<Hold> acquired = contender.acquire().until(call.cancelled()).stage();
+    CompletionStage<Hold> acquired = contender.acquire(ttlSeconds).until(call.cancelled()).stage();
     return HeldWork.runAsync(name(), call, acquired.toCompletableFuture(), threads::complete, work);
   }
 
@@ -192,7 +203,7 @@ public class FencedLock implements Lock {
   @Override
   public void lock() {
     if (!reenter()) {
-      enter(contender.acquire().getUninterruptibly());
+      enter(contender.acquire(ttlSeconds).getUninterruptibly());
     }
   }
 
@@ -205,7 +216,7 @@ public class FencedLock implements Lock {
   public void lockInterruptibly() throws InterruptedException {
     checkInterrupt();
     if (!reenter()) {
-      enter(contender.acquire().getInterruptibly());
+      enter(contender.acquire(ttlSeconds).getInterruptibly());
     }
   }
 
@@ -257,7 +268,7 @@ public class FencedLock implements Lock {
     } else if (!name.isRead()) {
       current.hold().downgrade();
     }
-    checkNotLost(current.hold());
+    current.hold().checkNotLost(name());
   }
 
   /**
@@ -328,27 +339,44 @@ public class FencedLock implements Lock {
 
   /**
    * Acquires the lock asynchronously. The hold belongs to no thread, and is released by closing it.
-   * Cancelling the stage gives up the place in the queue.
+   * Giving up on the stage, or on a stage derived from it, gives up the place in the queue. That
+   * includes {@code cancel}, {@code orTimeout}, and a {@code get} that times out or is interrupted.
    *
    * <p>Cancelling a stage that has already completed releases nothing. A Kotlin coroutine that is
    * cancelled in {@code await()} can therefore drop the hold, and the lock stays held until the
    * client is closed. {@link #callAsync} cannot leak the lock.
    */
   public CompletionStage<Hold> lockAsync() {
-    return contender.acquire().stage();
+    return takeKeptAsync(hold -> hold).orElseGet(() -> contender.acquire(ttlSeconds).stage());
   }
 
   /**
    * Like {@link #lockAsync}, but the result is empty if another holder or waiter is still ahead
-   * after the waiting time. A cancelled Kotlin coroutine can leak this hold too.
+   * after the waiting time.
    */
   public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
-    return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();
+    long nanos = TimeUnit.NANOSECONDS.convert(wait);
+    return takeKeptAsync(Optional::of).orElseGet(() -> contender.tryAcquire(nanos).stage());
+  }
+
+  private <T> Optional<CompletionStage<T>> takeKeptAsync(Function<Hold, T> result) {
+    try {
+      Optional<Hold> kept = takeKept();
+      kept.ifPresent(hold -> hold.tenure().unbind());
+      return kept.map(result).map(CompletableFuture::completedFuture);
+    } catch (LockLostException e) {
+      return Optional.of(CompletableFuture.failedFuture(e));
+    }
+  }
+
+  private Optional<Hold> takeKept() {
+    return keptLocks.takeAgain(name.stored(), name.isRead());
   }
 
   private Hold enter(Hold hold) {
     holds.set(name, new ThreadHolds.Counted(hold, 1));
     hold.tenure().bindTo(Thread.currentThread(), holds.forgetting(name));
+    hold.joinTransaction();
     return hold;
   }
 
@@ -358,13 +386,14 @@ public class FencedLock implements Lock {
     if (current == null) {
       ThreadHolds.Counted other = holds.get(name.other());
       if (other == null) {
-        return false;
+        return takeKept().map(this::enter).isPresent();
       }
       refuseUpgrade();
       current = new ThreadHolds.Counted(other.hold(), 0); // A writer may read.
     }
-    checkNotLost(current.hold());
+    current.hold().checkNotLost(name());
     holds.set(name, current.plus(1));
+    current.hold().joinTransaction();
     return true;
   }
 
@@ -386,13 +415,6 @@ public class FencedLock implements Lock {
           "lock '" + name() + "' is not held by thread '" + Thread.currentThread().getName() + "'");
     }
     return current;
-  }
-
-  private void checkNotLost(Hold hold) {
-    Optional<BalsaException> loss = hold.loss();
-    if (loss.isPresent()) {
-      throw new LockLostException(name(), hold.fencingToken(), loss.get());
-    }
   }
 
   private static void checkInterrupt() throws InterruptedException {

@@ -31,11 +31,13 @@ import java.util.concurrent.TimeUnit;
 public class FencedSemaphore {
   private final String name;
   private final int permits;
+  private final long ttlSeconds;
   private final Contender<Hold> contender;
 
   FencedSemaphore(Loop loop, InternalClient client, String name, int permits, long ttlSeconds) {
     this.name = Objects.requireNonNull(name, "name");
     this.permits = permits;
+    this.ttlSeconds = ttlSeconds;
     LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
     this.contender =
         new Contender<>(
@@ -55,17 +57,20 @@ public class FencedSemaphore {
     return permits;
   }
 
-  /** Acquires a permit, waiting until one is available. */
+  /**
+   * Acquires a permit, waiting until one is available. Inside a Spring transaction, the wait is
+   * limited like that for a {@link FencedLock}.
+   */
   public Hold acquire() throws InterruptedException {
-    return contender.acquire().getInterruptibly();
+    return contender.acquire(ttlSeconds).getInterruptibly();
   }
 
   /**
-   * Asynchronous variant of {@link #acquire}. Cancelling it gives up the place in the queue. A
-   * cancelled Kotlin coroutine can leak the permit, as {@link FencedLock#lockAsync} explains.
+   * Asynchronous variant of {@link #acquire}. Giving up on the stage gives up the place in the
+   * queue; see {@link FencedLock#lockAsync}.
    */
   public CompletionStage<Hold> acquireAsync() {
-    return contender.acquire().stage();
+    return contender.acquire(ttlSeconds).stage();
   }
 
   /**
@@ -82,8 +87,8 @@ public class FencedSemaphore {
   }
 
   /**
-   * Asynchronous variant of {@link #tryAcquire(Duration)}. A cancelled Kotlin coroutine can leak
-   * the permit, as {@link FencedLock#lockAsync} explains.
+   * Asynchronous variant of {@link #tryAcquire(Duration)}. Giving up on the stage gives up the
+   * place in the queue.
    */
   public CompletionStage<Optional<Hold>> tryAcquireAsync(Duration wait) {
     return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();

@@ -1,6 +1,7 @@
 package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.core.WithdrawableStage;
 import io.balsa.client.scope.ScopedCall;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,10 +39,7 @@ final class HeldWork {
    * does not count.
    */
   static void checkNotCancelled(String name, Hold hold) {
-    throwIfPresent(name, hold, hold.tenure().knownCancellation());
-  }
-
-  private static void throwIfPresent(String name, Hold hold, Optional<BalsaException> cause) {
+    Optional<BalsaException> cause = hold.tenure().knownCancellation();
     if (cause.isPresent()) {
       throw new LockLostException(name, hold.fencingToken(), cause.get());
     }
@@ -61,20 +59,16 @@ final class HeldWork {
       CompletableFuture<Hold> acquired,
       Executor callbacks,
       Function<Hold, ? extends CompletionStage<T>> work) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    result.whenComplete((value, failure) -> acquired.cancel(false));
+    WithdrawableStage<T> result =
+        new WithdrawableStage<>(Call.withdrawal(acquired), /* isResultLock= */ false);
     acquired
         .thenComposeAsync(hold -> runAndRelease(name, call, hold, work), callbacks)
         .whenComplete(
             (value, failure) -> {
               // End the call first, because a callback of the result may close the store.
               call.end();
-              if (failure == null) {
-                result.complete(value);
-              } else {
-                result.completeExceptionally(
-                    failure instanceof CompletionException ? failure.getCause() : failure);
-              }
+              result.settle(
+                  value, failure instanceof CompletionException ? failure.getCause() : failure);
             });
     return result;
   }
@@ -95,7 +89,7 @@ final class HeldWork {
         .thenCompose(Function.identity())
         .thenApply(
             value -> {
-              throwIfPresent(name, hold, hold.loss());
+              hold.checkNotLost(name);
               return value;
             });
   }

@@ -4,7 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Expiring;
+import io.balsa.client.scope.BareLock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,12 +33,17 @@ public class Hold implements AutoCloseable {
     this.tenure = tenure;
   }
 
+  /** Creates another handle of the same acquisition. */
+  Hold(Hold other) {
+    this(other.fencingToken, other.held, other.tenure, other.downgrade);
+  }
+
   /** Must be called on the loop. */
   static Hold of(Loop loop, BalsaLock lock) {
     return new Hold(
         lock.fencingToken(),
         new Condition(lock.held()),
-        new Tenure(loop, (Expiring) lock, lock.ended(), lock::unlock),
+        new Tenure(loop, (BareLock) lock),
         loop.write(0, lock::downgrade));
   }
 
@@ -58,8 +63,8 @@ public class Hold implements AutoCloseable {
 
   /**
    * Returns whether this hold is neither released nor known to be lost. Sends no request, and is
-   * false as soon as the lease is overdue by this process's clock. In {@link FencedLock#run} and
-   * its relatives it is also false once the store is being closed, so that the work can stop.
+   * false as soon as the lease is overdue by this process's clock. It is also false once the store
+   * is being closed, so that the holder can stop and release it.
    */
   public boolean isHeld() {
     return tenure.isHeld();
@@ -67,8 +72,8 @@ public class Hold implements AutoCloseable {
 
   /**
    * Returns a stage that completes with the cause when the hold is lost or may have been, like
-   * {@link Lease#lost}. It does not complete if the hold is released in time. In {@link
-   * FencedLock#run} and its relatives it also completes when the store is being closed.
+   * {@link Lease#lost}. It does not complete if the hold is released in time. It also completes
+   * when the store is being closed.
    */
   public CompletionStage<BalsaException> lost() {
     return tenure.lost();
@@ -76,7 +81,8 @@ public class Hold implements AutoCloseable {
 
   /**
    * Releases the hold to the next waiter. Succeeds if it was lost or released already. It does
-   * nothing for work that has reentered a lock.
+   * nothing for work that has reentered a lock. Inside a Spring transaction, an exclusive lock is
+   * released when the transaction has ended.
    */
   @Override
   public void close() {
@@ -90,7 +96,7 @@ public class Hold implements AutoCloseable {
 
   /** The same hold for work that has reentered it. Only the outermost holder can release it. */
   Hold reentered() {
-    return new Hold(fencingToken, held, tenure, downgrade) {
+    return new Hold(this) {
       @Override
       public void close() {}
 
@@ -109,6 +115,16 @@ public class Hold implements AutoCloseable {
       if (tenure.isActive() && !ClientErrors.is(e, ErrorKinds.LOCK_LOST)) {
         throw e;
       }
+    }
+  }
+
+  /** Lets the current thread's Spring transaction keep an exclusive lock until its end. */
+  void joinTransaction() {}
+
+  void checkNotLost(String name) {
+    Optional<BalsaException> loss = loss();
+    if (loss.isPresent()) {
+      throw new LockLostException(name, fencingToken, loss.get());
     }
   }
 

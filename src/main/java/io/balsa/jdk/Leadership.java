@@ -1,6 +1,6 @@
 package io.balsa.jdk;
 
-import io.balsa.client.core.Expiring;
+import io.balsa.client.scope.BareLock;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletionStage;
 
@@ -14,7 +14,7 @@ public class Leadership extends Hold {
     super(
         leadership.fencingToken(),
         new Condition(leadership.held()),
-        new Tenure(loop, (Expiring) leadership, leadership.ended(), leadership::resign),
+        new Tenure(loop, (BareLock) leadership),
         null);
     this.loop = loop;
     this.leadership = leadership;

@@ -44,10 +44,18 @@ public class Lease implements AutoCloseable {
    * <p>This method does not block. Another call replaces the delay, and {@link #close} still
    * revokes the lease at once, unless its client is closed.
    *
-   * @param delay zero or negative to revoke it now. A delay above the {@link #ttl} is cut to the
-   *     TTL, and the client logs a warning the first time
+   * @param delay zero or negative to revoke it now
+   * @throws IllegalArgumentException if the delay exceeds the {@link #ttl}. The lease is unchanged
    */
   public void expireAfter(Duration delay) {
+    if (delay.compareTo(ttl()) > 0) {
+      throw new IllegalArgumentException(
+          "delay: found "
+              + delay
+              + ", expected at most the lease's TTL of "
+              + ttl()
+              + ": grant a longer lease, or write an expiring key with put(key, value, ttl)");
+    }
     long nanos = TimeUnit.NANOSECONDS.convert(delay);
     long millis = nanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1;
     tenure.detach(() -> ((KeptLease) lease).expireAfter(millis));

@@ -42,6 +42,7 @@ final class Loop {
   private final Runnable afterStop;
   private final CallbackThreads threads = new CallbackThreads();
   private final OpenRoutines routines = new OpenRoutines();
+  private final KeptLocks keptLocks = new KeptLocks();
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
   private final AtomicReference<String> closeReason = new AtomicReference<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -191,6 +192,10 @@ final class Loop {
 
   OpenRoutines routines() {
     return routines;
+  }
+
+  KeptLocks keptLocks() {
+    return keptLocks;
   }
 
   CallbackThreads threads() {

@@ -4,6 +4,8 @@ import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.Expiring;
+import io.balsa.client.scope.BareLock;
+import io.balsa.client.scope.ScopedCall;
 import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Future;
 import java.lang.ref.Reference;
@@ -32,6 +34,7 @@ final class Tenure implements Loop.Timed {
   private final CompletableFuture<BalsaException> lost = new CompletableFuture<>();
   private final CompletableFuture<BalsaException> cancelled = new CompletableFuture<>();
   private final Expiring lease;
+  private final ScopedCall call; // Null for a lease.
   private Notice<BalsaException> notice; // Null until the holder asks. Guarded by this.
   private volatile boolean isListening; // The holder waits for a loss.
   private volatile boolean isTold; // The holder has found it cancelled.
@@ -43,9 +46,25 @@ final class Tenure implements Loop.Timed {
 
   private record Guard(Reference<Hold> hold, String name, Throwable site) {}
 
-  /** Must be called on the loop. */
+  /** Creates the tenure of a lease. Must be called on the loop. */
   Tenure(Loop loop, Expiring lease, Future<Void> ended, Supplier<Future<Void>> revoke) {
+    this(loop, lease, ended, revoke, null);
+  }
+
+  /** Creates the tenure of a lock, permit or leadership. Must be called on the loop. */
+  Tenure(Loop loop, BareLock lock) {
+    this(loop, lock, lock.releasedOrLost(), lock::unlock, lock.call());
+    call.cancelled().onSuccess(this::cancel);
+  }
+
+  private Tenure(
+      Loop loop,
+      Expiring lease,
+      Future<Void> ended,
+      Supplier<Future<Void>> revoke,
+      ScopedCall call) {
     this.loop = loop;
+    this.call = call;
     this.lease = lease;
     this.revoke = revoke;
     loop.addCloseHook(this);
@@ -88,6 +107,13 @@ final class Tenure implements Loop.Timed {
    */
   void bindTo(Thread thread, Runnable forget) {
     owner = new Owner(thread, forget);
+    call.setHolder(thread);
+  }
+
+  /** From now on any thread can release it. */
+  void unbind() {
+    owner = null;
+    call.setHolder(null);
   }
 
   /**
@@ -158,8 +184,9 @@ final class Tenure implements Loop.Timed {
       loop.run(revoke::get); // A renewal may have arrived at this moment, and nobody else would.
     }
     BalsaException cause = lost.getNow(null);
+    boolean isClosed = loop.isClosed() || (call != null && call.isClosedByHolder());
     return Optional.ofNullable(
-        cause == null && !isReleased && loop.isClosed() ? loop.closedError() : cause);
+        cause == null && !isReleased && isClosed ? loop.closedError() : cause);
   }
 
   synchronized CompletionStage<BalsaException> lost() {
@@ -189,7 +216,8 @@ final class Tenure implements Loop.Timed {
     loop.run(action);
   }
 
-  private CompletableFuture<Void> requestRelease() {
+  /** Starts the release. The result is not for the application. */
+  CompletableFuture<Void> requestRelease() {
     loss().ifPresent(lost::complete);
     isReleased = true;
     return loop.release(revoke);

@@ -68,16 +68,13 @@
  * status. {@code lock()}, {@code tryLock()}, {@code tryAcquire()}, {@code unlock()}, {@code
  * runIfDue} and {@code close()} are not interruptible.
  *
- * <p>Cancelling a stage gives up its place in a wait queue, but does not undo a write. A lock,
- * lease or subscription that arrives after an interrupt or a cancellation is released.
+ * <p>Cancelling a stage gives up its place in a wait queue, but does not undo a write. A call that
+ * returns a hold, lease, session or subscription is also withdrawn by {@code orTimeout}, by a
+ * {@code get} that times out or is interrupted, and by giving up on a derived stage. A result that
+ * arrives after that is released.
  *
- * <p>Do not put a timeout on a <em>dependent</em> stage of a call that returns a hold, lease,
- * session or subscription. The JDK then skips that stage's function, so nothing closes the result.
- * The client never guesses that a result is abandoned, and keeps it until the client is closed. For
- * a lock, use {@link io.balsa.jdk.FencedLock#callAsync}, which is safe with any timeout.
- *
- * <p>Kotlin's {@code await()} can drop such a result too, if its coroutine is cancelled just as the
- * stage completes.
+ * <p>Kotlin's {@code await()} can drop such a result if its coroutine is cancelled just as the
+ * stage completes. For a lock, use {@link io.balsa.jdk.FencedLock#callAsync}, which cannot leak it.
  *
  * <h2>Servlet containers</h2>
  *

@@ -3,6 +3,7 @@ package io.balsa.junit5;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.config.TemporaryStore;
 import io.balsa.machine.Machine;
 import io.vertx.core.Future;
@@ -82,6 +83,7 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
     }
     isClosed = true;
     try {
+      InternalClient.of(client()).calls().shutdown().skipWaitForHolders();
       await(member.stop());
     } finally {
       store.delete();

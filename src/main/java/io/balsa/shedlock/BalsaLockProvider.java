@@ -11,6 +11,7 @@ import io.balsa.jdk.Operation;
 import io.balsa.jdk.OperationResult;
 import io.balsa.jdk.Txn;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -207,7 +208,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
           List<Lease> earlier = leases.subList(0, leases.size() - 1);
           earlier.forEach(each -> each.expireAfter(Duration.ZERO));
           earlier.clear();
-          lease.expireAfter(deadline.minus(now()));
+          expireAt(deadline, lease);
           return true;
         }
       } while (mayReplace.test(found));
@@ -273,7 +274,11 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
             lockConfiguration.getName(),
             e.getMessage());
       }
-      leases.forEach(lease -> lease.expireAfter(atLeastUntil.minus(now())));
+      leases.forEach(lease -> expireAt(atLeastUntil, lease));
+    }
+
+    private void expireAt(Duration deadline, Lease lease) {
+      lease.expireAfter(Collections.min(List.of(deadline.minus(now()), lease.ttl())));
     }
 
     LockException failure(String action, BalsaException cause) {

@@ -69,6 +69,6 @@ class HaLeftoversTest {
   }
 
   private static HaStore store(InternalClient through) {
-    return new HaStore(through, new ExpiryLeases(through), new ClusterKeys("c"), "old");
+    return new HaStore(through, StoredMap.expiryLeases(through), new ClusterKeys("c"), "old");
   }
 }

@@ -10,65 +10,83 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.support.SimpleTransactionStatus;
-import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Runs the database transaction of docs/locks.md. */
 @Tag("extended")
 class LockedTransactionTest {
-  private final List<String> events = new ArrayList<>();
-
   @Test
-  void theTransactionBeginsAndCommitsUnderTheLock() {
+  void theTransactionCommitsUnderTheLock() {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(BalsaAutoConfiguration.class))
         .withPropertyValues("balsa.autoconfigure=temporary")
-        .run(context -> sellUnderLock(context.getBean(BalsaStore.class)));
+        .withUserConfiguration(Database.class, Shop.class)
+        .run(
+            context -> {
+              context.getBean(Shop.class).sell();
+              Database database = context.getBean(Database.class);
+              database.addEvent("end");
 
-    assertThat(events).containsExactly("begin, locked", "sell", "commit, locked");
+              assertThat(database.events)
+                  .containsExactly("begin, free", "sell, locked", "commit, locked", "end, free");
+            });
   }
 
-  private void sellUnderLock(BalsaStore balsa) throws Exception {
-    TransactionTemplate transaction = new TransactionTemplate(new RecordedTransactions(balsa));
-    balsa
-        .lock("stock")
-        .run(hold -> transaction.executeWithoutResult(status -> sell(hold.fencingToken())));
-  }
+  static class Shop {
+    private final BalsaStore balsa;
+    private final Database database;
 
-  private void sell(long fencingToken) {
-    assertThat(fencingToken).isPositive();
-    events.add("sell");
+    Shop(BalsaStore balsa, Database database) {
+      this.balsa = balsa;
+      this.database = database;
+    }
+
+    @Transactional
+    public void sell() {
+      balsa.lock("stock").run(hold -> takeOneFromStock());
+    }
+
+    private void takeOneFromStock() {
+      database.addEvent("sell");
+    }
   }
 
   /** Records whether the lock is held at each step of a transaction. */
-  private final class RecordedTransactions implements PlatformTransactionManager {
+  @EnableTransactionManagement
+  static class Database extends AbstractPlatformTransactionManager {
+    private final List<String> events = new ArrayList<>();
     private final BalsaStore balsa;
 
-    RecordedTransactions(BalsaStore balsa) {
+    Database(BalsaStore balsa) {
       this.balsa = balsa;
     }
 
     @Override
-    public TransactionStatus getTransaction(TransactionDefinition definition) {
-      addEvent("begin");
-      return new SimpleTransactionStatus();
+    protected Object doGetTransaction() {
+      return new Object();
     }
 
     @Override
-    public void commit(TransactionStatus status) {
+    protected void doBegin(Object transaction, TransactionDefinition definition) {
+      addEvent("begin");
+    }
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {
       addEvent("commit");
     }
 
     @Override
-    public void rollback(TransactionStatus status) {
+    protected void doRollback(DefaultTransactionStatus status) {
       addEvent("rollback");
     }
 
-    private void addEvent(String step) {
-      events.add(step + (balsa.lock("stock").isHeldByCurrentThread() ? ", locked" : ", unlocked"));
+    void addEvent(String step) {
+      events.add(step + (balsa.list("balsa/lock/stock/").isEmpty() ? ", free" : ", locked"));
     }
   }
 }

@@ -10,6 +10,7 @@ import io.balsa.clustering.BalsaClusterManager;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.MemberSettings;
+import io.balsa.kit.Holders;
 import io.balsa.kit.Shelf;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -56,6 +57,7 @@ abstract class GrowthCases {
         if (isRemote) {
           checkRequests(() -> JdkCalls.announceStop(member, store));
         }
+        calls.release();
       }
     }
   }
@@ -79,7 +81,7 @@ abstract class GrowthCases {
         checkRequests(() -> VertxCalls.announceStop(member.balsa()));
       }
     } finally {
-      await(client.close());
+      await(Holders.unawaited(client).close());
       member.stop();
     }
   }

@@ -121,6 +121,13 @@ final class JdkCalls {
     administration();
   }
 
+  /** Lets go of what the constructor has acquired, so that the store closes at once. */
+  void release() {
+    heldLock.unlock();
+    hold.close();
+    leadership.close();
+  }
+
   /** Makes each call that only looks at an object, or creates a handle. */
   void getters() {
     use(lease.lost(), heldLock.lost(), hold.lost(), leadership.lost());
@@ -197,6 +204,9 @@ final class JdkCalls {
     try (Lease expiring = store.lease(LONG)) {
       expiring.expireAfter(Duration.ofMinutes(5));
     }
+    store.put("expiring", "text", LONG);
+    store.put("expiring", new byte[1], LONG);
+    done(store.putAsync("expiring", "text", LONG), store.putAsync("expiring", new byte[1], LONG));
     done(done(store.leaseAsync(LONG)).closeAsync());
     done(store.exactlyOnce(LONG).closeAsync());
     done(store.exactlyOnceAsync(LONG)).close();

@@ -147,7 +147,7 @@ final class VertxCalls {
     }
     rxGetters();
     use(lease.id(), lease.ttlSeconds(), lock.key(), lock.fencingToken(), lock.held());
-    use(lock.isCancelled(), scopedLock.isCancelled());
+    use(lock.isCancelled(), scopedLock.isCancelled(), leadership.isCancelled());
     use(client.job("job", YEARLY));
     use(leadership.key(), leadership.fencingToken(), leadership.held(), registration.id());
     use(scope.fencingToken(), scope.held(), scope.isCancelled(), mirror.synced());

@@ -76,9 +76,9 @@ class AnyNameTest {
     assertThat(other.counter(name + "!").get()).isZero();
     assertThat(store.latch(name).trySet(2)).isTrue();
     assertThat(other.latch(name).countDown()).isEqualTo(1);
-    assertThat(store.election(name).campaign("me")).isNotNull();
+    Stores.untilClose(store.election(name).campaign("me"));
     assertThat(other.election(name).leader().map(Item::text)).contains("me");
-    assertThat(store.semaphore(name, 1).tryAcquire()).isPresent();
+    Stores.untilClose(store.semaphore(name, 1).tryAcquire().orElseThrow());
     assertThat(other.semaphore(name, 1).tryAcquire()).isEmpty();
   }
 

@@ -78,6 +78,7 @@ class CallFromMachineTest {
           .allSatisfy(stage -> assertRefused(Stores.failure(stage)));
       assertThat(hold.isHeld()).isTrue();
       assertThat(store.put("after", "v")).isEqualTo(revision + 1);
+      hold.close();
     }
   }
 

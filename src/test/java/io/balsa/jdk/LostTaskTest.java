@@ -377,7 +377,7 @@ class LostTaskTest {
   @Test
   void aManagedMemberAnswersTheCallsOfItsFailedReplicaAndRestartsFromItsDisk() {
     start(Stores.settings(directory).managed());
-    Hold hold = done(member.lock("job").lockAsync());
+    Hold hold = Stores.untilClose(done(member.lock("job").lockAsync()));
     BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     member.watch(Watch.key("later"), events::add);
     Context raft = raftContext();

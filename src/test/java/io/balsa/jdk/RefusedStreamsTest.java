@@ -129,7 +129,7 @@ class RefusedStreamsTest {
 
     revokeRole();
     first.close();
-    root.election("scheduler").campaign("second");
+    Stores.untilClose(root.election("scheduler").campaign("second"));
     awaitWarning("the cluster refuses a leader observer", "scheduler");
     grantRole();
 

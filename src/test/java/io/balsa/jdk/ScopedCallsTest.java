@@ -116,9 +116,9 @@ class ScopedCallsTest {
 
     first.close();
 
-    done(chained);
+    assertThat(Stores.failure(chained)).isInstanceOf(RefusedException.class);
     until(() -> keys() == 0);
-    assertThat(balsa.get(name)).isEmpty();
+    assertThat(balsa.list(name)).noneMatch(item -> item.key().matches(name + "(-chained)?"));
   }
 
   @Test

@@ -43,6 +43,12 @@ final class Stores {
     return stage.toCompletableFuture().copy().orTimeout(WAIT_SECONDS, TimeUnit.SECONDS).join();
   }
 
+  /** Returns the hold, which is released when its store closes. */
+  static <T extends Hold> T untilClose(T hold) {
+    var unused = hold.lost().thenRun(hold::close);
+    return hold;
+  }
+
   static Throwable failure(CompletionStage<?> stage) {
     Throwable failure = done(stage.handle((result, cause) -> cause));
     assertThat(failure).as("the failure of the stage").isNotNull();

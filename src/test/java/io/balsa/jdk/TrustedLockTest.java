@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -170,16 +169,9 @@ class TrustedLockTest {
 
   @Test
   @Tag("extended")
-  void aHoldWhoseDependentStageTimedOutStaysHeldWithAWarning() {
+  void aHoldThatItsCallerHasDroppedStaysHeldWithAWarning() {
     try (LogLines log = LogLines.of(Tenure.class.getPackage())) {
-      try (Hold first = done(member.lock(name).lockAsync())) {
-        lock.lockAsync()
-            .thenAccept(Hold::close)
-            .toCompletableFuture()
-            .completeExceptionally(new TimeoutException());
-        until(() -> keys().size() == 2);
-        assertThat(first.isHeld()).isTrue();
-      }
+      done(lock.lockAsync().thenAccept(dropped -> {}));
 
       until(
           "the hold is collected",
@@ -189,6 +181,7 @@ class TrustedLockTest {
           });
 
       assertThat(member.lock(name).tryLock()).isFalse();
+      member.delete(keys().get(0).key());
     }
   }
 
@@ -203,8 +196,9 @@ class TrustedLockTest {
 
     CompletionStage<Void> closed = closing.closeAsync();
 
-    assertThat(done(lease.lost()).kind()).isEqualTo(ErrorKinds.CLIENT_CLOSED);
     assertThat(done(hold.lost()).kind()).isEqualTo(ErrorKinds.CLIENT_CLOSED);
+    var unused = hold.closeAsync();
+    assertThat(done(lease.lost()).kind()).isEqualTo(ErrorKinds.CLIENT_CLOSED);
     proxy.thaw();
     done(closed);
     assertThat(keys()).isEmpty();
@@ -228,7 +222,7 @@ class TrustedLockTest {
   void tryLockFailsOnAFullStore(@TempDir Path directory) {
     try (BalsaMember full =
         BalsaMember.start(Stores.settings(directory).set("quota-backend-bytes", "1MiB"))) {
-      done(full.lock("keeps-the-lease", HOURS).lockAsync());
+      full.lock("keeps-the-lease", HOURS).lock();
       for (int i = 0, bytes = 1 << 18; bytes > 0; i++) {
         if (done(
             full.putAsync("b" + i, "x".repeat(bytes)).handle((put, refusal) -> refusal != null))) {

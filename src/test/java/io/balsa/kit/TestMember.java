@@ -64,6 +64,7 @@ public record TestMember(Vertx vertx, BalsaOptions options, Balsa balsa) {
   /** Starts them side by side: founders wait for each other. */
   public static List<TestMember> start(Vertx vertx, List<BalsaOptions> all) {
     List<Future<Balsa>> starts = all.stream().map(each -> Balsa.start(vertx, each)).toList();
+    starts.forEach(start -> Holders.unawaited(await(start).client()));
     return IntStream.range(0, all.size())
         .mapToObj(i -> new TestMember(vertx, all.get(i), await(starts.get(i))))
         .toList();

@@ -12,6 +12,7 @@ import io.balsa.engine.request.Reply;
 import io.vertx.core.Future;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -154,6 +155,11 @@ public final class ClientCluster {
 
   public BalsaClient client(Link link) {
     return InternalClient.over(scheduler, link);
+  }
+
+  /** Pauses the process of the clients. Their timers wait, but their clock goes on. */
+  public void pause(long millis) {
+    scheduler.pause(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   /** Returns a new verticle in the clients' process. */

@@ -3,6 +3,7 @@ package io.balsa.sim;
 import static io.balsa.sim.ShutdownHistory.NEVER;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
@@ -59,23 +60,40 @@ final class ShutdownApplication {
   final BalsaClient client;
   final ShutdownHistory history = new ShutdownHistory();
   final List<Started> started = new ArrayList<>();
+  long holderStopMillis =
+      1; // How long the holder of the bare lock goes on once it is told to stop.
   private final ShutdownWorld world;
   private final ClientCluster cluster;
   private final LockOptions options = new LockOptions().setTtlSeconds(TTL_SECONDS);
 
-  /** Returns once the client holds a plain lock, which shares its lease with the tasks' locks. */
+  /** Returns once the client holds a bare lock, which shares its lease with the tasks' locks. */
   ShutdownApplication(ShutdownWorld world, String name) {
     this.world = world;
     this.cluster = world.cluster;
     this.name = name;
     this.client = cluster.client();
-    history.plainLocks.add(world.observe(cluster.await(client.lock(name, options)).key()));
+    BalsaLock lock = cluster.await(client.lock(name, options));
+    Task holder = new Task(name + "-holder", /* isBare= */ true);
+    Run run = new Run(holder, world.observe(lock.key()));
+    holder.runs.add(run);
+    history.tasks.add(holder);
+    lock.ended()
+        .recover(
+            closing -> {
+              run.notifiedMillis = cluster.millis();
+              return after(holderStopMillis);
+            })
+        .onSuccess(
+            none -> {
+              run.endedMillis = cluster.millis();
+              lock.unlock();
+            });
   }
 
   // ---- Starting work
 
   void start(Spec spec) {
-    Task task = new Task(spec.name());
+    Task task = new Task(spec.name(), /* isBare= */ false);
     history.tasks.add(task);
     started.add(new Started(spec, task, spec.verticle().call(() -> call(spec, task))));
   }

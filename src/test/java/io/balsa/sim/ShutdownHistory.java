@@ -20,15 +20,20 @@ final class ShutdownHistory {
     CLOSE_CLIENT
   }
 
-  /** A routine or a scoped call. A routine may run its work several times. */
+  /**
+   * A routine, a scoped call, or the holder of a bare lock. A routine may run its work several
+   * times.
+   */
   static final class Task {
     final String name;
+    final boolean isBare;
     final List<Run> runs = new ArrayList<>();
     long cancelledMillis = NEVER; // The first stop that covered this task.
     long undeployedMillis = NEVER;
     long closedMillis = NEVER; // When the task's session or client finished closing.
 
-    Task(String name) {
+    Task(String name, boolean isBare) {
+      this.isBare = isBare;
       this.name = name;
     }
   }
@@ -79,7 +84,6 @@ final class ShutdownHistory {
 
   final List<Task> tasks = new ArrayList<>();
   final List<Wait> waits = new ArrayList<>();
-  final List<Lock> plainLocks = new ArrayList<>(); // These locks are held without any work.
   long shutdownMillis = NEVER; // The first announceStop() or close of the client.
   long closedMillis = NEVER; // When the client finished closing.
 

@@ -12,7 +12,8 @@ import io.balsa.sim.ShutdownHistory.Wait;
  * docs/locks.md}. It shares no code and no constant with the client.
  *
  * <ol>
- *   <li>A wait returns when its work has ended, or 30 s after that work was first cancelled.
+ *   <li>A wait returns when its work has ended, or 30 s after that work was first cancelled. The
+ *       holder of a bare lock gets one TTL instead.
  *   <li>In a shutdown, all waits also share a budget of 30 s, which runs only while somebody waits.
  *       Work that is cancelled after the budget is spent shares one more second.
  *   <li>A lock is released when its work ends. The lock of an undeployed verticle is released at
@@ -41,7 +42,6 @@ final class ShutdownJudge {
     history.waits.forEach(this::checkWait);
     history.runs().forEach(ShutdownJudge::checkNotification);
     history.runs().forEach(ShutdownJudge::checkRelease);
-    history.plainLocks.forEach(this::checkPlainLock);
   }
 
   // ---- Waits
@@ -50,7 +50,8 @@ final class ShutdownJudge {
     long earliest = wait.startMillis;
     long latest = wait.startMillis;
     for (Run run : wait.runs()) {
-      long limit = Math.min(run.endedMillis, run.task.cancelledMillis + DEADLINE_MILLIS);
+      long grace = run.task.isBare ? TTL_MILLIS : DEADLINE_MILLIS;
+      long limit = Math.min(run.endedMillis, run.task.cancelledMillis + grace);
       earliest = Math.max(earliest, Math.min(limit, earliestBudgetEnd(wait, run)));
       latest = Math.max(latest, Math.min(limit, latestBudgetEnd(wait, run)));
     }
@@ -153,24 +154,6 @@ final class ShutdownJudge {
         when(run.lock.releasedMillis),
         when(run.endedMillis),
         when(run.task.undeployedMillis),
-        when(closed));
-  }
-
-  /**
-   * A closing client releases a plain lock only if no work still runs. The manual allows either
-   * outcome if the only such work belongs to an undeployed verticle and has already lost its lock.
-   */
-  private void checkPlainLock(Lock lock) {
-    long needed = history.runs().stream().mapToLong(ShutdownJudge::neededUntil).max().orElse(0);
-    long ended = history.runs().stream().mapToLong(run -> run.endedMillis).max().orElse(0);
-    long closed = history.closedMillis;
-    Violation.unless(
-        (needed <= closed && wasReleasedAt(lock, closed))
-            || (ended > closed - SLACK_MILLIS && hasExpiredAfter(lock, closed)),
-        "the lock %s was released %s; the last work ended %s, and the client closed %s",
-        lock.key,
-        when(lock.releasedMillis),
-        when(ended),
         when(closed));
   }
 

@@ -132,6 +132,7 @@ final class ShutdownScript {
 
   /** Closes the client, and stops another part of the application meanwhile or soon after. */
   private Future<Void> closeClient() {
+    application.holderStopMillis = stopMillis();
     Future<Void> closed = application.closeClient();
     return pause()
         .compose(

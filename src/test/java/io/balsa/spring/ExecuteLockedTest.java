@@ -41,7 +41,9 @@ class ExecuteLockedTest {
   }
 
   private Hold heldByAnother() {
-    return member.lock("k").lockAsync().toCompletableFuture().join();
+    Hold hold = member.lock("k").lockAsync().toCompletableFuture().join();
+    var unused = hold.lost().thenRun(hold::close);
+    return hold;
   }
 
   @ParameterizedTest

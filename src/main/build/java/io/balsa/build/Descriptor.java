@@ -49,7 +49,8 @@ final class Descriptor {
           "spring.boot.health",
           "spring.context",
           "spring.core",
-          "spring.integration.core");
+          "spring.integration.core",
+          "spring.tx");
 
   private Descriptor() {}
 

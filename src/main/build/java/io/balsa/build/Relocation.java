@@ -23,7 +23,12 @@ final class Relocation {
       Pattern.compile("io/balsa/client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds)");
   // The libraries that are the application's.
   private static final List<String> SHARED =
-      List.of("org/slf4j/", "com/hazelcast/", "net/javacrumbs/shedlock/", "software/amazon/");
+      List.of(
+          "org/slf4j/",
+          "org/springframework/",
+          "com/hazelcast/",
+          "net/javacrumbs/shedlock/",
+          "software/amazon/");
   private static final Pattern JDK = Pattern.compile("(java|jdk|sun|com/sun)/.*");
   private static final Set<String> JDK_PACKAGES =
       ModuleFinder.ofSystem().findAll().stream()

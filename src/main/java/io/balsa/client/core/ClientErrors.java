@@ -171,6 +171,30 @@ public final class ClientErrors {
     return refused(CONFLICT, ErrorKinds.INTERRUPTED, "the caller has cancelled the call");
   }
 
+  /** Fails a request for a lock after its caller has stopped waiting, as at a timeout. */
+  public static RefusedException waitGivenUp(String remedy) {
+    return refused(
+        CONFLICT,
+        ErrorKinds.INTERRUPTED,
+        "the request was withdrawn, because its caller stopped waiting for it; to poll for a lock"
+            + " or to limit that wait, "
+            + remedy);
+  }
+
+  /** Ends a wait that may be part of a deadlock between transactions. */
+  public static RefusedException lockTimeoutInTransaction(String name, long waitMillis) {
+    return refused(
+        LOCKED,
+        ErrorKinds.LOCK_TIMEOUT,
+        "'"
+            + name
+            + "' was not acquired within "
+            + waitMillis
+            + " ms inside a Spring transaction. Transactions keep their locks until they end, so"
+            + " this may be a deadlock: take all locks before the transaction's first write and in"
+            + " the same order, or set your own limit with tryRun or tryLock");
+  }
+
   public static RefusedException sessionEnded(String session) {
     return refused(
         NOT_FOUND,

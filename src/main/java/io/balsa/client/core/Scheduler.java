@@ -67,6 +67,14 @@ public interface Scheduler {
   /** Calls an application's handler. Its exceptions are reported instead of propagated. */
   <T> void dispatch(T item, Handler<T> handler);
 
+  /**
+   * Completes, on any thread, once the ordered {@code executeBlocking} steps that were started on
+   * this scheduler have ended.
+   */
+  default Future<?> blockingStepsEnded() {
+    return Future.succeededFuture();
+  }
+
   /** Whether this is the scheduler of a verticle, which may have been undeployed. */
   default boolean belongsToVerticle() {
     return false;

@@ -120,6 +120,16 @@ public final class VertxScheduler implements Scheduler {
   }
 
   @Override
+  public Future<?> blockingStepsEnded() {
+    // The step itself completes the promise, because the context may be blocked.
+    Promise<Void> ended = Promise.promise();
+    Future.succeededFuture()
+        .compose(none -> context.executeBlocking(ended::tryComplete))
+        .onFailure(poolIsClosed -> ended.tryComplete());
+    return ended.future();
+  }
+
+  @Override
   public boolean hasEnded() {
     return belongsToVerticle() && context.closeFuture().isClosed();
   }

@@ -19,7 +19,6 @@ import io.vertx.core.Promise;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 
 /**
  * Keeps a lease alive by renewing it after every third of its time to live (TTL), and reports when
@@ -71,7 +70,6 @@ public final class KeptLease implements Lease, Expiring {
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
   private Consumer<LeaseInfo> onRenewal = renewed -> {};
-  private ObjLongConsumer<KeptLease> onDelayCut = (lease, millis) -> {};
   private String clusterId; // Null until a member has reported it.
   private Future<Void> revoked; // Null until the revocation is requested.
   private volatile long requestedNanos; // When the last successful renewal was sent.
@@ -129,11 +127,6 @@ public final class KeptLease implements Lease, Expiring {
   /** Sets the listener for successful renewals, replacing any earlier listener. */
   public void onRenewal(Consumer<LeaseInfo> listener) {
     onRenewal = listener;
-  }
-
-  /** Sets the listener for a delay of {@link #expireAfter}, in ms, that exceeds the TTL. */
-  void onDelayCut(ObjLongConsumer<KeptLease> listener) {
-    onDelayCut = listener;
   }
 
   private long marginMillis() {
@@ -342,8 +335,8 @@ public final class KeptLease implements Lease, Expiring {
 
   /**
    * Stops renewing the lease, and revokes it after the given delay, which replaces any earlier
-   * delay, and is cut to the TTL. Closing the client no longer revokes the lease. May be called
-   * from any thread.
+   * delay. The lease expires after its TTL anyway. Closing the client no longer revokes the lease.
+   * May be called from any thread.
    */
   public void expireAfter(long millis) {
     scheduler.run(
@@ -355,11 +348,7 @@ public final class KeptLease implements Lease, Expiring {
           }
           if (isDetached) {
             stop();
-            long ttlMillis = ttlNanos / NANOS_PER_MILLI;
-            expiry = scheduler.after(Math.min(millis, ttlMillis), revocation());
-            if (millis > ttlMillis) {
-              onDelayCut.accept(this, millis);
-            }
+            expiry = scheduler.after(millis, revocation());
           }
         });
   }

@@ -8,21 +8,16 @@ import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Grants a client's leases and tracks them, so that all can be revoked when the client is closed.
  * Its state is confined to the client's scheduler.
  */
 public final class Leases {
-  private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
-
   private final ClientContext clientContext;
   private final Link link;
   private final Set<KeptLease> kept = new LinkedHashSet<>();
   private final Set<Future<?>> granting = new LinkedHashSet<>();
-  private boolean hasWarnedOfCutDelay;
 
   public Leases(ClientContext clientContext, Link link) {
     this.clientContext = clientContext;
@@ -58,22 +53,8 @@ public final class Leases {
 
   private KeptLease keep(KeptLease lease) {
     kept.add(lease);
-    lease.onDelayCut(this::warnOfCutDelay);
     lease.ended().onComplete(none -> kept.remove(lease));
     return lease;
-  }
-
-  private void warnOfCutDelay(KeptLease lease, long delayMillis) {
-    if (!hasWarnedOfCutDelay) {
-      hasWarnedOfCutDelay = true;
-      LOG.warn(
-          "the delay of expireAfter exceeds the lease's TTL, so its keys will be deleted early;"
-              + " create the lease with a TTL of at least the delay (logged once for each client)"
-              + " lease={} ttlSeconds={} delayMillis={}",
-          lease.id(),
-          lease.ttlSeconds(),
-          delayMillis);
-    }
   }
 
   /** Marks all leases as lost, without contacting the cluster. */

@@ -8,6 +8,7 @@ import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Expiring;
+import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCalls;
@@ -56,7 +57,7 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
 
   @Override
   public boolean isCancelled() {
-    return key.ended().isComplete();
+    return key.ended().isComplete() || remainingMillis() <= 0;
   }
 
   @Override
@@ -67,6 +68,10 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
   @Override
   public BalsaException expiry() {
     return key.lease().expiry();
+  }
+
+  KeptLease lease() {
+    return key.lease();
   }
 
   @Override

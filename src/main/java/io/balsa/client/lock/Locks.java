@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -93,6 +94,19 @@ public final class Locks {
                     .map(lock -> lock));
   }
 
+  /** Returns the TTL that the cluster has granted to a lock from this class. */
+  public static long ttlMillis(BalsaLock lock) {
+    return TimeUnit.SECONDS.toMillis(((HeldLock) lock).lease().ttlSeconds());
+  }
+
+  /**
+   * Stops renewing the lease of a lock from this class, as if the process had crashed. All locks of
+   * that lease are lost. Must be called on the client's scheduler.
+   */
+  public static void letExpire(BalsaLock lock, Throwable why) {
+    ((HeldLock) lock).lease().lose(why);
+  }
+
   /** Reads the key and value of the election's leader. The result is null if there is no leader. */
   public Future<KeyValue> leader(String prefix) {
     return LockQueue.first(channel, prefix, 0).map(LockQueue.First::holder);
@@ -103,7 +117,10 @@ public final class Locks {
     return new LeaderStream(watches, prefix, false);
   }
 
-  /** Streams the leaders like {@link Election#observe}, but outlasts outages and refusals. */
+  /**
+   * Streams the leaders like {@link Election#observe}, but outlasts refusals even with an exception
+   * handler.
+   */
   public ReadStream<KeyValue> leaders(String prefix) {
     return new LeaderStream(watches, prefix, true);
   }

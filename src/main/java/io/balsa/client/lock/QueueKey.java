@@ -7,7 +7,6 @@ import io.balsa.client.Txn;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
-import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
@@ -85,7 +84,7 @@ final class QueueKey {
   }
 
   /** Returns the key's lease, or null before the lease is granted. */
-  Expiring lease() {
+  KeptLease lease() {
     return lease;
   }
 

@@ -12,8 +12,12 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's work under an acquired lock or leadership, and cancels the work if the
@@ -26,6 +30,9 @@ import java.util.function.Supplier;
  * be created on the client's scheduler.
  */
 public class HeldScope implements Scope, Expiring {
+  private static final Logger LOG = LoggerFactory.getLogger(HeldScope.class);
+  private static final int CAUSES_MAX = 16; // Causes can form a cycle.
+
   private final ClientContext clientContext;
   private final ScopedCall call;
   private final BalsaLock hold;
@@ -67,7 +74,8 @@ public class HeldScope implements Scope, Expiring {
 
   @Override
   public final boolean isCancelled() {
-    if (cancelled.future().isComplete()) {
+    // After a pause of the process, the lease's timer may not have fired yet.
+    if (cancelled.future().isComplete() || remainingMillis() <= 0) {
       markCancellationObserved();
     }
     return isCancellationObserved;
@@ -130,7 +138,7 @@ public class HeldScope implements Scope, Expiring {
             if (call.isWithdrawn()) { // The caller gave up while this task was queued.
               clientContext.scheduler().run(() -> outcome.tryFail(ClientErrors.withdrawn()));
             } else {
-              begin(work).onComplete(done -> finish(done, outcome));
+              begin(work).onComplete(done -> finish(done, caller, outcome));
             }
           });
     } catch (RejectedExecutionException workerPoolIsClosed) {
@@ -154,21 +162,58 @@ public class HeldScope implements Scope, Expiring {
    * Decides the outcome while still on the work's thread, because a cancellation that arrives later
    * cannot have cut the work short.
    */
-  private <T> void finish(AsyncResult<T> work, Promise<T> outcome) {
+  private <T> void finish(AsyncResult<T> work, Scheduler caller, Promise<T> outcome) {
     boolean wasCancelled =
         isCancellationObserved
             || (cancelled.future().isComplete() && (isListening || work.failed()));
-    clientContext
-        .scheduler()
-        .run(
-            () -> {
-              if (wasCancelled) {
-                outcome.tryFail(WorkFailure.cancelled(work.cause()));
-              } else if (work.failed()) {
-                outcome.tryFail(WorkFailure.failed(work.cause()));
-              } else {
-                outcome.tryComplete(work.result());
+    Runnable report =
+        () -> {
+          if (wasCancelled) {
+            outcome.tryFail(WorkFailure.cancelled(work.cause()));
+          } else if (work.failed()) {
+            outcome.tryFail(WorkFailure.failed(work.cause()));
+          } else {
+            outcome.tryComplete(work.result());
+          }
+        };
+    if (wasCancelled || (work.failed() && isCutShort(work.cause()))) {
+      Future<?> stepsEnded = caller.blockingStepsEnded();
+      clientContext.scheduler().run(() -> awaitSteps(stepsEnded, report));
+    } else {
+      clientContext.scheduler().run(report);
+    }
+  }
+
+  /**
+   * Returns whether a timeout or a cancellation has caused the failure. Libraries such as circuit
+   * breakers have timeout classes of their own, which share only the name.
+   */
+  private static boolean isCutShort(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .anyMatch(
+            cause ->
+                cause instanceof CancellationException
+                    || cause.getClass().getName().endsWith("TimeoutException"));
+  }
+
+  /** A timeout or {@code takeUntil} ends the work's future, but not its running blocking step. */
+  private void awaitSteps(Future<?> stepsEnded, Runnable report) {
+    if (stepsEnded.isComplete()) {
+      report.run();
+      return;
+    }
+    Shutdown.completesWithin(clientContext.scheduler(), Shutdown.WORK_MILLIS, stepsEnded)
+        .onSuccess(
+            hasEnded -> {
+              if (!hasEnded) {
+                LOG.warn(
+                    "an executeBlocking step still runs {} ms after the work was cut short;"
+                        + " releasing the lock {}",
+                    Shutdown.WORK_MILLIS,
+                    call.name());
               }
+              report.run();
             });
   }
 

@@ -7,8 +7,8 @@ import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
 import io.balsa.client.Scope;
-import io.balsa.client.core.CallCancellation;
 import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.LazyFutures;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lock.Locks;
 import io.vertx.core.Future;
@@ -21,12 +21,23 @@ import java.util.function.Function;
  * Implements {@link Election} on top of a distributed lock. Candidates queue for the lock, and its
  * holder is the leader. The leader publishes its value in its lock key, where observers read it.
  */
-record QueueElection(
+public record QueueElection(
     Scopes scopes, ClientContext clientContext, Locks locks, String name, String prefix)
     implements Election {
   @Override
   public Future<Leadership> campaign(Buffer value, LockOptions options) {
-    return locks.campaign(prefix, value, options, CallCancellation.current());
+    return LazyFutures.withdrawable(stop -> campaign(value, options, stop), Leadership::resign);
+  }
+
+  /** Campaigns, but stops waiting when {@code stop} completes. */
+  public Future<Leadership> campaign(Buffer value, LockOptions options, Future<?> stop) {
+    LockOptions copy = new LockOptions(options);
+    return scopes
+        .hold(
+            "election=" + name,
+            stop,
+            over -> locks.campaign(prefix, value, copy, over).map(BalsaLock.class::cast))
+        .map(Leadership.class::cast);
   }
 
   @Override

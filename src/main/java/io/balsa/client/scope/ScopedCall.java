@@ -1,5 +1,6 @@
 package io.balsa.client.scope;
 
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
@@ -15,10 +16,12 @@ import java.util.function.LongSupplier;
  * job. A shutdown uses it to cancel the call and to wait for the work to end.
  *
  * <p>A call first waits for its lock, then runs the work, and then ends. Its owner must call {@link
- * #beginWork} before the work, and {@link #end} whatever happens. This class is thread-safe.
+ * #beginWork} before the work, and {@link #end} whatever happens. A {@link BareLock} has a call
+ * too, whose work is whatever the holder does until the release. This class is thread-safe.
  */
 public final class ScopedCall {
   private final String name;
+  private final boolean isBare;
   private final LongSupplier nanos;
   private final Promise<RefusedException> cancelled = Promise.promise();
   private final Promise<Void> idle = Promise.promise();
@@ -29,14 +32,18 @@ public final class ScopedCall {
   private volatile Runnable wake = () -> {}; // Ends the latest pause() or await().
   private volatile Future<?> withdrawn; // Null unless the caller can withdraw the call.
   private volatile boolean isBackgroundWork = true;
+  private volatile long graceMillis = Shutdown.WORK_MILLIS;
+  private volatile Thread holder; // The only thread that can release a bare lock, or null.
+  private volatile boolean isClosedByHolder;
   private boolean hasBegun; // This field and the next four are guarded by "this".
   private RefusedException cancellation;
   private long cancelledNanos;
   private boolean isOverdue;
   private boolean isClosedByWork;
 
-  ScopedCall(String name, LongSupplier nanos) {
+  ScopedCall(String name, boolean isBare, LongSupplier nanos) {
     this.name = name;
+    this.isBare = isBare;
     this.nanos = nanos;
   }
 
@@ -54,7 +61,17 @@ public final class ScopedCall {
   }
 
   boolean isBackgroundWork() {
-    return isBackgroundWork;
+    return isBackgroundWork && !isBare;
+  }
+
+  /** Returns whether the call belongs to a {@link BareLock}. */
+  boolean isBare() {
+    return isBare;
+  }
+
+  /** Returns how long a shutdown waits for the work after it has cancelled the call. */
+  long graceMillis() {
+    return graceMillis;
   }
 
   /** Completes with the reason when the call should stop waiting for its lock, or stop its work. */
@@ -101,6 +118,12 @@ public final class ScopedCall {
     }
   }
 
+  /** Returns the cancellation in place of a failure that only says that the wait has ended. */
+  Throwable explain(Throwable failure) {
+    RefusedException why = cancellation();
+    return why != null && ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT) ? why : failure;
+  }
+
   private synchronized boolean hasBegun() {
     return hasBegun;
   }
@@ -116,6 +139,38 @@ public final class ScopedCall {
   public synchronized boolean beginWork() {
     hasBegun |= cancellation == null;
     return cancellation == null;
+  }
+
+  /** Works like {@link #beginWork} for a bare lock that has been granted with the given TTL. */
+  boolean beginHold(long ttlMillis) {
+    graceMillis = Math.min(ttlMillis, Shutdown.WORK_MILLIS);
+    return beginWork();
+  }
+
+  /** Notes the only thread that can release the bare lock; null if any thread can. */
+  public void setHolder(Thread thread) {
+    holder = thread;
+  }
+
+  Thread holder() {
+    return holder;
+  }
+
+  /** Notes that the current thread closes the client, and waits for that. */
+  void noteCloseByHolder() {
+    if (Thread.currentThread().equals(holder)) {
+      isClosedByHolder = true;
+    }
+  }
+
+  /** Returns whether the bare lock's own thread has closed the client, and so given up the lock. */
+  public boolean isClosedByHolder() {
+    return isClosedByHolder;
+  }
+
+  /** Returns whether the bare lock's thread cannot release it, because it waits for the close. */
+  boolean isHolderWaitingForClose() {
+    return isClosedByHolder || isExiting(holder);
   }
 
   /** Notes that the work runs on the current thread until {@link #leaveThread}. */
@@ -198,7 +253,10 @@ public final class ScopedCall {
    * hook must not wait for it.
    */
   boolean isExiting() {
-    Thread thread = worker.get();
+    return isExiting(worker.get());
+  }
+
+  private static boolean isExiting(Thread thread) {
     return thread != null
         && Arrays.stream(thread.getStackTrace())
             .anyMatch(
@@ -221,7 +279,7 @@ public final class ScopedCall {
     return isNewlyOverdue;
   }
 
-  /** Releases the lock although the work has not ended. */
+  /** Gives up the lock although the work has not ended. */
   void abandon() {
     abandoned.tryComplete();
   }

@@ -6,6 +6,7 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -75,7 +76,14 @@ public final class ScopedCalls {
    * @param name identifies the call in log messages
    */
   public ScopedCall begin(String name) {
-    ScopedCall call = new ScopedCall(name, scheduler::nanos);
+    ScopedCall call = new ScopedCall(name, false, scheduler::nanos);
+    add(call);
+    return call;
+  }
+
+  /** Begins the call of a {@link BareLock}, in the same way as {@link #begin(String)}. */
+  ScopedCall beginBare(String name) {
+    ScopedCall call = new ScopedCall(name, true, scheduler::nanos);
     add(call);
     return call;
   }
@@ -123,6 +131,9 @@ public final class ScopedCalls {
     for (ScopedCall call : all()) {
       isCalledByWork |= call.noteClose();
     }
+    if (!isCalledByWork) { // Work goes on after the call, and may still need its thread's locks.
+      all().forEach(ScopedCall::noteCloseByHolder);
+    }
     return isCalledByWork;
   }
 
@@ -162,14 +173,19 @@ public final class ScopedCalls {
       state = State.CLOSING;
       announceClose();
       // The second pass cancels the calls that began during the first. It also refuses new calls,
-      // so a steady load cannot prolong the drain.
+      // so a steady load cannot prolong the drain. Only the second pass waits for bare locks, so
+      // that no waiter of this client takes over from a holder that lets go.
+      List<ScopedCall> scoped = all().stream().filter(call -> !call.isBare()).toList();
+      List<ScopedCall> held =
+          all().stream().filter(call -> call.isBare() && call.isAtWork()).toList();
       Future<?> passes =
-          cancelAndAwait(all())
+          cancelAndAwait(scoped)
               .compose(
                   none -> {
                     state = State.CLOSED;
                     return cancelAndAwait(all());
                   });
+      held.forEach(call -> call.cancel(clientContext.closedError()));
       shutdown
           .completesWithin(Shutdown.WORK_MILLIS, Future.any(passes, drained.future()))
           .onComplete(none -> endDrain());
@@ -209,12 +225,23 @@ public final class ScopedCalls {
       return; // It was aborted.
     }
     refuseAndCancel();
-    for (ScopedCall call : all()) {
-      if (call.becomeOverdue()) {
+    List<ScopedCall> overdue = all().stream().filter(ScopedCall::becomeOverdue).toList();
+    Set<String> reported = new HashSet<>(); // The JDK API's scoped calls use a bare lock.
+    for (ScopedCall call : overdue) {
+      if (!call.isBare()) {
+        reported.add(call.name());
         LOG.warn(
             "work has not stopped within {} ms of its cancellation; its lock expires after its TTL {}",
             call.millisSinceCancellation(),
             call.name());
+      } else {
+        if (reported.add(call.name())) {
+          LOG.warn(
+              "the holder has not let go within {} ms of the close; its lock expires after its TTL {}",
+              call.millisSinceCancellation(),
+              call.name());
+        }
+        call.abandon();
       }
     }
     drained.tryComplete();

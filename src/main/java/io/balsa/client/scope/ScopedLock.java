@@ -2,43 +2,31 @@ package io.balsa.client.scope;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
-import io.balsa.client.Condition;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Expiring;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 
 /**
- * Wraps the lock that {@code withLock} passes to the application's work, so that a cancellation
- * looks like the loss of the lock.
- *
- * <p>Work learns that it has lost its lock when the future from {@link #ended} fails. This wrapper
- * also fails that future when the {@code withLock} call is cancelled, for example at a shutdown.
- * This class is thread-safe.
+ * The lock that {@code withLock} passes to the application's work. It tells the work's {@link
+ * HeldScope} when the work has noticed a cancellation. This class is thread-safe.
  */
-final class ScopedLock implements BalsaLock, Expiring {
-  private final ClientContext clientContext;
+final class ScopedLock extends CancellableLock {
   private final HeldScope scope;
-  private final BalsaLock lock;
-  private final Promise<Void> ended = Promise.promise();
   private volatile boolean isListening;
   private volatile boolean isCancelled;
 
   /** Wraps an acquired lock. Must be called on the client's scheduler. */
   ScopedLock(ClientContext clientContext, HeldScope scope, BalsaLock lock) {
-    this.clientContext = clientContext;
+    super(clientContext, lock);
     this.scope = scope;
-    this.lock = lock;
-    lock.ended().onComplete(ended::tryComplete, ended::tryFail);
-    scope.call().cancelled().onSuccess(this::cancel);
+    scope.call().cancelled().onSuccess(this::cancelWork);
   }
 
-  private void cancel(BalsaException why) {
-    if (!ended.future().isComplete()) {
+  private void cancelWork(BalsaException why) {
+    if (!hasEnded()) {
       isCancelled = true;
       markObservedIfListening();
-      ended.tryFail(ClientErrors.cancelledWork(why));
+      cancel(ClientErrors.cancelledWork(why));
     }
   }
 
@@ -52,50 +40,15 @@ final class ScopedLock implements BalsaLock, Expiring {
   public Future<Void> ended() {
     isListening = true;
     markObservedIfListening();
-    return clientContext.toCaller(ended.future());
+    return super.ended();
   }
 
   @Override
   public boolean isCancelled() {
-    boolean hasEnded = ended.future().isComplete();
-    if (hasEnded && ended.future().failed()) {
+    boolean mustStop = super.isCancelled();
+    if (mustStop && hasFailed()) {
       scope.markCancellationObserved();
     }
-    return hasEnded;
-  }
-
-  @Override
-  public String key() {
-    return lock.key();
-  }
-
-  @Override
-  public long fencingToken() {
-    return lock.fencingToken();
-  }
-
-  @Override
-  public Condition held() {
-    return lock.held();
-  }
-
-  @Override
-  public Future<Void> downgrade() {
-    return lock.downgrade();
-  }
-
-  @Override
-  public Future<Void> unlock() {
-    return lock.unlock();
-  }
-
-  @Override
-  public long remainingMillis() {
-    return scope.remainingMillis();
-  }
-
-  @Override
-  public BalsaException expiry() {
-    return scope.expiry();
+    return mustStop;
   }
 }

@@ -1,8 +1,6 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.BalsaLock;
-import io.balsa.client.Election;
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.Job;
 import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
@@ -75,15 +73,15 @@ public final class Scopes {
           }
           return acquire
               .apply(call.cancelled())
-              .recover(failure -> Future.failedFuture(refusal(failure, call)))
+              .recover(failure -> Future.failedFuture(call.explain(failure)))
               .compose(lock -> runUnder(lock, call, caller, work));
         });
   }
 
-  private static Throwable refusal(Throwable failure, ScopedCall call) {
-    return call.cancellation() != null && ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-        ? call.cancellation()
-        : failure;
+  /** Acquires a lock that the application releases itself; see {@link BareLock#acquire}. */
+  public Future<BalsaLock> hold(
+      String name, Future<?> stop, Function<Future<?>, Future<BalsaLock>> acquire) {
+    return BareLock.acquire(clientContext, calls, name, stop, acquire);
   }
 
   private <T> Future<T> runUnder(
@@ -148,7 +146,7 @@ public final class Scopes {
   }
 
   /** Returns the election whose candidates' keys have the given prefix. */
-  public Election election(String name, String prefix) {
+  public QueueElection election(String name, String prefix) {
     return new QueueElection(this, clientContext, locks, name, prefix);
   }
 

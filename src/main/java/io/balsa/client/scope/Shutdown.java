@@ -14,13 +14,16 @@ import java.util.function.Supplier;
  *   <li>The client cancels the work that runs under its locks, such as jobs, and waits for that
  *       work to end. Meanwhile, if the cluster manages its own membership, the member announces its
  *       stop and hands its voter role to another member.
+ *   <li>The client waits for the holders of its {@linkplain BareLock bare locks}, which it has
+ *       notified at the start, to release them.
  *   <li>The client closes. It releases its locks and leases, unless some work is still running.
  *   <li>The member finishes its requests, takes a backup if one is due, and closes its files.
  * </ol>
  *
- * <p>Cancelled work has its own deadline, 30 s after its first cancellation. During a shutdown, all
- * waits also share one budget of 30 s, which runs down only while a caller is waiting. A waiter
- * stops at the deadline or at the end of the budget, whichever is earlier. Neither releases a lock.
+ * <p>Cancelled work has its own deadline, 30 s after its first cancellation, or one TTL for a bare
+ * lock. During a shutdown, all waits also share one budget of 30 s, which runs down only while a
+ * caller is waiting. A waiter stops at the deadline or at the end of the budget, whichever is
+ * earlier. Neither releases a lock.
  *
  * <p>A client and its sessions share one instance, whose state is confined to their scheduler.
  */
@@ -37,6 +40,7 @@ public final class Shutdown {
 
   private final Scheduler scheduler;
   private boolean hasBegun;
+  private volatile boolean awaitsHolders = true;
   private int waiters;
   private long usedNanos; // How long at least one caller has waited since the shutdown began.
   private long updatedNanos;
@@ -88,6 +92,14 @@ public final class Shutdown {
         });
   }
 
+  /**
+   * Lets bare locks expire without a wait for their holders. That suits a test's store, whose locks
+   * nobody will ever get. May be called from any thread.
+   */
+  public void skipWaitForHolders() {
+    awaitsHolders = false;
+  }
+
   /** Cancels the call, and waits for its work. Returns whether the work has ended in time. */
   Future<Boolean> cancelAndAwaitWork(ScopedCall call, RefusedException why) {
     return cancelAndAwait(call, why, call.workEnded());
@@ -105,8 +117,8 @@ public final class Shutdown {
     if (cancelledMillis < RESERVE_MILLIS && budgetMillis < RESERVE_MILLIS) {
       budgetMillis += RESERVE_MILLIS;
     }
-    long millis = Math.min(budgetMillis, WORK_MILLIS - cancelledMillis);
-    if (millis <= 0) {
+    long millis = Math.min(budgetMillis, call.graceMillis() - cancelledMillis);
+    if (millis <= 0 || (call.isBare() && !awaitsHolders)) {
       return Future.succeededFuture(false);
     }
     waiters++;
@@ -128,6 +140,10 @@ public final class Shutdown {
 
   /** Returns on the scheduler whether the future has completed within the given time. */
   Future<Boolean> completesWithin(long millis, Future<?> future) {
+    return completesWithin(scheduler, millis, future);
+  }
+
+  static Future<Boolean> completesWithin(Scheduler scheduler, long millis, Future<?> future) {
     Promise<Boolean> isInTime = Promise.promise();
     Scheduler.Pending limit = scheduler.after(millis, () -> isInTime.tryComplete(false));
     future.onComplete(

@@ -130,7 +130,8 @@ public interface InternalClient extends BalsaClient {
   /**
    * Acquires a lock, but stops waiting when {@code stop} completes, and then fails with {@code
    * lock-timeout}. If {@code stop} is already complete, the request never queues a key behind
-   * another holder.
+   * another holder. The result of this method and its relatives is a {@link
+   * io.balsa.client.scope.BareLock}.
    */
   Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop);
 
@@ -146,7 +147,7 @@ public interface InternalClient extends BalsaClient {
   /** Works like {@link Election#campaign}, but stops waiting when {@code stop} completes. */
   Future<Leadership> campaign(String name, Buffer value, LockOptions options, Future<?> stop);
 
-  /** Works like {@link Election#observe}, but outlasts outages and refusals. */
+  /** Works like {@link Election#observe}, but outlasts refusals even with an exception handler. */
   ReadStream<KeyValue> leaders(String name);
 
   /** Works like {@link #mirror}, but outlasts refusals even with an exception handler. */

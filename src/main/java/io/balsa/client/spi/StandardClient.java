@@ -7,7 +7,6 @@ import io.balsa.client.BalsaLock;
 import io.balsa.client.Counter;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
-import io.balsa.client.Election;
 import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
 import io.balsa.client.Job;
@@ -33,11 +32,13 @@ import io.balsa.client.core.CallCancellation;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.core.LazyFutures;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.job.JobAction;
 import io.balsa.client.job.JobKeys;
 import io.balsa.client.job.JobReport;
 import io.balsa.client.lease.CommandSession;
+import io.balsa.client.lease.ExpiringKeys;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
 import io.balsa.client.lease.Session;
@@ -57,6 +58,7 @@ import io.balsa.client.recipe.Numbers;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.recipe.RenewalStream;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.scope.QueueElection;
 import io.balsa.client.scope.ScheduledJobs;
 import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.scope.Scopes;
@@ -90,6 +92,7 @@ final class StandardClient implements InternalClient {
   private final Link link;
   private final Channel channel;
   private final Leases leases;
+  private final ExpiringKeys expiringKeys;
   private final CommandSession commands;
   private final Watches watches;
   private final Locks locks;
@@ -112,6 +115,7 @@ final class StandardClient implements InternalClient {
     this.link = channel.link();
     this.channel = channel;
     this.leases = new Leases(clientContext, link);
+    this.expiringKeys = new ExpiringKeys(channel);
     this.commands = new CommandSession(clientContext, link, leases, COMMAND_TTL_SECONDS);
     this.watches = new Watches(channel);
     this.locks = new Locks(watches, leases);
@@ -152,7 +156,9 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<PutResult> put(Buffer key, Buffer value, PutOptions options) {
-    return channel.send(LinkCalls.put(key, value, options));
+    return options.getTtlSeconds() == null
+        ? channel.send(LinkCalls.put(key, value, options))
+        : expiringKeys.put(key, value, options);
   }
 
   @Override
@@ -307,20 +313,39 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<BalsaLock> lock(String name, LockOptions options) {
-    return lock(name, options, CallCancellation.current());
+    return withdrawable(stop -> lock(name, options, stop));
+  }
+
+  private static Future<BalsaLock> withdrawable(Function<Future<Void>, Future<BalsaLock>> request) {
+    return LazyFutures.withdrawable(request, BalsaLock::unlock);
   }
 
   @Override
   public Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop) {
-    return locks.lock(() -> RecipeKeys.lock(name), HolderLimit.EXCLUSIVE, options, stop);
+    return scopes.hold("lock=" + logged(name), stop, request(name, HolderLimit.EXCLUSIVE, options));
+  }
+
+  private Function<Future<?>, Future<BalsaLock>> request(
+      String name, int limit, LockOptions options) {
+    LockOptions copy = new LockOptions(options);
+    return stop -> locks.lock(() -> RecipeKeys.lock(name), limit, copy, stop);
+  }
+
+  private static String logged(String name) {
+    return RecipeKeys.storedName(String.valueOf(name)); // A null name fails the future.
   }
 
   @Override
   public <T> Future<T> withLock(
       String name, LockOptions options, Function<BalsaLock, Future<T>> work) {
-    LockOptions copy = new LockOptions(options);
-    String logged = RecipeKeys.storedName(String.valueOf(name)); // A null name fails the future.
-    return scopes.withLock(logged, copy.getTtlSeconds(), stop -> lock(name, copy, stop), work);
+    Supplier<Future<T>> call =
+        () ->
+            scopes.withLock(
+                logged(name),
+                options.getTtlSeconds(),
+                request(name, HolderLimit.EXCLUSIVE, options),
+                work);
+    return LazyFutures.withdrawable(stop -> CallCancellation.during(stop, call), null);
   }
 
   @Override
@@ -356,17 +381,17 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<BalsaLock> readLock(String name, LockOptions options) {
-    return readLock(name, options, CallCancellation.current());
+    return withdrawable(stop -> readLock(name, options, stop));
   }
 
   @Override
   public Future<BalsaLock> readLock(String name, LockOptions options, Future<?> stop) {
-    return locks.lock(() -> RecipeKeys.lock(name), HolderLimit.READERS, options, stop);
+    return scopes.hold("lock=" + logged(name), stop, request(name, HolderLimit.READERS, options));
   }
 
   @Override
   public Future<BalsaLock> permit(String semaphore, int permits, LockOptions options) {
-    return permit(semaphore, permits, options, CallCancellation.current());
+    return withdrawable(stop -> permit(semaphore, permits, options, stop));
   }
 
   @Override
@@ -377,18 +402,22 @@ final class StandardClient implements InternalClient {
           ClientErrors.invalid(
               "permits: found " + permits + ", expected 1 to " + HolderLimit.PERMITS_MAX));
     }
-    return locks.permit(() -> RecipeKeys.semaphore(semaphore), permits, options, stop);
+    LockOptions copy = new LockOptions(options);
+    return scopes.hold(
+        "semaphore=" + logged(semaphore),
+        stop,
+        over -> locks.permit(() -> RecipeKeys.semaphore(semaphore), permits, copy, over));
   }
 
   @Override
-  public Election election(String name) {
+  public QueueElection election(String name) {
     return scopes.election(RecipeKeys.storedName(name), RecipeKeys.election(name));
   }
 
   @Override
   public Future<Leadership> campaign(
       String name, Buffer value, LockOptions options, Future<?> stop) {
-    return locks.campaign(RecipeKeys.election(name), value, options, stop);
+    return election(name).campaign(value, options, stop);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.balsa.client.link.Link;
 import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.ApiMemoryUsage;
+import io.balsa.kit.Holders;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ public final class MemberLinks {
   }
 
   public BalsaClient client(Link link) {
-    return InternalClient.over(vertx, link);
+    return Holders.unawaited(InternalClient.over(vertx, link));
   }
 
   public void stop() {

@@ -13,7 +13,6 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.faulty.FaultyLink;
-import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
 import io.balsa.sim.ClientCluster;
 import io.vertx.core.Future;
@@ -170,31 +169,11 @@ class KeptLeaseTest {
 
   @Test
   void outlivesItsClientUntilItsTimeToLiveOnceItHasADelay() {
-    leaseOfKey(10).expireAfter(Long.MAX_VALUE);
+    leaseOfKey(10).expireAfter(10_000);
 
     cluster.await(client.close());
 
     assertKeyIsDeletedBetween(9_800, 10_200);
-  }
-
-  @Test
-  void aDelayAboveTheTimeToLiveCausesOneWarningForEachClient() {
-    try (LogLines log = LogLines.of(Leases.class.getPackage())) {
-      leaseOfKey(10).expireAfter(10_000);
-      cluster.advance(1);
-      assertThat(log.find("WARN")).isEmpty();
-
-      leaseOfKey(10).expireAfter(10_001);
-      leaseOfKey(10).expireAfter(20_000);
-      BalsaClient other = cluster.client(cluster.faultyLink());
-      ((KeptLease) cluster.await(other.lease(5))).expireAfter(30_000);
-      cluster.advance(1);
-
-      assertThat(log.find("WARN"))
-          .satisfiesExactly(
-              line -> assertThat(line).contains("ttlSeconds=10 delayMillis=10001"),
-              line -> assertThat(line).contains("ttlSeconds=5 delayMillis=30000"));
-    }
   }
 
   @Test

@@ -278,9 +278,10 @@ class LockTest {
   }
 
   @Test
-  void isFreeAtOnceWhenTheClientIsClosed() {
+  void isFreeAtOnceWhenTheHolderOfAClosingClientLetsGo() {
     BalsaClient holder = cluster.client();
-    cluster.await(holder.lock("closed", HOURS));
+    BalsaLock lock = cluster.await(holder.lock("closed", HOURS));
+    lock.ended().onFailure(closing -> lock.unlock());
     Future<BalsaLock> alsoHolders = holder.lock("closed", HOURS);
     untilWaiting("closed", 2);
     Future<BalsaLock> next = client.lock("closed");
@@ -332,6 +333,7 @@ class LockTest {
   void belongsToTheSessionOfItsClientToo() {
     BalsaClient session = cluster.await(client.exactlyOnce(10));
     BalsaLock lock = cluster.await(session.lock("session"));
+    lock.ended().onFailure(closing -> lock.unlock());
 
     cluster.await(session.close());
 

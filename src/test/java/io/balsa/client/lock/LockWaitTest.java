@@ -14,6 +14,7 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.RangeOptions;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Holders;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -58,11 +59,12 @@ class LockWaitTest {
   }
 
   private BalsaClient http(long timeoutMillis, String... urls) {
-    return BalsaClient.create(
-        vertx,
-        new BalsaClientOptions()
-            .setEndpoints(List.of(urls))
-            .setRequestTimeoutMillis(timeoutMillis));
+    return Holders.unawaited(
+        BalsaClient.create(
+            vertx,
+            new BalsaClientOptions()
+                .setEndpoints(List.of(urls))
+                .setRequestTimeoutMillis(timeoutMillis)));
   }
 
   @Test
@@ -157,6 +159,7 @@ class LockWaitTest {
                 .setEndpoints(List.of(member.url()))
                 .setUser("u")
                 .setPassword("upw"));
+    Holders.unawaited(client);
     BalsaLock first = await(client.lock("a", HOURS));
     Future<BalsaLock> second = client.lock("a", HOURS);
     untilHeld(member, 1, 1);

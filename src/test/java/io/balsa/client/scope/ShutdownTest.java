@@ -173,6 +173,7 @@ class ShutdownTest {
     assertThat(cluster.millisUntil(successor)).isBetween(9_999L, 10_500L);
     cluster.advance(60_000);
     assertThat(cluster.await(other.get(neighbour.key()))).isNotNull();
+    cluster.await(neighbour.unlock());
     assertThat(cluster.millisUntil(client.close())).isLessThan(1_000);
   }
 

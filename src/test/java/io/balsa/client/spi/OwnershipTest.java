@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.faulty.FaultyLink;
@@ -47,10 +48,17 @@ class OwnershipTest {
 
   private static Future<?> holdAll(BalsaClient client) {
     return Future.all(
-        client.lock("job"),
-        client.election("job").campaign(Buffer.buffer("me")),
+        client.lock("job").onSuccess(OwnershipTest::unlockWhenTold),
+        client
+            .election("job")
+            .campaign(Buffer.buffer("me"))
+            .onSuccess(won -> won.ended().onFailure(closing -> won.resign())),
         client.service("web").register(new ServiceInstance("here", 80)),
         client.watch(WatchOptions.ofKey("k")));
+  }
+
+  private static void unlockWhenTold(BalsaLock lock) {
+    lock.ended().onFailure(closing -> lock.unlock());
   }
 
   private static void assertNothingIsHeld() throws Exception {
@@ -106,7 +114,7 @@ class OwnershipTest {
               @Override
               public Future<?> start() {
                 own = create(vertx);
-                return own.lock("own");
+                return own.lock("own").onSuccess(OwnershipTest::unlockWhenTold);
               }
 
               @Override

@@ -41,10 +41,9 @@ final class Orders {
         .ignoreElement();
   }
 
-  /** Emits the stored orders, and then each new order. After a retry, it emits them all again. */
+  /** Emits the stored orders, and then each new order. */
   Flowable<Change> follow() {
     return balsa.rxMirror(WatchOptions.ofPrefix("orders/"))
-        .retryWhen(this::afterASecond)
         .concatMapIterable(WatchEvent::changes);
   }
 

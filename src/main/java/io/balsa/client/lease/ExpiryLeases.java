@@ -1,0 +1,87 @@
+package io.balsa.client.lease;
+
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.core.ClientErrors;
+import io.vertx.core.Future;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Grants the leases that delete expiring keys. Nobody renews or revokes them, so they outlive the
+ * client. Keys that expire at about the same time share a lease, so a key that is rewritten often
+ * does not fill the store with leases. This class must be confined to one thread.
+ */
+public final class ExpiryLeases {
+  // With authentication, a member checks each put against all keys of its lease.
+  private static final int PUTS_MAX = 1_024;
+  private static final int LEASES_MAX = 1_024;
+
+  private static final class Shared {
+    private final Future<String> id;
+    private int puts;
+
+    Shared(Future<String> id) {
+      this.id = id;
+    }
+  }
+
+  private final LongFunction<Future<LeaseInfo>> grant;
+  private final LongSupplier nanos;
+  private final LongUnaryOperator slackMillis;
+  // By the earliest time at which each can end, in milliseconds of the monotonic clock.
+  private final TreeMap<Long, Shared> byEnd = new TreeMap<>();
+
+  /**
+   * Creates an instance without leases.
+   *
+   * @param grant grants a lease with a TTL in seconds
+   * @param slackMillis gives the time that a new lease gets beyond a key's TTL in milliseconds. A
+   *     key expires at most twice that time late
+   */
+  public ExpiryLeases(
+      LongFunction<Future<LeaseInfo>> grant, LongSupplier nanos, LongUnaryOperator slackMillis) {
+    this.grant = grant;
+    this.nanos = nanos;
+    this.slackMillis = slackMillis;
+  }
+
+  /** Makes a write with the ID of a lease that lasts at least the given time. */
+  public <T> Future<T> write(long ttlMillis, Function<String, Future<T>> write) {
+    return covering(ttlMillis)
+        .compose(
+            id ->
+                write
+                    .apply(id)
+                    .andThen(
+                        outcome -> {
+                          if (ClientErrors.isLeaseNotFound(outcome.cause())) {
+                            byEnd.values().removeIf(lease -> id.equals(lease.id.result()));
+                          }
+                        }));
+  }
+
+  private Future<String> covering(long ttlMillis) {
+    long now = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
+    long slack = slackMillis.applyAsLong(ttlMillis);
+    byEnd.headMap(now).clear();
+    Long end = byEnd.ceilingKey(now + ttlMillis);
+    if (end == null || end > now + ttlMillis + 2 * slack || byEnd.get(end).id.failed()) {
+      long seconds = (ttlMillis + slack + 999) / 1_000;
+      end = now + seconds * 1_000;
+      if (byEnd.size() == LEASES_MAX) {
+        byEnd.clear(); // Most of them are too old to be shared again.
+      }
+      byEnd.put(end, new Shared(grant.apply(seconds).map(LeaseInfo::id)));
+    }
+    Shared lease = byEnd.get(end);
+    if (++lease.puts == PUTS_MAX) {
+      byEnd.remove(end);
+    }
+    return lease.id.recover(
+        failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "")));
+  }
+}

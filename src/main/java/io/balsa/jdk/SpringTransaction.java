@@ -1,0 +1,116 @@
+package io.balsa.jdk;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Lets locks take part in a thread's Spring transaction. Only the nested classes refer to Spring,
+ * so this class works without {@code spring-tx}, and then finds no transaction.
+ *
+ * <p>This class is thread-safe, because JTA may end a transaction on another thread.
+ */
+final class SpringTransaction {
+  private static final boolean HAS_SPRING = hasSpring();
+
+  private final List<Participant> participants = new ArrayList<>(); // Guarded by this.
+  private volatile boolean hasEnded;
+
+  /** Something that must last until a transaction has ended. */
+  interface Participant {
+    /**
+     * Starts the check before a commit. Returns an action that waits for the result, and throws if
+     * the transaction must be rolled back instead.
+     */
+    Runnable beginCommitCheck();
+
+    /** Starts the release after the commit or rollback. */
+    CompletableFuture<Void> beginRelease();
+  }
+
+  private SpringTransaction() {}
+
+  private static boolean hasSpring() {
+    try {
+      Class.forName(
+          "org.springframework.transaction.support.TransactionSynchronizationManager",
+          false,
+          SpringTransaction.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException e) {
+      return false;
+    }
+  }
+
+  /** Returns whether the current thread is inside a transaction that is not suspended. */
+  static boolean isOpen() {
+    return HAS_SPRING && Release.isOpen();
+  }
+
+  /** Returns the current thread's transaction, if one {@linkplain #isOpen is open}. */
+  static Optional<SpringTransaction> current() {
+    return isOpen() ? Optional.of(Release.transaction()) : Optional.empty();
+  }
+
+  synchronized void add(Participant participant) {
+    participants.add(participant);
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  private synchronized List<Participant> participants() {
+    return List.copyOf(participants);
+  }
+
+  /** Runs first after the transaction, because the application's listeners may need the locks. */
+  private record Release(SpringTransaction owner) implements TransactionSynchronization {
+    static boolean isOpen() {
+      return TransactionSynchronizationManager.isActualTransactionActive()
+          && TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    static SpringTransaction transaction() {
+      for (TransactionSynchronization registered :
+          TransactionSynchronizationManager.getSynchronizations()) {
+        if (registered instanceof Release release) {
+          return release.owner();
+        }
+      }
+      SpringTransaction transaction = new SpringTransaction();
+      TransactionSynchronizationManager.registerSynchronization(new Release(transaction));
+      TransactionSynchronizationManager.registerSynchronization(new CommitCheck(transaction));
+      return transaction;
+    }
+
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      owner.hasEnded = true;
+      // The client keeps retrying a release that fails.
+      owner.participants().stream()
+          .map(each -> each.beginRelease().exceptionally(notReleasedYet -> null))
+          .toList()
+          .forEach(Call::join);
+    }
+  }
+
+  /** Has the lowest precedence, so that little time passes between the check and the commit. */
+  private record CommitCheck(SpringTransaction owner) implements TransactionSynchronization {
+    @Override
+    public void beforeCommit(boolean isReadOnly) {
+      owner.participants().stream()
+          .map(Participant::beginCommitCheck)
+          .toList()
+          .forEach(Runnable::run);
+    }
+  }
+}

@@ -1,0 +1,372 @@
+package io.balsa.jdk;
+
+import static io.balsa.jdk.Stores.done;
+import static io.balsa.kit.Await.never;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.client.RefusedException;
+import io.balsa.spring.BalsaLockRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests that a lock covers the Spring transaction in which it is taken. */
+class LockInTransactionTest {
+  private static final Duration MOMENT = Duration.ofMillis(150);
+
+  private static BalsaMember member;
+  private static BalsaStore store;
+
+  private final List<String> ends = new CopyOnWriteArrayList<>();
+  private final FencedLock lock = store.lock("n");
+  private final FencedLock readLock = store.readWriteLock("n").readLock();
+
+  /** Records how each transaction ends, and whether the lock is held at that moment. */
+  private final class Database extends AbstractPlatformTransactionManager {
+    @Override
+    protected Object doGetTransaction() {
+      return new Object();
+    }
+
+    @Override
+    protected boolean isExistingTransaction(Object transaction) {
+      return TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+    @Override
+    protected Object doSuspend(Object transaction) {
+      return transaction;
+    }
+
+    @Override
+    protected void doResume(Object transaction, Object suspended) {}
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {
+      ends.add(isFree() ? "commit" : "commit under the lock");
+    }
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {
+      ends.add(isFree() ? "rollback" : "rollback under the lock");
+    }
+  }
+
+  /** The ways to take and release the exclusive lock. */
+  enum Use {
+    RUN,
+    TRY_RUN,
+    LOCK,
+    WRITE_LOCK,
+    LOCK_ASYNC,
+    TRY_LOCK_ASYNC,
+    CLOSE_IN_THE_WORK,
+    REGISTRY;
+
+    void once() {
+      FencedLock lock = store.lock("n");
+      switch (this) {
+        case RUN -> lock.run(hold -> {});
+        case TRY_RUN -> assertThat(lock.tryRun(Duration.ZERO, hold -> {})).isTrue();
+        case LOCK -> lockAndUnlock(lock);
+        case WRITE_LOCK -> lockAndUnlock(store.readWriteLock("n").writeLock());
+        case LOCK_ASYNC -> done(lock.lockAsync()).close();
+        case TRY_LOCK_ASYNC ->
+            done(done(lock.tryLockAsync(Duration.ZERO)).orElseThrow().closeAsync());
+        case CLOSE_IN_THE_WORK -> lock.run(Hold::close);
+        case REGISTRY -> lockAndUnlock(new BalsaLockRegistry(store).obtain("n"));
+      }
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    member =
+        BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"));
+    store = BalsaStore.connect(Stores.url(member));
+  }
+
+  @AfterAll
+  static void stop() {
+    store.close();
+    member.close();
+  }
+
+  @AfterEach
+  void noLockIsLeft() {
+    assertThat(member.list("balsa/")).isEmpty();
+  }
+
+  private static void lockAndUnlock(FencedLock lock) {
+    lock.lock();
+    lock.unlock();
+  }
+
+  private static boolean isFree() {
+    return member.list("balsa/lock/n/").isEmpty();
+  }
+
+  private static boolean othersCanRead() {
+    return member.readWriteLock("n").readLock().tryRun(Duration.ZERO, hold -> {});
+  }
+
+  private void inTransaction(Runnable work) {
+    inTransaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, work);
+  }
+
+  private void inTransaction(int propagation, Runnable work) {
+    TransactionTemplate template = new TransactionTemplate(new Database());
+    template.setPropagationBehavior(propagation);
+    template.executeWithoutResult(status -> work.run());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theReleaseWaitsForTheCommitAndTheLockCanBeTakenAgain(Use use) {
+    inTransaction(
+        () -> {
+          use.once();
+          Stream.of(Use.values()).forEach(Use::once);
+
+          assertThat(lock.isHeldByCurrentThread()).isFalse();
+          assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+          assertThat(done(Stores.run(lock::tryLock).result())).isFalse();
+        });
+
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void theReleaseWaitsForARollback() {
+    Runnable failing =
+        () ->
+            lock.run(
+                hold -> {
+                  throw new IllegalStateException("sold out");
+                });
+
+    assertThatThrownBy(() -> inTransaction(failing)).hasMessage("sold out");
+
+    assertThat(ends).containsExactly("rollback under the lock");
+  }
+
+  @Test
+  void aLockThatWasTakenBeforeTheTransactionCoversItToo() {
+    lock.lock();
+
+    inTransaction(lock::unlock);
+
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void aLockThatIsStillHeldOutlastsTheTransaction() {
+    inTransaction(lock::lock);
+
+    assertThat(isFree()).isFalse();
+    lock.unlock();
+  }
+
+  @Test
+  void aLockThatWasBrokenJustBeforeTheCommitMakesItFail() {
+    Runnable work =
+        () -> {
+          Use.RUN.once();
+          member.deletePrefix("balsa/lock/n/");
+        };
+
+    assertThatThrownBy(() -> inTransaction(work))
+        .isInstanceOf(LockLostException.class)
+        .hasMessageContaining("'n'");
+
+    assertThat(ends).containsExactly("rollback");
+    Use.RUN.once();
+  }
+
+  @Test
+  void aLostLockIsNotTakenAgainInItsTransaction() {
+    Runnable work =
+        () -> {
+          CompletionStage<?> lost = lock.call(Hold::lost);
+          member.deletePrefix("balsa/lock/n/");
+          done(lost);
+          assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
+          assertThat(Stores.failure(lock.lockAsync())).isInstanceOf(LockLostException.class);
+        };
+
+    assertThatThrownBy(() -> inTransaction(work)).isInstanceOf(LockLostException.class);
+  }
+
+  @Test
+  void anInnerTransactionNeitherWaitsForTheOuterOneNorReleasesItsLock() {
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          inTransaction(Use.LOCK::once);
+          inTransaction(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, Use.LOCK::once);
+        });
+
+    assertThat(ends).containsExactly("commit under the lock", "commit under the lock");
+  }
+
+  @Test
+  void aLockOfAnInnerTransactionIsReleasedAtItsEnd() {
+    inTransaction(() -> inTransaction(Use.RUN::once));
+
+    assertThat(ends).containsExactly("commit under the lock", "commit");
+  }
+
+  @Test
+  void readLocksAndPermitsAreReleasedAtOnceSoAWriteLockCanFollow() {
+    inTransaction(
+        () -> {
+          lockAndUnlock(readLock);
+          store.semaphore("n", 1).tryAcquire().orElseThrow().close();
+          assertThat(member.list("balsa/")).isEmpty();
+
+          Use.WRITE_LOCK.once();
+        });
+
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void aReadLockCanFollowAWriteLockAndOthersReadOnlyAfterTheCommit() {
+    inTransaction(
+        () -> {
+          Use.WRITE_LOCK.once();
+          lockAndUnlock(readLock);
+          Use.WRITE_LOCK.once();
+          readLock.lock();
+          assertThat(othersCanRead()).isFalse();
+        });
+
+    assertThat(othersCanRead()).isTrue();
+    assertThat(member.lock("n").tryLock()).isFalse();
+    inTransaction(readLock::unlock);
+    assertThat(ends).containsExactly("commit under the lock", "commit");
+  }
+
+  @Test
+  void aDowngradeWaitsForTheCommit() {
+    inTransaction(
+        () -> {
+          lock.lock();
+          readLock.lock();
+          lock.unlock();
+          assertThat(othersCanRead()).isFalse();
+        });
+
+    assertThat(othersCanRead()).isTrue();
+    readLock.unlock();
+  }
+
+  @Test
+  void workOnAnotherThreadBeginsAfterTheCommit() {
+    CompletableFuture<List<String>> seen = new CompletableFuture<>();
+    CompletableFuture<CompletionStage<?>> call = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          call.complete(
+              lock.callAsync(
+                  hold -> CompletableFuture.completedFuture(seen.complete(List.copyOf(ends)))));
+          never("the work begins", MOMENT, seen::isDone);
+        });
+
+    done(done(call));
+    assertThat(done(seen)).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void closingTheStoreWaitsForTheTransaction() {
+    BalsaStore closing = BalsaStore.connect(Stores.url(member));
+    CompletableFuture<CompletionStage<Void>> closed = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          CompletionStage<?> told = closing.lock("n").call(Hold::lost);
+          closed.complete(done(Stores.run(closing::closeAsync).result()));
+          done(told);
+        });
+
+    done(done(closed));
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  /** Runs both kinds of deadlock together, because each takes 20 s. */
+  @Test
+  @Tag("extended")
+  void deadlocksEndWithAnErrorThatNamesTheLockAndTheCause() {
+    Semaphore row = new Semaphore(1);
+    Phaser firstSteps = new Phaser(4);
+    List<CompletableFuture<Optional<String>>> crossed =
+        List.of(
+            transaction(firstSteps, () -> take("a"), () -> take("b")),
+            transaction(firstSteps, () -> take("b"), () -> take("a")));
+    CompletableFuture<Optional<String>> waitsForRow =
+        transaction(firstSteps, () -> take("c"), row::acquireUninterruptibly);
+    CompletableFuture<Optional<String>> ownsRow =
+        transaction(firstSteps, row::acquireUninterruptibly, () -> take("c"));
+
+    until("the row's owner gives up", ownsRow::isDone);
+    row.release();
+
+    assertThat(done(ownsRow).orElseThrow()).contains("'c'", "transaction", "deadlock");
+    assertThat(done(waitsForRow)).isEmpty();
+    assertThat(crossed.stream().map(Stores::done).flatMap(Optional::stream))
+        .isNotEmpty()
+        .allMatch(message -> message.matches(".*'[ab]'.*deadlock.*"));
+    until("the queues are empty", () -> member.list("balsa/").isEmpty());
+  }
+
+  private static void take(String name) {
+    store.lock(name, Duration.ofSeconds(3)).run(hold -> {});
+  }
+
+  /** Runs two steps in a transaction on a new thread, and returns the message of its refusal. */
+  private CompletableFuture<Optional<String>> transaction(
+      Phaser firstSteps, Runnable first, Runnable second) {
+    Runnable work =
+        () -> {
+          first.run();
+          firstSteps.arriveAndAwaitAdvance();
+          second.run();
+        };
+    return Stores.<Optional<String>>run(
+            () -> {
+              try {
+                inTransaction(work);
+                return Optional.empty();
+              } catch (RefusedException e) {
+                assertThat(e.kind()).isEqualTo("lock-timeout");
+                return Optional.of(e.getMessage());
+              }
+            })
+        .result();
+  }
+}
