@@ -156,6 +156,7 @@ class LayeringTest {
                   "watchdog.ErrorTrap",
                   "watchdog.OwnVertx",
                   "bus.Steps",
+                  "bus.StopSteps",
                   "net.ForeignText",
                   "protocol.NodeListing",
                   "client",

@@ -4,6 +4,7 @@ import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
+import io.balsa.bus.StopSteps;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.MemberStatus;
@@ -68,9 +69,9 @@ record Connection(InternalClient client, Balsa member, boolean isManaged) {
   /** Revokes the client's leases, then stops the member. */
   Future<Void> close() {
     announceStop();
-    return client
-        .close()
-        .timeout(REVOKE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-        .transform(closed -> member == null ? Future.succeededFuture() : member.stop());
+    return StopSteps.attempt(
+            "release the cluster manager's locks and leases; they will expire",
+            () -> client.close().timeout(REVOKE_MILLIS_MAX, TimeUnit.MILLISECONDS))
+        .compose(closed -> member == null ? Future.succeededFuture() : member.stop());
   }
 }
