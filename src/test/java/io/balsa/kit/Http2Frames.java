@@ -41,7 +41,7 @@ public class Http2Frames {
       ":path",
       path,
       ":authority",
-      "a",
+      "localhost",
       "content-type",
       contentType
     };

@@ -83,7 +83,11 @@ class ProxiesTest {
   static void start() throws IOException {
     Subprocess.assumeInstalled("nginx", "haproxy");
     member =
-        TestMember.start(vertx, TestMember.options(directory.resolve("data")).setPageWrites(true));
+        TestMember.start(
+            vertx,
+            TestMember.options(directory.resolve("data"))
+                .setPageWrites(true)
+                .setHostWhitelist(List.of("two"))); // nginx sends its upstream's name.
     member.awaitReady();
     for (Proxy proxy : Proxy.values()) {
       ports.put(proxy, Ports.free());
