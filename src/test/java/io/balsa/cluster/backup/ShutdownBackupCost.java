@@ -15,6 +15,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,11 +24,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures the shutdown backup of a server with a small heap, to a bucket that responds to each
- * request after 100 ms. {@code src/test/run shutdown-backup-cost} runs it.
+ * request after 100 ms. {@code src/test/run ShutdownBackupCost} runs it.
  */
 @Tag("packaged")
 class ShutdownBackupCost {
   private static final long BYTES = Long.getLong("megabytes", 200) * 1_000_000;
+  private static final Pattern COMPLETE =
+      Pattern.compile("shutdown backup is complete .* millis=(\\d+)");
 
   @TempVertx private static Vertx vertx;
   @RegisterExtension final Servers servers = new Servers();
@@ -54,13 +57,13 @@ class ShutdownBackupCost {
     System.out.printf(
         "values of %d bytes: %s; %d sequential round trips; requests %s%n",
         valueBytes,
-        log.replaceFirst("(?s).*shutdown backup is complete \\S+ \\S+ millis=(\\d+).*", "$1 ms"),
+        COMPLETE.matcher(log).results().map(it -> it.group(1) + " ms").findFirst().orElse("failed"),
         roundTrips.getMax() - roundTrips.getMin() + 1,
         bucket.requests().stream()
             .collect(
                 Collectors.groupingBy(
                     MemoryBucket.Request::operation, TreeMap::new, Collectors.counting())));
-    assertThat(log).contains("shutdown backup is complete");
+    assertThat(log).containsPattern(COMPLETE);
   }
 
   private static void fill(ManagedProcesses member, int valueBytes) {
