@@ -166,6 +166,8 @@ public class Job {
    *
    * @return whether the work ran
    * @throws E if the work throws it
+   * @throws IllegalStateException if a Spring transaction is open on this thread, because it could
+   *     be rolled back after the success is recorded. Begin the transaction inside the work
    * @throws io.balsa.client.RefusedException if the cluster is unavailable; the work has not run
    * @throws io.balsa.client.OutcomeUnknownException if the work has returned but may run again,
    *     because the lock was lost or the work noticed a cancellation
@@ -174,6 +176,13 @@ public class Job {
   public <E extends Exception> boolean runIfDue(Work<JobRun, E> work) throws E {
     Objects.requireNonNull(work, "work");
     EventLoops.refuseToBlock();
+    if (SpringTransaction.isOpen()) {
+      throw new IllegalStateException(
+          "job '"
+              + name
+              + "': runIfDue was called inside a transaction, which could be rolled back after the"
+              + " period counts as done; call it outside, and begin the transaction inside the work");
+    }
     // Completes with null if no run begins.
     CompletableFuture<JobRun> begun = new CompletableFuture<>();
     Promise<Void> done = Promise.promise();

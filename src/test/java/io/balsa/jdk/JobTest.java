@@ -10,6 +10,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.Http;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.TestUsers;
+import io.balsa.kit.Transactions;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,6 +101,20 @@ class JobTest {
     assertThat(job.runIfDue(run -> {})).isTrue();
     assertThatThrownBy(() -> job.startWithin(Duration.ZERO))
         .hasMessage("startWithin: found PT0S, expected 1 s or more");
+  }
+
+  @Test
+  void aTransactionMayLieInsideTheWorkButNotAroundIt() {
+    Job job = balsa.job("j", YEAR);
+    AtomicInteger commits = new AtomicInteger();
+
+    assertThatThrownBy(() -> Transactions.run(() -> job.runIfDue(run -> {}), () -> {}))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageStartingWith("job 'j': runIfDue was called inside a transaction");
+    assertThat(balsa.list("balsa/job/")).isEmpty();
+
+    assertThat(job.runIfDue(run -> Transactions.run(() -> {}, commits::incrementAndGet))).isTrue();
+    assertThat(commits).hasValue(1);
   }
 
   @Test
