@@ -98,6 +98,7 @@ class LayeringTest {
                   "data.Libraries",
                   "watchdog",
                   "bus.MachineThreads",
+                  "bus.StopSteps",
                   "machine",
                   "client",
                   "client.core",

@@ -211,6 +211,7 @@ class StoppingVerticleTest {
     Promise<Void> refused = Promise.promise();
     Supplier<Future<?>> waitsForEver = () -> embedded.withLock("busy", lock -> done());
     Future<?> waiting = request(waitsForEver);
+    Future<?> bare = request(() -> embedded.lock("busy"));
     Future<?> remoteWaiting = request(() -> connect().withLock(name, lock -> done()));
     Future<?> late = request(() -> onContext(stopping).compose(none -> waitsForEver.get()));
     Future<?> served = request(() -> embedded.withLock("soon-free", lock -> done()));
@@ -230,8 +231,8 @@ class StoppingVerticleTest {
     await(stopping.future());
     await(soonFree.unlock());
 
-    await(Future.join(waiting, remoteWaiting, late).otherwiseEmpty(), PROMPTLY);
-    assertThat(List.of(waiting, remoteWaiting, late))
+    await(Future.join(waiting, bare, remoteWaiting, late).otherwiseEmpty(), PROMPTLY);
+    assertThat(List.of(waiting, bare, remoteWaiting, late))
         .allSatisfy(
             call ->
                 assertThat(((RefusedException) call.cause()).kind())

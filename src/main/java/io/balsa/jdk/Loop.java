@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.ErrorKinds;
@@ -353,7 +354,11 @@ final class Loop {
               stop.get();
               return drained;
             })
-        .exceptionally(stalled -> null)
+        .exceptionally(
+            stalled -> {
+              StopSteps.logFailure("wait for the work").handle(Future.failedFuture(stalled));
+              return null;
+            })
         .thenCompose(none -> close(BalsaStore.CLOSE_REASON, stop));
   }
 

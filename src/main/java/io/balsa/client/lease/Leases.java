@@ -1,5 +1,6 @@
 package io.balsa.client.lease;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Link;
@@ -67,7 +68,11 @@ public final class Leases {
    */
   public Future<Void> end() {
     return settled(List.copyOf(granting))
-        .compose(none -> settled(List.copyOf(kept).stream().map(KeptLease::end).toList()));
+        .compose(none -> StopSteps.attempt("revoke the leases; they will expire", this::revokeAll));
+  }
+
+  private Future<?> revokeAll() {
+    return Future.join(List.copyOf(kept).stream().map(KeptLease::end).toList());
   }
 
   /** Succeeds when all the futures have completed, whatever their outcomes. */

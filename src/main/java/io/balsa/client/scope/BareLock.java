@@ -28,38 +28,26 @@ public final class BareLock extends CancellableLock implements Leadership {
     this.call = call;
   }
 
-  /**
-   * Acquires a lock, and registers it with the client's calls. May be called from any thread.
-   *
-   * @param name identifies the lock in log messages
-   * @param stop completes when the caller no longer wants to wait
-   * @param acquire requests the lock. It is called on the client's scheduler, with a future that
-   *     completes when the request should stop waiting
-   */
+  /** Implements {@link Scopes#hold} for a call that has begun. Must be called on the scheduler. */
   static Future<BalsaLock> acquire(
       ClientContext clientContext,
-      ScopedCalls calls,
-      String name,
+      ScopedCall call,
       Future<?> stop,
       Function<Future<?>, Future<BalsaLock>> acquire) {
-    return clientContext.call(
-        () -> {
-          ScopedCall call = calls.beginBare(name);
-          Promise<Void> over = Promise.promise();
-          stop.onComplete(none -> over.tryComplete());
-          call.cancelled().onComplete(none -> over.tryComplete());
-          Future<BalsaLock> granted =
-              call.cancellation() == null
-                  ? acquire.apply(over.future())
-                  : Future.failedFuture(call.cancellation());
-          return granted.transform(
-              outcome -> {
-                if (outcome.succeeded()) {
-                  return new BareLock(clientContext, call, outcome.result()).begin();
-                }
-                call.end();
-                return Future.failedFuture(call.explain(outcome.cause()));
-              });
+    Promise<Void> over = Promise.promise();
+    stop.onComplete(none -> over.tryComplete());
+    call.cancelled().onComplete(none -> over.tryComplete());
+    Future<BalsaLock> granted =
+        call.cancellation() == null
+            ? acquire.apply(over.future())
+            : Future.failedFuture(call.cancellation());
+    return granted.transform(
+        outcome -> {
+          if (outcome.succeeded()) {
+            return new BareLock(clientContext, call, outcome.result()).begin();
+          }
+          call.end();
+          return Future.failedFuture(call.explain(outcome.cause()));
         });
   }
 

@@ -30,7 +30,7 @@ import java.util.function.Function;
  * <p>Methods may be called from any thread, unless stated otherwise.
  */
 public final class Scopes {
-  /** How long a {@code withLock} call may still wait for its lock once its verticle is stopping. */
+  /** How long a call may still wait for its lock once its verticle is stopping. */
   private static final long LAST_WAIT_MILLIS = 5_000;
 
   private final Watches watches;
@@ -78,10 +78,24 @@ public final class Scopes {
         });
   }
 
-  /** Acquires a lock that the application releases itself; see {@link BareLock#acquire}. */
+  /**
+   * Acquires a {@link BareLock}, which the application releases itself.
+   *
+   * @param name identifies the lock in log messages
+   * @param stop completes when the caller no longer wants to wait
+   * @param acquire requests the lock, as for {@link #withLock}
+   */
   public Future<BalsaLock> hold(
       String name, Future<?> stop, Function<Future<?>, Future<BalsaLock>> acquire) {
-    return BareLock.acquire(clientContext, calls, name, stop, acquire);
+    CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
+    return clientContext.call(
+        () -> {
+          ScopedCall call = calls.beginBare(name);
+          Scheduler.Pending hook =
+              verticle.onStopping(clientContext.scheduler(), () -> limitWait(call));
+          return BareLock.acquire(clientContext, call, stop, acquire)
+              .andThen(none -> hook.cancel());
+        });
   }
 
   private <T> Future<T> runUnder(
@@ -128,9 +142,13 @@ public final class Scopes {
     if (call.isBackgroundWork()) {
       call.cancel(ClientErrors.undeployed());
     } else {
-      cancelIf(call, LAST_WAIT_MILLIS, () -> !call.isAtWork());
+      limitWait(call);
       cancelIf(call, Shutdown.WORK_MILLIS, call::occupiesThread);
     }
+  }
+
+  private void limitWait(ScopedCall call) {
+    cancelIf(call, LAST_WAIT_MILLIS, () -> !call.isAtWork());
   }
 
   private void cancelIf(ScopedCall call, long millis, BooleanSupplier isInTheWay) {
