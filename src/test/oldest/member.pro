@@ -13,8 +13,9 @@
 # The methods of VarHandle accept any signature.
 -dontwarn java.lang.invoke.VarHandle
 
-# Only the server runs this code, and its jar brings its own libraries.
--dontwarn io.balsa.Main,io.balsa.cli.**,io.balsa.logging.**,io.vertx.spi.cluster.hazelcast.**
+# Only the server and the command line run this code, and their jar brings its own libraries.
+-dontwarn io.balsa.Main,io.balsa.cli.**,io.balsa.load.**,io.balsa.logging.**,io.balsa.migration.**
+-dontwarn io.vertx.spi.cluster.hazelcast.**
 
 # The manual allows no other version of these libraries than Balsa's own.
 -dontwarn at.favre.**,org.jose4j.**,org.yaml.**,io.vertx.codegen.annotations.**
