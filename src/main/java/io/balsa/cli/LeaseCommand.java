@@ -67,7 +67,8 @@ final class LeaseCommand {
           String ttl,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject lease = write(RequestKind.LEASE_GRANT, JsonObject.of("ttlSeconds", seconds(ttl)));
+    JsonObject lease =
+        write(RequestKind.LEASE_GRANT, JsonObject.of("ttlSeconds", seconds(SECONDS, ttl)));
     Outcomes.print(spec, json, lease, text(lease));
     return BalsaCommand.OK;
   }
@@ -127,21 +128,21 @@ final class LeaseCommand {
   }
 
   /** A number of seconds, or a duration as in flags, which is rounded up. */
-  private static long seconds(String text) throws BadSettingException {
+  static long seconds(String name, String text) throws BadSettingException {
     if (text.matches("-?[0-9]{1,18}")) {
       if (Long.parseLong(text) < 1) {
-        throw BadSettingException.of(SECONDS, text, "must be 1 or more");
+        throw BadSettingException.of(name, text, "must be 1 or more");
       }
       return Long.parseLong(text);
     }
     try {
       long millis =
-          new Setting(SECONDS, text, true)
+          new Setting(name, text, true)
               .millis(Duration.ofMillis(1), Duration.ofMillis(Long.MAX_VALUE));
       return (millis - 1) / 1_000 + 1;
     } catch (BadSettingException e) { // Its rule takes a plain number for milliseconds.
       throw BadSettingException.of(
-          SECONDS, text, "must be a whole number of seconds, or a duration such as 60s or 5m");
+          name, text, "must be a whole number of seconds, or a duration such as 60s or 5m");
     }
   }
 

@@ -52,6 +52,12 @@ final class PutCommand implements Callable<Integer> {
   @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")
   private String lease;
 
+  @Option(
+      names = "--ttl",
+      paramLabel = "SECONDS",
+      description = "Delete the key after this time: seconds, or a duration such as 5m.")
+  private String ttl;
+
   @Option(names = Notation.OPTION, paramLabel = "FORMAT", description = Notation.HELP)
   private String encoding;
 
@@ -79,6 +85,7 @@ final class PutCommand implements Callable<Integer> {
     PutOptions how =
         new PutOptions()
             .setLeaseId(lease)
+            .setTtlSeconds(ttl == null ? null : LeaseCommand.seconds("--ttl", ttl))
             .setIfModRevision(ifRevision)
             .setIfExists(ifMissing ? false : null);
     try (Cluster cluster = options.open(spec)) {

@@ -194,6 +194,14 @@ class KeyCommandsTest {
   }
 
   @Test
+  void aKeyWithATimeToLiveGetsALeaseOfThatLength() {
+    assertThat(member.run("put", "expiring", "v", "--ttl", "1h").exitCode()).isZero();
+
+    assertThat(member.run("lease", "list").out()).contains("3601 s");
+    assertThat(member.run("put", "expiring", "v", "--ttl", "0").err()).contains("--ttl");
+  }
+
+  @Test
   void whatTheClusterRefusesIsTold() {
     assertEnds(
         member.run("get", "a", "--revision=999999"),

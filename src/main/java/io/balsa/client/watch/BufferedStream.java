@@ -1,5 +1,6 @@
 package io.balsa.client.watch;
 
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.CallCancellation;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
@@ -9,6 +10,8 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A stream that buffers its items until the reader asks for them, and delivers them on one
@@ -21,6 +24,8 @@ import java.util.Deque;
  * @param <S> the type of the stream for the reader
  */
 public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements ReadStream<R> {
+  private static final Logger LOG = LoggerFactory.getLogger(BufferedStream.class);
+
   protected final Scheduler scheduler;
   // The fields below are guarded by items.
   private final Deque<T> items = new ArrayDeque<>();
@@ -34,6 +39,7 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
   private boolean isDetached;
   private Throwable failure;
   private boolean isFailureReported;
+  private boolean hasReportedEnd;
 
   /** An open stream, which flows as soon as it has a handler. */
   protected BufferedStream(Scheduler scheduler) {
@@ -230,12 +236,15 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
     Handler<Throwable> failed = null;
     Handler<Void> ended = null;
     long changesBefore;
+    boolean isUnhandled;
     synchronized (items) {
       if (!isEnded || handler == null || !items.isEmpty()) {
         return;
       }
       cause = isDetached ? ClientErrors.streamUsed() : failure;
       changesBefore = endHandlerChanges;
+      isUnhandled = cause != null && exceptionHandler == null && !hasReportedEnd;
+      hasReportedEnd = true;
       if (cause != null && !isFailureReported && exceptionHandler != null) {
         failed = exceptionHandler;
         isFailureReported = true;
@@ -244,6 +253,10 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
         ended = endHandler;
         endHandler = null;
       }
+    }
+    if (isUnhandled && !ClientErrors.is(cause, ErrorKinds.CLIENT_CLOSED)) {
+      LOG.warn(
+          "a stream without an exception handler has failed reason=\"{}\"", cause.getMessage());
     }
     if (failed != null) {
       scheduler.dispatch(cause, failed);

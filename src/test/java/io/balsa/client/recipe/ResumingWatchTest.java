@@ -14,6 +14,8 @@ import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
+import io.balsa.client.watch.BufferedStream;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Context;
@@ -229,6 +231,25 @@ class ResumingWatchTest {
     assertThat(taker.ends).containsExactly("compacted", "end");
     assertThat(taker.revisions).isEqualTo(written);
     assertThat(link.openWatches()).isZero();
+    await(client.close());
+  }
+
+  @Test
+  void logsAFailureThatNoHandlerTakes() throws Exception {
+    FaultyLink link = member.faultyLink();
+    BalsaClient client = member.client(link);
+    Promise<Void> ended = Promise.promise();
+    try (LogLines log = LogLines.of(BufferedStream.class.getPackage())) {
+      await(client.watch(WatchOptions.ofPrefix("unhandled/")))
+          .endHandler(ended::complete)
+          .handler(event -> {});
+
+      link.compacted = Long.MAX_VALUE;
+      link.endWatches(false);
+
+      await(ended.future());
+      assertThat(log.count("WARN", "without an exception handler", "compacted")).isOne();
+    }
     await(client.close());
   }
 
