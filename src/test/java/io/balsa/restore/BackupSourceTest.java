@@ -207,16 +207,20 @@ class BackupSourceTest {
   }
 
   @Test
-  void aLostBackupDirectoryPreventsNoRestoreFromAFile() throws IOException {
+  void anUnreadableBackupDirectoryDoesNotLetARequestActTwice() throws IOException {
     Path file = backUp(1, 1_000, 5);
+    BackupListing unreadable = source.backupListing(file.toString());
 
-    BackupOffer offer =
-        new BackupSelection(
-                order(file, TODAY), TOKEN, source.backupListing(file.toString()), source, NOW)
+    BackupOffer once =
+        new BackupSelection(order(file, TODAY), TOKEN, unreadable, source, NOW).offer();
+    BackupOffer always =
+        new BackupSelection(order(file, RestoreRequest.ALWAYS), TOKEN, unreadable, source, NOW)
             .offer();
 
-    assertThat(offer.state()).isEqualTo(State.READY);
-    assertThat(offer.ranking().orElseThrow().caution()).contains("cannot be read");
+    assertThat(once.state()).isEqualTo(State.UNUSABLE);
+    assertThat(once.detail()).contains("cannot be read", "set another backup-dir");
+    assertThat(always.state()).isEqualTo(State.READY);
+    assertThat(always.ranking().orElseThrow().caution()).contains("cannot be read");
   }
 
   private static Path unreadable(Path file) throws IOException {

@@ -113,6 +113,14 @@ public record BackupSelection(
       boolean isFile = found.state() != State.MISSING || request.path().endsWith(".db");
       return found.withRanking(BackupOffer.RankingInfo.of(request, isFile));
     }
+    if (!ownBackups.failure().isEmpty() && !request.isAlways()) {
+      return BackupOffer.withheld(
+          request,
+          true,
+          ownBackups.failure()
+              + "; backup-dir may have newer backups than the file in restore-from, so make it"
+              + " readable, or set another backup-dir if it is lost");
+    }
     DataCopies own = DataCopies.ofBackups(token, ownBackups);
     List<ListedBackup> readable = own.readableBackups().toList();
     // Only a lineage can show whether this request has created a later cluster.
@@ -160,8 +168,6 @@ public record BackupSelection(
           "restore-from=%s ignores newer backups; the newest is %s (%s)",
           request, newer.get().path(), newer.get().origin());
     }
-    // An unreadable backup directory only causes a warning, because the disaster may have destroyed
-    // it.
     return ownBackups.failure().isEmpty()
         ? ""
         : "restore-from proceeds without checking for newer backups: " + ownBackups.failure();
