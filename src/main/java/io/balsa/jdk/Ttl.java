@@ -1,11 +1,13 @@
 package io.balsa.jdk;
 
 import io.balsa.client.LockOptions;
+import io.balsa.mvcc.command.Command.LeaseGrant;
 import java.time.Duration;
 
 /** Converts a time to live to the whole seconds of a lease. */
 final class Ttl {
   static final Duration DEFAULT = Duration.ofSeconds(LockOptions.TTL_SECONDS);
+  private static final Duration MAX = Duration.ofSeconds(LeaseGrant.TTL_SECONDS_MAX);
 
   private Ttl() {}
 
@@ -14,7 +16,11 @@ final class Ttl {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("ttl: found " + ttl + ", expected a positive duration");
     }
+    if (ttl.compareTo(MAX) > 0) {
+      throw new IllegalArgumentException(
+          "ttl: found " + ttl + ", expected at most " + MAX.toSeconds() + " s (285 years)");
+    }
     long seconds = ttl.getSeconds();
-    return ttl.getNano() == 0 || seconds == Long.MAX_VALUE ? seconds : seconds + 1;
+    return ttl.getNano() == 0 ? seconds : seconds + 1;
   }
 }

@@ -118,6 +118,19 @@ class JobTest {
   }
 
   @Test
+  void anImpossibleTtlIsRefusedAtOnceAndTheLongestIsServed() {
+    Duration longest = Duration.ofSeconds(9_000_000_000L);
+    Job job = balsa.job("j", YEAR);
+
+    assertThatThrownBy(() -> job.ttl(longest.plusNanos(1)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageEndingWith("at most 9000000000 s (285 years)");
+    assertThatThrownBy(() -> balsa.election("e", longest.plusNanos(1)))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThat(job.ttl(longest).runIfDue(run -> {})).isTrue();
+  }
+
+  @Test
   void theStoreTellsWhatHasHappened() {
     Job job = balsa.job("b", YEAR);
     ZoneId zone = ZoneId.of("Asia/Kolkata");

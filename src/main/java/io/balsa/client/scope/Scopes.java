@@ -12,6 +12,7 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.job.JobKeys;
 import io.balsa.client.lock.Locks;
 import io.balsa.client.watch.Watches;
+import io.balsa.mvcc.command.Command.LeaseGrant;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
@@ -183,8 +184,9 @@ public final class Scopes {
    * retry an invalid request forever.
    */
   static LockOptions ttl(long seconds) {
-    if (seconds < 1) {
-      throw ClientErrors.invalid("ttlSeconds: found " + seconds + ", expected 1 or more");
+    if (seconds < 1 || seconds > LeaseGrant.TTL_SECONDS_MAX) {
+      throw ClientErrors.invalid(
+          "ttlSeconds: found " + seconds + ", expected 1 to " + LeaseGrant.TTL_SECONDS_MAX);
     }
     return new LockOptions().setTtlSeconds(seconds);
   }

@@ -312,5 +312,10 @@ class ScopesTest {
                     .election("e")
                     .whileLeading(ME, new LockOptions().setTtlSeconds(0), this::untilCancelled))
         .hasMessageContaining("ttlSeconds: found 0");
+    LockOptions endless = new LockOptions().setTtlSeconds(9_000_000_001L);
+    assertThatThrownBy(() -> client.election("e").whileLeading(ME, endless, this::untilCancelled))
+        .hasMessage("ttlSeconds: found 9000000001, expected 1 to 9000000000");
+    assertThatThrownBy(() -> client.job("j", new JobOptions(daily).setTtlSeconds(9_000_000_001L)))
+        .hasMessageContaining("ttlSeconds: found 9000000001");
   }
 }
