@@ -3,6 +3,7 @@ package io.balsa.jdk;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
+import io.balsa.transaction.SpringTransaction;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.lang.ref.WeakReference;

@@ -5,6 +5,7 @@ import io.balsa.client.job.JobPlanner;
 import io.balsa.client.job.JobRecord;
 import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.transaction.SpringTransaction;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

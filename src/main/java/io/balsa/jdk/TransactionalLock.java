@@ -5,6 +5,7 @@ import io.balsa.client.BalsaLock;
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.transaction.SpringTransaction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -183,8 +184,10 @@ final class TransactionalLock {
     }
 
     @Override
-    public CompletableFuture<Void> beginRelease() {
-      return leave(transaction);
+    public Runnable beginRelease() {
+      // The client keeps retrying a release that fails.
+      CompletableFuture<Void> released = leave(transaction).exceptionally(notReleasedYet -> null);
+      return () -> Call.join(released);
     }
   }
 }

@@ -10,12 +10,15 @@ import io.balsa.jdk.Lease;
 import io.balsa.jdk.Operation;
 import io.balsa.jdk.OperationResult;
 import io.balsa.jdk.Txn;
+import io.balsa.transaction.SpringTransaction;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
@@ -41,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * is freed when the lease expires. That can be later, because the lease's TTL is rounded up to
  * whole seconds and is at least one and a half election timeouts.
  *
+ * <p>An unlock inside a Spring transaction takes effect when the transaction has ended, so that the
+ * next holder sees the task's writes. Until then, that transaction can take the lock again.
+ *
  * <p>These locks have no fencing token, and are independent of the locks of {@link
  * BalsaStore#lock(String)}. Failures are thrown as {@code LockException}, whose cause is a {@link
  * BalsaException}.
@@ -58,10 +64,14 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
   private final BalsaStore balsa;
   private final OpenLocks openLocks;
+  private final Map<Unlock, Hold> deferred = new ConcurrentHashMap<>();
   private final long originNanos = System.nanoTime();
   // A lock's value is this text, followed by its deadline on this provider's clock.
   private final String signature =
       "host=" + Utils.getHostname() + " provider=" + UUID.randomUUID() + " deadline=";
+
+  /** An unlock that waits for the end of its transaction. */
+  private record Unlock(SpringTransaction transaction, String name) {}
 
   /**
    * Creates a provider. It sends no request.
@@ -102,6 +112,24 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
+    return lockAgain(configuration).or(() -> acquire(configuration));
+  }
+
+  /** Takes back a lock that stays only because this thread's transaction has not ended. */
+  private Optional<SimpleLock> lockAgain(LockConfiguration configuration) {
+    if (!SpringTransaction.isOpen()) {
+      return Optional.empty();
+    }
+    Unlock unlock = new Unlock(SpringTransaction.current().orElseThrow(), configuration.getName());
+    Optional<SimpleLock> again =
+        Optional.ofNullable(deferred.get(unlock))
+            .filter(hold -> hasPassed(hold.atLeastUntil))
+            .flatMap(hold -> hold.doExtend(configuration));
+    again.ifPresent(taken -> deferred.remove(unlock));
+    return again;
+  }
+
+  private Optional<SimpleLock> acquire(LockConfiguration configuration) {
     Hold hold = new Hold(configuration, new CopyOnWriteArrayList<>());
     boolean isAcquired = false;
     try {
@@ -167,7 +195,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
    * An acquired lock. It unlocks only by revoking its own leases, so it can never delete a later
    * holder's key.
    */
-  private final class Hold extends AbstractSimpleLock {
+  private final class Hold extends AbstractSimpleLock implements SpringTransaction.Participant {
     private final String key;
     private final Duration atMostUntil;
     private final Duration atLeastUntil;
@@ -242,6 +270,33 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
     @Override
     protected void doUnlock() {
+      SpringTransaction.current().ifPresentOrElse(this::defer, this::release);
+    }
+
+    private void defer(SpringTransaction transaction) {
+      deferred.put(new Unlock(transaction, lockConfiguration.getName()), this);
+      transaction.add(this);
+    }
+
+    @Override
+    public Runnable beginCommitCheck() {
+      return () -> {}; // ShedLock lets a task continue after lockAtMostFor.
+    }
+
+    @Override
+    public Runnable beginRelease() {
+      return () -> {
+        try {
+          if (deferred.values().remove(this)) {
+            release();
+          }
+        } catch (LockException e) { // The transaction's other locks must still be released.
+          LOG.warn("the lock stays until lockAtMostFor reason=\"{}\"", e.getMessage());
+        }
+      };
+    }
+
+    private void release() {
       // Clear the interrupt status, because a task that a shutdown interrupts must unlock too.
       boolean isInterrupted = Thread.interrupted();
       try {

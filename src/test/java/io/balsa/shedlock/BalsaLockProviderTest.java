@@ -21,6 +21,7 @@ import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
+import io.balsa.kit.Transactions;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -104,6 +105,32 @@ class BalsaLockProviderTest {
     awaitAcquisition(rival);
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(SHORT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anUnlockWaitsForItsTransactionWhichCanLockAgain(int times) {
+    Transactions.run(
+        () -> {
+          for (int i = 0; i < times; i++) {
+            acquire(provider, HOUR, ZERO).unlock();
+          }
+        },
+        () -> assertThat(isLocked()).as("locked at the commit").isTrue());
+
+    assertThat(isLocked()).isFalse();
+  }
+
+  @Test
+  void lockAtLeastForAlsoHoldsWithinATransaction() {
+    Transactions.run(
+        () -> {
+          acquire(provider, HOUR, HOUR).unlock();
+          assertThat(provider.lock(job(HOUR, ZERO))).isEmpty();
+        },
+        () -> {});
+
+    assertThat(isLocked()).isTrue();
   }
 
   @Test

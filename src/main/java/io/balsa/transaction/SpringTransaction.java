@@ -1,9 +1,8 @@
-package io.balsa.jdk;
+package io.balsa.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -13,22 +12,22 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>This class is thread-safe, because JTA may end a transaction on another thread.
  */
-final class SpringTransaction {
+public final class SpringTransaction {
   private static final boolean HAS_SPRING = hasSpring();
 
   private final List<Participant> participants = new ArrayList<>(); // Guarded by this.
   private volatile boolean hasEnded;
 
   /** Something that must last until a transaction has ended. */
-  interface Participant {
+  public interface Participant {
     /**
      * Starts the check before a commit. Returns an action that waits for the result, and throws if
      * the transaction must be rolled back instead.
      */
     Runnable beginCommitCheck();
 
-    /** Starts the release after the commit or rollback. */
-    CompletableFuture<Void> beginRelease();
+    /** Starts the release after the commit or rollback. Returns an action that waits for it. */
+    Runnable beginRelease();
   }
 
   private SpringTransaction() {}
@@ -46,20 +45,20 @@ final class SpringTransaction {
   }
 
   /** Returns whether the current thread is inside a transaction that is not suspended. */
-  static boolean isOpen() {
+  public static boolean isOpen() {
     return HAS_SPRING && Release.isOpen();
   }
 
   /** Returns the current thread's transaction, if one {@linkplain #isOpen is open}. */
-  static Optional<SpringTransaction> current() {
+  public static Optional<SpringTransaction> current() {
     return isOpen() ? Optional.of(Release.transaction()) : Optional.empty();
   }
 
-  synchronized void add(Participant participant) {
+  public synchronized void add(Participant participant) {
     participants.add(participant);
   }
 
-  boolean hasEnded() {
+  public boolean hasEnded() {
     return hasEnded;
   }
 
@@ -95,11 +94,7 @@ final class SpringTransaction {
     @Override
     public void afterCompletion(int status) {
       owner.hasEnded = true;
-      // The client keeps retrying a release that fails.
-      owner.participants().stream()
-          .map(each -> each.beginRelease().exceptionally(notReleasedYet -> null))
-          .toList()
-          .forEach(Call::join);
+      owner.participants().stream().map(Participant::beginRelease).toList().forEach(Runnable::run);
     }
   }
 
