@@ -104,6 +104,9 @@ public final class Follower {
     mustStayAhead = destinationStart - present > Revisions.MARGIN / 2;
     while (stop.getCount() > 0) {
       try {
+        if (isRetrying) {
+          to.revision(span.key()); // While it is down, the source would send its backlog in vain.
+        }
         probe();
         if (mustCompare || leases.hasLostCopy() || !queuesToRepair.isEmpty()) {
           compare();

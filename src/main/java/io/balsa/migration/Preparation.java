@@ -21,6 +21,8 @@ public final class Preparation {
   private final KeySpan span;
 
   /**
+   * Prepares the import from one store to another.
+   *
    * @param prefix of the keys that will be copied
    */
   public Preparation(EtcdStore from, EtcdStore to, ByteString prefix) {
