@@ -215,4 +215,4 @@ class Balsa(Cluster):
         self.launcher, self.java_options = launcher, java_options
 
     def command(self):
-        return ["env", "JAVA_OPTS=" + self.java_options, self.launcher, "server", "--insecure-peers=true"]
+        return ["env", "JAVA_OPTS=" + self.java_options, self.launcher, "server"]

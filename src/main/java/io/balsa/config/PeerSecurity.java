@@ -17,8 +17,6 @@ import java.util.Optional;
  * @param formerSecrets the secrets by the rules of 0.5.0; empty if they are the same, or if those
  *     rules reject the text
  * @param allowsPlainText whether the operator has allowed unauthenticated peers
- * @param isOpen whether anyone on the network can use the peer port, although the operator has not
- *     allowed that. Such a member does not bootstrap a new cluster
  * @param exposure a warning that says why the port is unprotected and how to protect it; empty if
  *     the port is protected or the operator has accepted the risk
  */
@@ -26,7 +24,6 @@ public record PeerSecurity(
     List<String> secrets,
     List<String> formerSecrets,
     boolean allowsPlainText,
-    boolean isOpen,
     Optional<String> exposure) {
   public PeerSecurity {
     secrets = List.copyOf(secrets);
@@ -43,13 +40,19 @@ public record PeerSecurity(
     boolean allowsPlainText = settings.get(Flag.INSECURE_PEERS).bool();
     boolean hasAuthority = certificates.map(tls -> tls.files().authorities()).isPresent();
     boolean isOpen =
-        !allowsPlainText
-            && secrets.current().isEmpty()
+        secrets.current().isEmpty()
             && !(url.tls() && hasAuthority)
             && !Endpoint.isLoopback(url.host());
     String exposure = null;
-    if (isOpen) {
-      exposure = openPort(certificates.isPresent());
+    if (isOpen && !allowsPlainText) {
+      exposure =
+          "anyone who reaches the peer port can read and change all data: "
+              + (certificates.isEmpty()
+                  ? "set cluster-secret-file or cluster-secret to the output of \""
+                      + SecretSetting.COMMAND
+                      + "\""
+                  : "use an https peer URL with peer-trusted-ca-file")
+              + ", or accept that with insecure-peers=true";
       if (isManaged) {
         throw new BadSettingException(
             settings.get(Flag.MEMBERSHIP).mention() + " listens on " + url + ", and " + exposure);
@@ -61,22 +64,7 @@ public record PeerSecurity(
               + " once all members have certificates";
     }
     return new PeerSecurity(
-        secrets.current(),
-        secrets.former(),
-        allowsPlainText,
-        isOpen,
-        Optional.ofNullable(exposure));
-  }
-
-  /** Describes the risk of an {@linkplain #isOpen open} peer port, and the remedy. */
-  public static String openPort(boolean hasCertificate) {
-    return "anyone who reaches the peer port can read and change all data: "
-        + (hasCertificate
-            ? "use an https peer URL with peer-trusted-ca-file"
-            : "set cluster-secret-file or cluster-secret to the output of \""
-                + SecretSetting.COMMAND
-                + "\"")
-        + ", or accept that with insecure-peers=true";
+        secrets.current(), secrets.former(), allowsPlainText, Optional.ofNullable(exposure));
   }
 
   static Optional<PeerTls> certificates(Settings settings) throws BadSettingException {

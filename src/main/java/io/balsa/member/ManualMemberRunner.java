@@ -3,7 +3,6 @@ package io.balsa.member;
 import io.balsa.bus.Addresses;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.MemberConfig;
-import io.balsa.config.PeerSecurity;
 import io.balsa.data.Text;
 import io.balsa.engine.disk.JoinGrantStore;
 import io.balsa.engine.disk.MembershipFiles;
@@ -21,7 +20,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -145,17 +143,11 @@ final class ManualMemberRunner implements MemberRunner, MemberRuntime.Events {
   }
 
   /**
-   * Refuses to bootstrap if the settings have mistakes or leave the peer port open. An admission
-   * without a cluster description means that this member is a founder.
+   * Refuses to bootstrap if the settings have mistakes. An admission without a cluster description
+   * means that this member is a founder.
    */
   private Future<JoinStep.Admitted> checkBootstrapSettings(JoinStep.Admitted admitted) {
-    List<String> mistakes = new ArrayList<>(config.review().mistakes());
-    if (config.peerSecurity().isOpen()) {
-      mistakes.add(
-          Text.format(
-              "a new cluster would listen on %s, and %s",
-              config.listenPeerUrl(), PeerSecurity.openPort(config.peerTls().isPresent())));
-    }
+    List<String> mistakes = config.review().mistakes();
     return admitted.cluster().isEmpty() && !mistakes.isEmpty()
         ? Future.failedFuture(new BadSettingException(String.join("; ", mistakes)))
         : Future.succeededFuture(admitted);

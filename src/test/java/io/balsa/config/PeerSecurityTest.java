@@ -147,7 +147,6 @@ class PeerSecurityTest {
   void warnsOfAnOpenPortUnlessThatIsAccepted(String words, String warning) throws Exception {
     PeerSecurity security = config(words).peerSecurity();
 
-    assertThat(security.isOpen()).isEqualTo(warning != null && warning.startsWith("anyone"));
     if (warning == null) {
       assertThat(security.exposure()).isEmpty();
     } else {

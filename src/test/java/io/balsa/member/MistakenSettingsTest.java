@@ -5,7 +5,6 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.BalsaOptions;
 import io.balsa.BalsaOptionsAccess;
@@ -25,8 +24,6 @@ import io.balsa.verticle.peer.PeerDirectory;
 import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,29 +82,6 @@ class MistakenSettingsTest {
       assertThat(member.get("k")).isPresent();
       awaitWarning(member, reason);
       assertThat(log.count("WARN", reason)).isEqualTo(1);
-    }
-  }
-
-  @Test
-  void anOpenPeerPortStopsOnlyAFounderThatHasNotAcceptedIt() throws Exception {
-    assumeTrue(
-        NetworkInterface.networkInterfaces()
-            .flatMap(NetworkInterface::inetAddresses)
-            .allMatch(InetAddress::isLoopbackAddress),
-        "opens a port on all interfaces, so it needs a network namespace of its own");
-    MemberSettings open =
-        settings()
-            .listenPeerUrl(peerUrl.replace("127.0.0.1", "0.0.0.0"))
-            .set("initial-advertise-peer-urls", peerUrl);
-    assertThatThrownBy(() -> BalsaMember.start(open).close())
-        .hasMessageContainingAll("0.0.0.0", "cluster-secret", "insecure-peers=true");
-    try (BalsaMember founder = BalsaMember.start(open.set("insecure-peers", true))) {
-      founder.put("k", "v");
-    }
-
-    try (BalsaMember member = BalsaMember.start(open.set("insecure-peers", false))) {
-      assertThat(member.get("k")).isPresent();
-      awaitWarning(member, "anyone who reaches the peer port");
     }
   }
 

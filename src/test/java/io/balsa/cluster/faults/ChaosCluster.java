@@ -37,9 +37,6 @@ public record ChaosCluster(
     List<Place> places = network.map(Network::places).orElse(Collections.nCopies(size, Place.HERE));
     List<String> options = new ArrayList<>(OPTIONS);
     options.addAll(List.of(more));
-    if (network.isPresent()) {
-      options.add("--insecure-peers=true");
-    }
     TestCluster cluster =
         servers.closeLater(TestCluster.prepare(places, servers.directory(), List.of(), options));
     cluster.start();

@@ -113,7 +113,6 @@ final class VertxNodes implements AutoCloseable {
                 .setDataDir(this.directory.resolve(name(i)).resolve("data").toString())
                 .setListenClientUrls(List.of(clientUrls.get(i)))
                 .setListenPeerUrl("http://" + peers.get(i))
-                .setInsecurePeers(true)
                 .setInitialCluster(founders);
         node.put("member", member.toJson());
       } else {
