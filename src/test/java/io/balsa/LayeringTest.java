@@ -434,6 +434,7 @@ class LayeringTest {
                   "logging",
                   "member",
                   "watchdog.ErrorTrap",
+                  "bus.StopSteps",
                   "client.scope.Shutdown")),
           entry(
               "cli",

@@ -156,7 +156,7 @@ public final class HazelcastDiscovery implements Discovery {
         left.leave();
       }
     } catch (RuntimeException e) { // The others lose sight of this member in some seconds.
-      LOG.debug("cannot leave Hazelcast reason=\"{}\"", e.toString());
+      LOG.warn("cannot leave Hazelcast reason=\"{}\"", e.toString());
     }
   }
 

@@ -23,6 +23,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchProgressRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.data.Endpoint;
+import io.balsa.data.OddCharacters;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
@@ -563,6 +564,13 @@ public final class EtcdStore implements AutoCloseable {
             ask(new Call<>(AuthGrpcClient.Authenticate, request, Map.of(), LOGIN_SECONDS_MAX))
                 .getToken();
       } catch (MigrationException e) {
+        if (e.is(GrpcStatus.INVALID_ARGUMENT.code)) {
+          throw new MigrationException(
+              GrpcStatus.INVALID_ARGUMENT.code,
+              e.getMessage()
+                  + OddCharacters.hint(
+                      "the name or password", options.user() + options.password()));
+        }
         if (!e.is(FAILED_PRECONDITION)) {
           throw e;
         }

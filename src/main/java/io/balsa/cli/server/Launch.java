@@ -2,6 +2,7 @@ package io.balsa.cli.server;
 
 import static io.balsa.bus.Steps.ifSucceeded;
 
+import io.balsa.bus.StopSteps;
 import io.balsa.client.scope.Shutdown;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
@@ -200,7 +201,7 @@ public final class Launch {
   private boolean stopMembers() {
     try {
       Future.join(running.stream().map(member -> member.stop().get()).toList())
-          .eventually(vertx::close)
+          .eventually(() -> StopSteps.attempt("close Vert.x", vertx::close))
           .toCompletionStage()
           .toCompletableFuture()
           .get(stopMax.toMillis(), TimeUnit.MILLISECONDS);
@@ -253,7 +254,11 @@ public final class Launch {
             member ->
                 new Running(
                     member.ended(),
-                    () -> member.stop().get().eventually(close),
+                    () ->
+                        member
+                            .stop()
+                            .get()
+                            .eventually(() -> StopSteps.attempt("leave Hazelcast", close)),
                     member.clientUrls()))
         .recover(failure -> close.get().transform(closed -> Future.failedFuture(failure)));
   }
