@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -53,6 +54,8 @@ class MemberFailuresTest {
   private enum Fate {
     GOES_ON,
     FAILS,
+    /** It neither fails nor gets news, because its only member is out of reach. */
+    WAITS,
     EITHER
   }
 
@@ -80,7 +83,7 @@ class MemberFailuresTest {
           new Row(Failure.CUT_OFF, Way.HTTP, Fate.GOES_ON, Fate.GOES_ON, LEADERLESS),
           new Row(Failure.CUT_OFF, Way.EVENT_BUS, Fate.GOES_ON, Fate.EITHER, LEADERLESS),
           new Row(
-              Failure.CUT_OFF, Way.IN_PROCESS, Fate.FAILS, Fate.FAILS, LEADERLESS + REQUEST_MILLIS),
+              Failure.CUT_OFF, Way.IN_PROCESS, Fate.WAITS, Fate.FAILS, LEADERLESS + REQUEST_MILLIS),
           new Row(Failure.CUT_OFF, Way.COMMAND, Fate.GOES_ON, Fate.GOES_ON, LEADERLESS),
           new Row(Failure.REMOVED, Way.HTTP, Fate.GOES_ON, Fate.GOES_ON, AT_ONCE),
           new Row(Failure.REMOVED, Way.EVENT_BUS, Fate.GOES_ON, Fate.GOES_ON, AT_ONCE),
@@ -143,6 +146,8 @@ class MemberFailuresTest {
         what + " after " + seen.millis() + " ms: " + Objects.toString(seen.failure(), "goes on"));
     if (fate == Fate.GOES_ON) {
       assertThat(seen.failure()).as(what).isNull();
+    } else if (fate == Fate.WAITS) {
+      assertThat(seen.failure()).as(what).isInstanceOf(TimeoutException.class);
     } else if (fate == Fate.FAILS || seen.failure() != null) {
       assertThat(seen.failure()).as(what).isInstanceOf(BalsaException.class).message().isNotBlank();
     }
@@ -228,7 +233,7 @@ class MemberFailuresTest {
       Promise<Throwable> first = Promise.promise();
       cluster.vertx.setTimer(
           limitMillis,
-          none -> first.tryComplete(new AssertionError("silent for " + limitMillis + " ms")));
+          none -> first.tryComplete(new TimeoutException("silent for " + limitMillis + " ms")));
       thing.outcome().onComplete(done -> first.tryComplete(done.cause()));
       return first
           .future()
