@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.S3Client;
  * and a stop must not wait for a frozen server. This class is not thread-safe.
  */
 final class BucketRequest<T> {
-  private static final Duration WAIT_MAX = Duration.ofSeconds(180);
+  private static final Duration WAIT_MAX = Duration.ofMinutes(3);
   private static final long CHECK_MILLIS = 100;
   private static final int ATTEMPTS_MAX = 3;
 
@@ -105,6 +105,7 @@ final class BucketRequest<T> {
     }
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // An attempt equals only itself.
   private void onEnd(Future<T> ended) throws BucketException, InterruptedException {
     running.remove(ended);
     try {

@@ -147,7 +147,8 @@ public final class Libraries {
     Use missing = firstInaccessible(OPTIONAL_FOR_HTTP);
     if (missing != null) {
       warnOnce(
-          "Balsa may need more memory, and clients may detect a frozen member late, because "
+          "Balsa may need more memory, Future.timeout may not withdraw a request for a lock,"
+              + " and clients may detect a frozen member late, because "
               + inaccessible(who, missing, uses).getMessage());
     }
   }

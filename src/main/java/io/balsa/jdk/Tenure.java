@@ -165,7 +165,7 @@ final class Tenure implements Loop.Timed {
   /** Asks the work under it to stop. */
   void cancel(BalsaException why) {
     if (!isReleased) {
-      cancelled.complete(why);
+      cancelled.complete(loop.isClosed() ? loop.closedError() : why); // The loop knows the cause.
     }
   }
 

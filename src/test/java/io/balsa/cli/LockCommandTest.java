@@ -10,6 +10,7 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
+import io.balsa.kit.Holders;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -21,8 +22,9 @@ class LockCommandTest {
   @TempMember private static MemberCommands cluster;
 
   private static BalsaClient client() {
-    return BalsaClient.create(
-        cluster.vertx, new BalsaClientOptions().setEndpoints(List.of(cluster.url)));
+    return Holders.unawaited(
+        BalsaClient.create(
+            cluster.vertx, new BalsaClientOptions().setEndpoints(List.of(cluster.url))));
   }
 
   @Test

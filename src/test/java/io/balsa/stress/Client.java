@@ -32,6 +32,7 @@ final class Client {
     openSubscription = store.watch(Watch.key(name), event -> {});
     // With a TTL of its own, this lock does not share the lease of the workers' locks.
     openHold = store.lock(name, TTL.multipliedBy(2)).lockAsync().toCompletableFuture().join();
+    var unused = openHold.lost().thenRun(openHold::close);
   }
 
   BalsaStore store() {

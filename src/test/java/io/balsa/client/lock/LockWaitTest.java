@@ -73,7 +73,7 @@ class LockWaitTest {
     int keepers = 0;
     for (BalsaClient client :
         List.of(http(7_000, member.url()), BalsaClient.onEventBus(vertx, 7_000), member.client())) {
-      await(client.lock("keeps-the-lease-" + ++keepers, HOURS));
+      await(Holders.unawaited(client).lock("keeps-the-lease-" + ++keepers, HOURS));
       long entries = metric(member, "balsa_proposals_applied_total");
 
       BalsaLock first = await(client.lock("a", HOURS));
