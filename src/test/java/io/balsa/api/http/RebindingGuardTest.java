@@ -55,8 +55,13 @@ class RebindingGuardTest {
   void byDefaultNoProtocolOfABrowserIsServedUnderAnotherName() {
     start(options -> options);
     String socket =
-        "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-            + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+        """
+        Connection: Upgrade\r
+        Upgrade: websocket\r
+        Sec-WebSocket-Version: 13\r
+        Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+        \r
+        """;
     String range = "Content-Length: 14\r\n\r\n{\"key\":\"YQ==\"}";
 
     assertThat(
