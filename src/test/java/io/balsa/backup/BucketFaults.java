@@ -53,6 +53,7 @@ final class BucketFaults implements AutoCloseable {
     /** Uploads the backup in four parts, reads it in four blocks, and copies it in two parts. */
     MULTIPART(new BucketLimits(PATIENCE, 160 << 10, 320 << 10, 160 << 10, 480 << 10));
 
+    @SuppressWarnings("ImmutableEnumChecker") // The record has only immutable components.
     private final BucketLimits limits;
 
     Size(BucketLimits limits) {

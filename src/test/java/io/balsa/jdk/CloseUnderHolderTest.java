@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests closing a store while the application holds a lock that it must release itself. */
+@SuppressWarnings("LockNotBeforeTry") // The moment of each unlock is what is tested.
 class CloseUnderHolderTest {
   // Long, so that an expiry cannot be mistaken for a release.
   private static final Duration TTL = Duration.ofHours(1);

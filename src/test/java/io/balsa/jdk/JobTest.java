@@ -119,7 +119,7 @@ class JobTest {
 
   @Test
   void anImpossibleTtlIsRefusedAtOnceAndTheLongestIsServed() {
-    Duration longest = Duration.ofSeconds(9_000_000_000L);
+    Duration longest = Duration.ofHours(2_500_000);
     Job job = balsa.job("j", YEAR);
 
     assertThatThrownBy(() -> job.ttl(longest.plusNanos(1)))

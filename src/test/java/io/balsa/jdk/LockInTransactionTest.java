@@ -31,6 +31,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that a lock covers the Spring transaction in which it is taken. */
+@SuppressWarnings("LockNotBeforeTry") // The moment of each unlock is what is tested.
 class LockInTransactionTest {
   private static final Duration MOMENT = Duration.ofMillis(150);
 

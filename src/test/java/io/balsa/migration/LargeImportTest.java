@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports data whose size meets the limits of gRPC messages, or of a real etcd. */
 @Tag("slow")
 class LargeImportTest {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final long LEASE = 0x77;
 
   private final List<String> told = new CopyOnWriteArrayList<>();
