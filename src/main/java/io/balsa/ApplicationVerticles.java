@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.bus.MemberDeployable;
 import io.balsa.bus.StopSteps;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import java.util.HashSet;
@@ -23,8 +24,8 @@ final class ApplicationVerticles {
   private final VertxInternal vertx;
   private final Set<DeploymentContext> stopping = ConcurrentHashMap.newKeySet();
 
-  ApplicationVerticles(VertxInternal vertx) {
-    this.vertx = vertx;
+  ApplicationVerticles(Vertx vertx) {
+    this.vertx = (VertxInternal) vertx;
   }
 
   boolean isEmpty() {

@@ -12,6 +12,8 @@ import io.balsa.client.spi.InternalClient;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.MemberConfig;
 import io.balsa.discovery.HazelcastDiscovery;
+import io.balsa.internals.CloseHooks;
+import io.balsa.internals.Contexts;
 import io.balsa.member.Member;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
@@ -19,8 +21,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 /** A member and a client that uses it. */
 final class StartedMember implements Balsa {
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final Member member;
   private final InternalClient client;
   private final boolean servesEventBus;
@@ -38,7 +38,7 @@ final class StartedMember implements Balsa {
   private final Promise<Void> ended = Promise.promise();
 
   private StartedMember(
-      VertxInternal vertx,
+      Vertx vertx,
       Member member,
       InternalClient client,
       boolean servesEventBus,
@@ -54,7 +54,7 @@ final class StartedMember implements Balsa {
     EventLoopPlacement eventLoopPlacement = EventLoopPlacement.ofCaller(vertx);
     return vertx
         .executeBlocking(() -> config(options)) // Reads files.
-        .compose(config -> start((VertxInternal) vertx, eventLoopPlacement, config));
+        .compose(config -> start(vertx, eventLoopPlacement, config));
   }
 
   private static MemberConfig config(BalsaOptions options) throws BadSettingException {
@@ -66,7 +66,7 @@ final class StartedMember implements Balsa {
   }
 
   private static Future<Balsa> start(
-      VertxInternal vertx, EventLoopPlacement eventLoopPlacement, MemberConfig config) {
+      Vertx vertx, EventLoopPlacement eventLoopPlacement, MemberConfig config) {
     if (config.hazelcast().isEmpty()) {
       return start(vertx, eventLoopPlacement, config, null, Future::succeededFuture);
     }
@@ -76,29 +76,28 @@ final class StartedMember implements Balsa {
             discovered.compose(discovery -> StopSteps.attempt("leave Hazelcast", discovery::close));
     // The threads of Hazelcast would outlive a Vert.x that is closed during the start.
     Closeable leaves = done -> leave.get().onComplete(done);
-    if (!vertx.closeFuture().add(leaves)) {
+    if (!CloseHooks.of(vertx).add(leaves)) {
       return failAfter(leave.get(), Member.vertxClosed(config));
     }
     return discovered
         .compose(discovery -> start(vertx, eventLoopPlacement, config, discovery, leave))
         .recover(failure -> failAfter(leave.get(), failure))
-        .andThen(done -> vertx.removeCloseHook(leaves));
+        .andThen(done -> CloseHooks.of(vertx).remove(leaves));
   }
 
   /** The discovery is null unless it is Hazelcast. */
   private static Future<Balsa> start(
-      VertxInternal vertx,
+      Vertx vertx,
       EventLoopPlacement eventLoopPlacement,
       MemberConfig config,
       HazelcastDiscovery discovery,
       Supplier<Future<Void>> afterStop) {
     Promise<Balsa> started = Promise.promise();
-    ContextInternal own = (ContextInternal) eventLoopPlacement.newOwnContext(); // Of the client.
+    Context own = eventLoopPlacement.newOwnContext(); // Of the client.
     Context handlers = eventLoopPlacement.newHandlerContext();
     // On a new context: Vert.x would undeploy the verticles together with the verticle that starts
     // this member, and all at once. A member must stop them in order.
-    vertx
-        .createEventLoopContext()
+    Contexts.create(vertx)
         .runOnContext(
             none ->
                 Future.succeededFuture()
@@ -110,13 +109,13 @@ final class StartedMember implements Balsa {
   }
 
   private static Future<Balsa> withClient(
-      ContextInternal own,
+      Context own,
       Context handlers,
       MemberConfig config,
       Member member,
       Supplier<Future<Void>> afterStop) {
-    VertxInternal vertx = own.owner();
-    return own.succeededFuture()
+    Vertx vertx = own.owner();
+    return Contexts.succeededFuture(own)
         .compose(
             none ->
                 LocalLink.open(

@@ -3,13 +3,12 @@ package io.balsa;
 import io.balsa.bus.StopSteps;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
+import io.balsa.internals.CloseHooks;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.CloseFuture;
-import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,19 +39,19 @@ final class VertxCloseHook implements Closeable {
   private static final long UNDEPLOY_MILLIS_MAX = 30_000;
 
   // Has an entry for each Vert.x instance with a running member. Also guards the field "members".
-  private static final Map<CloseFuture, VertxCloseHook> HOOKS = new HashMap<>();
+  private static final Map<CloseHooks, VertxCloseHook> HOOKS = new HashMap<>();
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final List<StartedMember> members = new ArrayList<>();
 
-  private VertxCloseHook(VertxInternal vertx) {
+  private VertxCloseHook(Vertx vertx) {
     this.vertx = vertx;
   }
 
   /** Lets the member stop with Vert.x. Returns false if Vert.x has already begun to close. */
-  static boolean add(VertxInternal vertx, StartedMember member) {
+  static boolean add(Vertx vertx, StartedMember member) {
     synchronized (HOOKS) {
-      CloseFuture closing = vertx.closeFuture();
+      CloseHooks closing = CloseHooks.of(vertx);
       VertxCloseHook hook = HOOKS.getOrDefault(closing, new VertxCloseHook(vertx));
       if (!closing.add(hook)) {
         return false;
@@ -64,9 +63,9 @@ final class VertxCloseHook implements Closeable {
   }
 
   /** Forgets a member that has stopped. Repeating the call has no effect. */
-  static void remove(VertxInternal vertx, StartedMember member) {
+  static void remove(Vertx vertx, StartedMember member) {
     synchronized (HOOKS) {
-      CloseFuture closing = vertx.closeFuture();
+      CloseHooks closing = CloseHooks.of(vertx);
       VertxCloseHook hook = HOOKS.get(closing);
       if (hook != null && hook.members.remove(member) && hook.members.isEmpty()) {
         HOOKS.remove(closing);
@@ -77,7 +76,7 @@ final class VertxCloseHook implements Closeable {
 
   /** Returns whether Vert.x has begun to close, so that this hook stops its members. */
   static boolean isClosing(Vertx vertx) {
-    return ((VertxInternal) vertx).closeFuture().isClosed();
+    return CloseHooks.of(vertx).haveStarted();
   }
 
   @Override

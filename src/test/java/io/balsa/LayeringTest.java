@@ -467,38 +467,31 @@ class LayeringTest {
                   "logging",
                   "migration")));
 
-  /** Who may use the {@code internal} packages of Vert.x: for contexts, close hooks and tracers. */
+  /**
+   * The only classes that use Vert.x's {@code internal} and {@code impl} packages. Check them after
+   * an upgrade of Vert.x.
+   */
   private static final List<String> VERTX_INTERNAL_USERS =
       List.of(
-          "backup.ShutdownBackup",
+          "ApplicationVerticles",
+          "bus.QuietConsumer",
           "cli.server.BlockedThreadLog",
-          "api.http.MethodOverride",
-          "port.netty",
-          "port.LazyApi",
           "client.core.LazyFuture",
           "client.core.WithdrawableFuture",
-          "StartedMember",
-          "VertxCloseHook",
-          "ApplicationVerticles",
-          "member.ManagedMemberRunner",
-          "member.ManagedRun",
-          "member.Member",
-          "bus",
-          "watchdog",
-          "client.core.VerticleInstance",
-          "client.core.VertxScheduler",
-          "client.link.bus",
-          "client.link.http",
-          "client.link.local",
           "client.scope.CallingVerticle",
-          "client.spi",
-          "clustering.BalsaClusterManager",
-          "load",
-          "net.ListenAddresses",
-          "verticle.DeadlineTimer",
-          "verticle.Turns",
-          "verticle.trace.Traces",
-          "verticle.peer.Frames");
+          "internals.CloseHooks",
+          "internals.Contexts",
+          "internals.ForwardingRequest",
+          "load.GrpcConnection",
+          "port.netty.BootstrapInterceptor",
+          "port.netty.Channels",
+          "port.netty.ConnectedGrpcClient",
+          "port.netty.DefaultDiscovery",
+          "port.netty.HeapSockets",
+          "port.netty.JoinedBuffers",
+          "port.netty.OrderlyServer",
+          "port.netty.PortServer",
+          "watchdog.OwnVertx");
 
   /** What the pure packages may import of Java. */
   private static final List<String> PURE_JAVA =
@@ -751,6 +744,7 @@ class LayeringTest {
         .that()
         .resideOutsideOfPackages(
             "io.balsa.bus..",
+            "io.balsa.internals",
             "io.balsa.watchdog",
             "io.balsa.net",
             "io.balsa.wire.proto..",
@@ -774,7 +768,7 @@ class LayeringTest {
             "io.balsa")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("io.vertx..", "io.netty..")
+        .resideInAnyPackage("io.vertx..", "io.netty..", "io.balsa.internals")
         .allowEmptyShould(true)
         .check(BALSA);
   }
@@ -802,21 +796,14 @@ class LayeringTest {
   }
 
   @Test
-  void fewClassesUseTheImplementationOfVertx() {
-    // Vert.x generates the classes of rxjava3 itself.
-    List<String> users =
-        List.of(
-            "port.netty",
-            "bus.QuietConsumer",
-            "client.core.LazyFuture",
-            "client.core.WithdrawableFuture",
-            "rxjava3..");
-    assertThat(usesOfVertx("impl", users)).isEmpty();
-  }
-
-  @Test
-  void fewClassesUseTheInternalApiOfVertx() {
-    assertThat(usesOfVertx("internal", VERTX_INTERNAL_USERS)).isEmpty();
+  void fewClassesUseTheInternalsOfVertx() {
+    assertThat(
+            BALSA.stream()
+                .filter(type -> !matches(type, "rxjava3..")) // Vert.x generates these itself.
+                .filter(LayeringTest::usesVertxInternals)
+                .map(type -> type.getName().substring(ROOT.length()).replaceAll("\\$.*", ""))
+                .distinct())
+        .containsExactlyInAnyOrderElementsOf(VERTX_INTERNAL_USERS);
   }
 
   @Test
@@ -831,12 +818,10 @@ class LayeringTest {
         .check(BALSA);
   }
 
-  private static Stream<String> usesOfVertx(String part, List<String> except) {
-    return BALSA.stream()
-        .filter(type -> except.stream().noneMatch(each -> matches(type, each)))
-        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-        .filter(arrow -> target(arrow).getName().matches("io\\.vertx\\.(.*\\.)?" + part + "\\..*"))
-        .map(Dependency::getDescription);
+  private static boolean usesVertxInternals(JavaClass type) {
+    return type.getDirectDependenciesFromSelf().stream()
+        .map(arrow -> target(arrow).getName())
+        .anyMatch(name -> name.matches("io\\.vertx\\.(.*\\.)?(impl|internal)\\..*"));
   }
 
   @Test
@@ -992,7 +977,8 @@ class LayeringTest {
   }
 
   private static boolean isAllowed(JavaClass from, JavaClass to) {
-    if (from.getPackageName().equals(to.getPackageName())) {
+    // Whatever may use Vert.x may also use "internals": see onlyTheShellsKnowVertx.
+    if (from.getPackageName().equals(to.getPackageName()) || matches(to, "internals")) {
       return true;
     }
     String entry =

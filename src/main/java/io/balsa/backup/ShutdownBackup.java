@@ -5,12 +5,12 @@ import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Request;
+import io.balsa.internals.Contexts;
 import io.balsa.restore.BackupName;
 import io.balsa.storage.file.StorageException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class ShutdownBackup {
   private static final long STATUS_MILLIS_MAX = 5_000;
   private static final long CHECK_MILLIS = 100;
 
-  private final ContextInternal context;
+  private final Context context;
   private final Addresses addresses;
   private final BackupDirectory directory;
   private final Supplier<ClockReading> clock;
@@ -54,7 +54,7 @@ public final class ShutdownBackup {
       Addresses addresses,
       BackupDirectory directory,
       Supplier<ClockReading> clock) {
-    this.context = (ContextInternal) context;
+    this.context = context;
     this.addresses = addresses;
     this.directory = directory;
     this.clock = clock;
@@ -76,8 +76,7 @@ public final class ShutdownBackup {
   }
 
   private <T> Future<T> withReplica(Function<ReplicaClient, Future<T>> use) {
-    return context
-        .succeededFuture()
+    return Contexts.succeededFuture(context)
         .map(none -> ReplicaClient.trusted(context.owner(), addresses))
         .compose(replica -> use.apply(replica).andThen(done -> replica.close()));
   }
@@ -86,7 +85,7 @@ public final class ShutdownBackup {
   public Future<Void> take() {
     return withReplica(
             replica -> {
-              Promise<Void> ended = context.promise();
+              Promise<Void> ended = Contexts.promise(context);
               DirectoryJob<Void> job = DirectoryJob.start(clock, running -> save(replica, running));
               Future.fromCompletionStage(job.result(), context)
                   .onComplete(
@@ -147,9 +146,7 @@ public final class ShutdownBackup {
   /** Schedules an action. Unlike a Vert.x timer, this also works while Vert.x is closing. */
   @SuppressWarnings("FutureReturnValueIgnored") // The context reports what the action throws.
   private void after(long millis, Runnable action) {
-    context
-        .nettyEventLoop()
-        .schedule(() -> context.emit(none -> action.run()), millis, TimeUnit.MILLISECONDS);
+    Contexts.schedule(context, millis, TimeUnit.MILLISECONDS, action);
   }
 
   private void warn(String reason) {

@@ -1,8 +1,8 @@
 package io.balsa.bus;
 
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.spi.context.storage.AccessMode;
-import io.vertx.core.spi.context.storage.ContextLocal;
+import io.balsa.internals.Contexts;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 
 /**
  * Remembers the trace in which an application made a call, so that the call's span can begin later
@@ -12,30 +12,21 @@ import io.vertx.core.spi.context.storage.ContextLocal;
  * because the application may leave the span as soon as its call has returned.
  */
 public final class CallOrigin {
-  private final ContextInternal context;
+  private final Context context;
 
-  private CallOrigin(ContextInternal caller) {
-    // Vert.x's own duplicate(true) copies nothing from a context that is not itself a duplicate.
-    context = caller.unwrap().duplicate();
-    for (ContextLocal<?> key : caller.owner().contextLocals()) {
-      copy(key, caller, context);
-    }
-  }
-
-  private static <T> void copy(ContextLocal<T> key, ContextInternal from, ContextInternal to) {
-    T value = from.getLocal(key);
-    if (value != null) {
-      to.putLocal(key, AccessMode.CONCURRENT, value);
-    }
+  private CallOrigin(Context caller) {
+    context = Contexts.duplicateWithLocals(caller);
   }
 
   /** Returns null if the caller has no Vert.x context, or its Vert.x has no tracer. */
   public static CallOrigin ofCaller() {
-    ContextInternal caller = ContextInternal.current();
-    return caller == null || caller.owner().tracer() == null ? null : new CallOrigin(caller);
+    Context caller = Vertx.currentContext();
+    return caller == null || Contexts.tracer(caller.owner()) == null
+        ? null
+        : new CallOrigin(caller);
   }
 
-  ContextInternal context() {
+  Context context() {
     return context;
   }
 }

@@ -3,10 +3,10 @@ package io.balsa.bus;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.Trace;
+import io.balsa.internals.Contexts;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.tracing.SpanKind;
 import io.vertx.core.spi.tracing.TagExtractor;
 import io.vertx.core.spi.tracing.VertxTracer;
@@ -31,7 +31,7 @@ final class CallTracer {
   /** Null if this Vert.x has no tracer. */
   @SuppressWarnings("unchecked") // The tracer gets back what it returned.
   static CallTracer of(Vertx vertx) {
-    VertxTracer<?, ?> tracer = ((VertxInternal) vertx).tracer();
+    VertxTracer<?, ?> tracer = Contexts.tracer(vertx);
     return tracer == null ? null : new CallTracer((VertxTracer<?, Object>) tracer);
   }
 
@@ -42,7 +42,7 @@ final class CallTracer {
    * @return null if nobody collects the spans of this request
    */
   Trace begin(Request request, CallOrigin origin, Future<Reply> reply) {
-    ContextInternal context = origin == null ? ContextInternal.current() : origin.context();
+    Context context = origin == null ? Vertx.currentContext() : origin.context();
     Map<String, String> headers = new LinkedHashMap<>();
     int[] chars = {0};
     Object span =

@@ -1,10 +1,10 @@
 package io.balsa.bus;
 
+import io.balsa.internals.Contexts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -25,9 +25,9 @@ public final class DeliveryCheck {
   private final Promise<Void> delivered;
   private long timer;
 
-  private DeliveryCheck(ContextInternal context) {
-    this.vertx = context.owner();
-    this.delivered = context.promise();
+  private DeliveryCheck(Vertx vertx) {
+    this.vertx = vertx;
+    this.delivered = Contexts.promise(vertx);
   }
 
   /**
@@ -35,7 +35,7 @@ public final class DeliveryCheck {
    * {@link PassThroughCodec#register}.
    */
   public static Future<Void> run(Vertx vertx) {
-    return new DeliveryCheck((ContextInternal) vertx.getOrCreateContext()).send();
+    return new DeliveryCheck(vertx).send();
   }
 
   private Future<Void> send() {

@@ -1,12 +1,11 @@
 package io.balsa.bus;
 
+import io.balsa.internals.Contexts;
 import io.balsa.watchdog.OwnVertx;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,14 +26,14 @@ import java.util.List;
  * <p>This class is thread-safe.
  */
 public final class EventLoopPlacement {
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final EventLoop own;
   private final EventLoop handlers;
   private final List<EventLoop> avoided;
 
   private EventLoopPlacement(
       Vertx vertx, EventLoop own, EventLoop handlers, List<EventLoop> avoided) {
-    this.vertx = (VertxInternal) vertx;
+    this.vertx = vertx;
     this.own = own;
     this.handlers = handlers;
     this.avoided = avoided;
@@ -45,7 +44,7 @@ public final class EventLoopPlacement {
     if (!isShared(vertx)) {
       return onCallerLoop(vertx);
     }
-    EventLoop creator = loopOf(vertx.getOrCreateContext());
+    EventLoop creator = Contexts.eventLoop(vertx.getOrCreateContext());
     List<EventLoop> others = loopsOf(vertx);
     others.remove(creator);
     EventLoop own = takeNext(vertx, others);
@@ -55,7 +54,7 @@ public final class EventLoopPlacement {
 
   /** Uses the caller's loop and avoids none, so that calls to the client need no thread switch. */
   public static EventLoopPlacement onCallerLoop(Vertx vertx) {
-    EventLoop caller = loopOf(vertx.getOrCreateContext());
+    EventLoop caller = Contexts.eventLoop(vertx.getOrCreateContext());
     return new EventLoopPlacement(vertx, caller, caller, List.of());
   }
 
@@ -66,7 +65,7 @@ public final class EventLoopPlacement {
 
   private static List<EventLoop> loopsOf(Vertx vertx) {
     List<EventLoop> loops = new ArrayList<>();
-    for (EventExecutor loop : ((VertxInternal) vertx).eventLoopGroup()) {
+    for (EventExecutor loop : Contexts.eventLoops(vertx)) {
       loops.add((EventLoop) loop);
     }
     return loops;
@@ -74,35 +73,22 @@ public final class EventLoopPlacement {
 
   /** Follows Vert.x's round robin, so that clients spread over the loops. */
   private static EventLoop takeNext(Vertx vertx, List<EventLoop> candidates) {
-    int next = candidates.indexOf(((VertxInternal) vertx).eventLoopGroup().next());
+    int next = candidates.indexOf(Contexts.eventLoops(vertx).next());
     return candidates.remove(Math.max(0, next));
-  }
-
-  private static EventLoop loopOf(Context context) {
-    return ((ContextInternal) context).nettyEventLoop();
   }
 
   /** Creates a context for a client's state. The context outlives the calling verticle. */
   public Context newOwnContext() {
-    return newContext(own);
+    return Contexts.create(vertx, own);
   }
 
   /** A new context for the application's handlers that belong to no verticle. */
   public Context newHandlerContext() {
-    return newContext(handlers);
-  }
-
-  private Context newContext(EventLoop loop) {
-    return vertx
-        .contextBuilder()
-        .withEventLoop(loop)
-        .withCloseFuture(vertx.closeFuture())
-        .withClassLoader(Thread.currentThread().getContextClassLoader())
-        .build();
+    return Contexts.create(vertx, handlers);
   }
 
   /** Whether a verticle that serves lease renewals may run on this context. */
   public boolean allows(Context context) {
-    return !context.isEventLoopContext() || !avoided.contains(loopOf(context));
+    return !context.isEventLoopContext() || !avoided.contains(Contexts.eventLoop(context));
   }
 }

@@ -1,7 +1,8 @@
 package io.balsa.bus;
 
+import io.balsa.internals.Contexts;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 
 /**
  * A reusable one-shot timer: {@link #schedule} runs the action once, after a fixed delay. It is
@@ -11,14 +12,14 @@ import io.vertx.core.internal.ContextInternal;
  * <p>It must be used only on its verticle's context, and stops when that verticle is undeployed.
  */
 public final class LazyTimer {
-  private final ContextInternal context;
+  private final Context context;
   private final long millis;
   private Runnable action;
   private boolean isScheduled;
 
   /** Creates a timer. Call this on the verticle's context, and then set the {@link #handler}. */
   public LazyTimer(Vertx vertx, long millis) {
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
     this.millis = Math.max(1, millis);
   }
 
@@ -33,7 +34,7 @@ public final class LazyTimer {
     if (!isScheduled) {
       // Use the verticle's context. On the current request's context, the action would become part
       // of that request's trace.
-      context.dispatch(none -> context.owner().setTimer(millis, id -> run()));
+      Contexts.dispatch(context, () -> context.owner().setTimer(millis, id -> run()));
       isScheduled = true;
     }
   }

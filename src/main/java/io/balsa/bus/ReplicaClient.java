@@ -7,6 +7,7 @@ import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.Trace;
+import io.balsa.internals.Contexts;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.WatchEvent;
@@ -19,7 +20,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -167,11 +167,9 @@ public final class ReplicaClient {
    */
   public void answerProbes() {
     Watch all = new Watch(WatchEvent.Probe.WATCH);
-    ContextInternal loop = (ContextInternal) context;
-    Runnable answer = () -> loop.dispatch(none -> all.credit(0));
+    Runnable answer = () -> all.credit(0);
     // Unlike a task, a timer runs only after the writes and flushes that the events have caused.
-    watches.put(
-        all.number, probe -> loop.nettyEventLoop().schedule(answer, 0, TimeUnit.NANOSECONDS));
+    watches.put(all.number, probe -> Contexts.schedule(context, 0, TimeUnit.NANOSECONDS, answer));
     probes = all;
     unannounced = all;
   }
@@ -334,7 +332,7 @@ public final class ReplicaClient {
   }
 
   private void report(Throwable failure) {
-    ((ContextInternal) context).reportException(failure);
+    Contexts.reportException(context, failure);
   }
 
   /** An open watch. */

@@ -7,13 +7,14 @@ import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.balsa.internals.CloseHooks;
+import io.balsa.internals.Contexts;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
@@ -175,7 +176,7 @@ public final class BalsaClusterManager implements ClusterManager {
 
   @Override
   public void join(Completable<Void> done) {
-    context = ((VertxInternal) vertx).createEventLoopContext();
+    context = Contexts.create(vertx);
     routes = new Routes(context, registrationListener);
     PrivateLoop started = new PrivateLoop();
     loop = started;
@@ -199,7 +200,7 @@ public final class BalsaClusterManager implements ClusterManager {
       readiness = new FirstReadiness(loop, node.connection().client());
       readiness.poll();
       // Vert.x calls leave() only after it has undeployed all verticles.
-      ((VertxInternal) vertx).addCloseHook(stopHook);
+      CloseHooks.of(vertx).add(stopHook);
     }
     isActive = true;
     Balsa member = node.connection().member();
@@ -346,7 +347,7 @@ public final class BalsaClusterManager implements ClusterManager {
     return new Caller() {
       @Override
       public <T> Future<T> call(Supplier<Future<T>> work) {
-        Promise<T> promise = ((VertxInternal) vertx).promise();
+        Promise<T> promise = Contexts.promise(vertx);
         loop.call(work).onComplete(promise);
         return promise.future();
       }

@@ -7,11 +7,11 @@ import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
+import io.balsa.internals.Contexts;
 import io.balsa.net.ConnectFailure;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class Load implements AutoCloseable {
                 Runtime.getRuntime().availableProcessors() / 2,
                 Math.min(plan.connections(), plan.inFlight())));
     for (int loop = 0; loop < loops; loop++) {
-      Context context = ((VertxInternal) vertx).createEventLoopContext();
+      Context context = Contexts.create(vertx);
       context.exceptionHandler(failure -> thrown = failure);
       List<Future<GrpcConnection>> opened = new ArrayList<>();
       for (int i = loop; i < plan.connections(); i += loops) {

@@ -7,12 +7,13 @@ import io.balsa.engine.disk.RejoinLimiter;
 import io.balsa.engine.life.Host;
 import io.balsa.engine.life.LifeCycle;
 import io.balsa.engine.life.Run;
+import io.balsa.internals.Contexts;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.PeerStats;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
@@ -33,7 +34,7 @@ final class ManagedMemberRunner implements MemberRunner {
   private static final long NO_TIMER = -1;
 
   private final MemberContext member;
-  private final ContextInternal context;
+  private final Context context;
   private final EndListener endListener;
   private final Addresses engine;
   private final ReplicaProxy replicaProxy;
@@ -48,7 +49,7 @@ final class ManagedMemberRunner implements MemberRunner {
   ManagedMemberRunner(MemberContext member, EndListener endListener) {
     Vertx vertx = member.vertx();
     this.member = member;
-    this.context = (ContextInternal) member.context();
+    this.context = member.context();
     this.endListener = endListener;
     this.engine = Addresses.ofManaged(vertx);
     this.replicaProxy =
@@ -59,8 +60,8 @@ final class ManagedMemberRunner implements MemberRunner {
             member.config().budget().requestBytes() / 2, // The replica's half of the budget.
             new WaitingStatus(member)::of);
     this.cycle = new LifeCycle(new ThisProcess(), member.managed());
-    this.started = context.promise();
-    this.handedOver = context.promise();
+    this.started = Contexts.promise(context);
+    this.handedOver = Contexts.promise(context);
   }
 
   @Override
@@ -159,7 +160,7 @@ final class ManagedMemberRunner implements MemberRunner {
   }
 
   private Future<Void> onContext(Supplier<Future<Void>> step) {
-    Promise<Void> done = context.promise();
+    Promise<Void> done = Contexts.promise(context);
     context.runOnContext(
         none -> Future.succeededFuture().compose(same -> step.get()).onComplete(done));
     return done.future();
@@ -186,9 +187,7 @@ final class ManagedMemberRunner implements MemberRunner {
     @Override
     public Runnable after(long millis, Runnable action) {
       ScheduledFuture<?> timer =
-          context
-              .nettyEventLoop()
-              .schedule(() -> context.emit(none -> report(action)), millis, TimeUnit.MILLISECONDS);
+          Contexts.schedule(context, millis, TimeUnit.MILLISECONDS, () -> report(action));
       return () -> timer.cancel(false);
     }
 

@@ -18,15 +18,16 @@ import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.internals.Contexts;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.PeerStats;
 import io.balsa.watchdog.ErrorTrap;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ final class ManagedRun implements Run, MemberRuntime.Events {
   private static final Logger LOG = LoggerFactory.getLogger(ManagedRun.class);
 
   private final MemberContext member;
-  private final ContextInternal context;
+  private final Context context;
   private final Addresses engine;
   private final RejoinLimiter rejoinLimiter;
   private final LifeCycle cycle;
@@ -86,20 +87,20 @@ final class ManagedRun implements Run, MemberRuntime.Events {
       LifeCycle cycle,
       Consumer<Runnable> reports) {
     this.member = member;
-    this.context = (ContextInternal) member.context();
+    this.context = member.context();
     this.engine = engine;
     this.rejoinLimiter = rejoinLimiter;
     this.cycle = cycle;
     this.reports = reports;
-    this.aborted = context.promise();
-    this.released = context.promise();
+    this.aborted = Contexts.promise(context);
+    this.released = Contexts.promise(context);
     this.disasterRecovery = new DisasterRecovery(member, aborted.future()::failed);
     this.backups = BackupLookup.of(member, aborted.future()::failed);
   }
 
   private <T> void step(Supplier<Future<T>> work, Consumer<T> then) {
     Future<T> outcome =
-        context.succeededFuture().compose(none -> work.get()).recover(this::explained);
+        Contexts.succeededFuture(context).compose(none -> work.get()).recover(this::explained);
     step = outcome;
     outcome.onComplete(
         done ->

@@ -24,6 +24,8 @@ import io.balsa.discovery.SeedDiscovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.request.Reply;
+import io.balsa.internals.CloseHooks;
+import io.balsa.internals.Contexts;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.storage.file.StorageException;
@@ -37,8 +39,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -169,7 +169,7 @@ public final class Member {
 
   /** Before anything else: a member that cannot listen must not touch files of another one. */
   private Future<Void> takeAddresses() {
-    if (!((VertxInternal) vertx).closeFuture().add(vertxCloses)) {
+    if (!CloseHooks.of(vertx).add(vertxCloses)) {
       return Future.failedFuture(vertxClosed(config));
     }
     PassThroughCodec.register(vertx);
@@ -177,7 +177,7 @@ public final class Member {
     return vertx
         .executeBlocking(() -> take(owner))
         .andThen(ifSucceeded(this::listenOn))
-        .andThen(ifFailed(failure -> ((VertxInternal) vertx).removeCloseHook(vertxCloses)))
+        .andThen(ifFailed(failure -> CloseHooks.of(vertx).remove(vertxCloses)))
         .mapEmpty();
   }
 
@@ -304,7 +304,7 @@ public final class Member {
             trap,
             /* isLazy= */ config.isEmbedded());
     return (config.eventBus() == MemberConfig.EventBus.OFF
-            ? ((ContextInternal) context).<Void>succeededFuture()
+            ? Contexts.succeededFuture(context)
             : deployEventBusApi(options))
         // After an outage all clients come at once. Before there is a leader they would only take
         // the time in which the members find each other.
@@ -416,7 +416,7 @@ public final class Member {
     var unused = StopSteps.run("close the backup store", backups.stores()::close);
     trap.close();
     listening.close();
-    ((VertxInternal) vertx).removeCloseHook(vertxCloses);
+    CloseHooks.of(vertx).remove(vertxCloses);
   }
 
   /** Ends the member although it cannot stop in order. Needs no event loop. */

@@ -2,12 +2,12 @@ package io.balsa.net;
 
 import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
-import io.netty.channel.EventLoop;
+import io.balsa.internals.Contexts;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -227,8 +227,8 @@ public final class ListenAddresses implements AutoCloseable {
    * after the close has completed. Unlike a task, a timer runs only after that select.
    */
   public static Future<Void> closedPortsAreReleased(Vertx vertx) {
-    Promise<Void> selected = ((VertxInternal) vertx).promise();
-    EventLoop acceptor = ((VertxInternal) vertx).acceptorEventLoopGroup().next();
+    Promise<Void> selected = Contexts.promise(vertx);
+    EventExecutor acceptor = Contexts.acceptorLoops(vertx).next();
     // From another thread, a timer that is already due would run as a task.
     acceptor.execute(
         () ->

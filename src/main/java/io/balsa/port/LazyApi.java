@@ -1,13 +1,14 @@
 package io.balsa.port;
 
+import io.balsa.internals.Contexts;
 import io.balsa.port.netty.ReadPauses;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -24,7 +25,7 @@ public final class LazyApi implements Handler<HttpServerRequest> {
   // answered. Each request may buffer 64 KiB.
   static final int FREELY_WAITING_MAX = 16;
 
-  private final ContextInternal context;
+  private final Context context;
   private final Supplier<Future<?>> prerequisites;
   private final Callable<Handler<HttpServerRequest>> builder;
   private Future<Void> loading; // Null before the first use.
@@ -43,7 +44,7 @@ public final class LazyApi implements Handler<HttpServerRequest> {
       Vertx vertx,
       Supplier<Future<?>> prerequisites,
       Callable<Handler<HttpServerRequest>> builder) {
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
     this.prerequisites = prerequisites;
     this.builder = builder;
   }
@@ -54,8 +55,7 @@ public final class LazyApi implements Handler<HttpServerRequest> {
       loading =
           prerequisites
               .get()
-              // Avoid the application's worker pool, which may stay busy indefinitely.
-              .compose(done -> context.executeBlockingInternal(builder))
+              .compose(done -> Contexts.executeInInternalPool(context, builder))
               .andThen(built -> api = built.result())
               .mapEmpty();
     }
@@ -72,7 +72,7 @@ public final class LazyApi implements Handler<HttpServerRequest> {
   }
 
   private void awaitLoad(HttpServerRequest request) {
-    ContextInternal requestContext = ContextInternal.current();
+    Context requestContext = Vertx.currentContext();
     request.pause();
     Future<Void> loaded = load();
     waiting++;
@@ -83,14 +83,14 @@ public final class LazyApi implements Handler<HttpServerRequest> {
       reading.pause();
       loaded.onComplete(done -> reading.resume());
     }
-    loaded.onComplete(done -> requestContext.dispatch(none -> release(request, done)));
+    loaded.onComplete(done -> Contexts.dispatch(requestContext, () -> release(request, done)));
   }
 
   private void release(HttpServerRequest request, AsyncResult<Void> loaded) {
     waiting--;
     if (loaded.failed()) {
       request.connection().shutdown(0, TimeUnit.SECONDS);
-      context.reportException(loaded.cause());
+      Contexts.reportException(context, loaded.cause());
     } else if (!request.response().closed()) { // The API would miss an earlier close.
       request.resume(); // The body follows in a later task, when the API has set its handlers.
       api.handle(request);

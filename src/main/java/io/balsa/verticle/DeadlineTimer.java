@@ -1,7 +1,7 @@
 package io.balsa.verticle;
 
+import io.balsa.internals.Contexts;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
  * its verticle stops, so the owner must cancel it. This class must be used only on its event loop.
  */
 final class DeadlineTimer {
-  private final ContextInternal context;
+  private final Context context;
   private final Runnable action;
   private ScheduledFuture<?> timer; // Null unless it is set.
   private long dueNanos;
 
   DeadlineTimer(Context context, Runnable action) {
-    this.context = (ContextInternal) context;
+    this.context = context;
     this.action = action;
   }
 
@@ -28,9 +28,7 @@ final class DeadlineTimer {
       cancel();
       dueNanos = nanos;
       timer =
-          context
-              .nettyEventLoop()
-              .schedule(this::fire, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+          Contexts.schedule(context, nanos - System.nanoTime(), TimeUnit.NANOSECONDS, this::fire);
     }
   }
 
@@ -47,6 +45,6 @@ final class DeadlineTimer {
 
   private void fire() {
     timer = null;
-    context.dispatch(action);
+    action.run();
   }
 }

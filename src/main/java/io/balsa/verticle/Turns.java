@@ -1,8 +1,8 @@
 package io.balsa.verticle;
 
+import io.balsa.internals.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 final class Turns {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  private final ContextInternal context;
+  private final Context context;
   private final Runnable flush;
   private final Handler<Throwable> failed;
   private final LongSupplier nanoClock;
@@ -31,7 +31,7 @@ final class Turns {
   private volatile boolean over;
 
   Turns(Context context, Runnable flush, Handler<Throwable> failed, LongSupplier nanoClock) {
-    this.context = (ContextInternal) context;
+    this.context = context;
     this.flush = flush;
     this.failed = failed;
     this.nanoClock = nanoClock;
@@ -72,9 +72,7 @@ final class Turns {
     guard(flush);
     if (workedNanos >= SLICE_NANOS) {
       // Unlike a task, a timer runs only after the loop has looked at its sockets.
-      context
-          .nettyEventLoop()
-          .schedule(() -> context.dispatch(none -> resume()), 0, TimeUnit.NANOSECONDS);
+      Contexts.schedule(context, 0, TimeUnit.NANOSECONDS, this::resume);
     } else {
       goOn();
     }

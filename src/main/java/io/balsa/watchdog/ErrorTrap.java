@@ -1,10 +1,10 @@
 package io.balsa.watchdog;
 
+import io.balsa.internals.Contexts;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -61,8 +61,8 @@ public final class ErrorTrap implements Watchdog.Check {
   /** Returns all event loops of a Vert.x instance. */
   static EventExecutor[] loopsOf(Vertx vertx) {
     List<EventExecutor> all = new ArrayList<>();
-    ((VertxInternal) vertx).eventLoopGroup().forEach(all::add);
-    ((VertxInternal) vertx).acceptorEventLoopGroup().forEach(all::add);
+    Contexts.eventLoops(vertx).forEach(all::add);
+    Contexts.acceptorLoops(vertx).forEach(all::add);
     return all.toArray(EventExecutor[]::new);
   }
 

@@ -1,13 +1,12 @@
 package io.balsa.api.http;
 
+import io.balsa.internals.ForwardingRequest;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import java.util.List;
 
 /**
@@ -17,13 +16,13 @@ import java.util.List;
  * therefore sends writes as POST, and names the intended method in a header ({@link
  * RequestKind#METHOD_HEADER}). Routing, error responses and metrics see only the intended method.
  */
-final class MethodOverride extends HttpServerRequestWrapper {
+final class MethodOverride extends ForwardingRequest {
   private static final CharSequence HEADER = HttpHeaders.createOptimized(RequestKind.METHOD_HEADER);
 
   private final HttpMethod method;
 
   private MethodOverride(HttpServerRequest request, HttpMethod method) {
-    super((HttpServerRequestInternal) request);
+    super(request);
     this.method = method;
   }
 

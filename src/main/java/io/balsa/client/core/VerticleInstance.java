@@ -1,7 +1,8 @@
 package io.balsa.client.core;
 
+import io.balsa.internals.Contexts;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Vertx;
 
 /**
  * Identifies the verticle instance that makes a call.
@@ -12,10 +13,10 @@ import io.vertx.core.internal.ContextInternal;
 public record VerticleInstance(String deploymentId, Context context) {
   /** Returns the instance that runs on this thread. */
   public static VerticleInstance current() {
-    ContextInternal caller = ContextInternal.current();
+    Context caller = Vertx.currentContext();
     return caller == null
         ? new VerticleInstance(null, null)
-        : new VerticleInstance(caller.deploymentID(), caller.unwrap());
+        : new VerticleInstance(caller.deploymentID(), Contexts.original(caller));
   }
 
   /** Returns whether both are different instances of one deployment, which run the same code. */

@@ -1,13 +1,13 @@
 package io.balsa.client.core;
 
+import io.balsa.internals.CloseHooks;
+import io.balsa.internals.Contexts;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
  * {@link Scheduler} used in production.
  */
 public final class VertxScheduler implements Scheduler {
-  private final ContextInternal context;
-  private final ContextInternal handlers;
+  private final Context context;
+  private final Context handlers;
 
   /** Creates a scheduler on an existing context. */
   public VertxScheduler(Context context) {
@@ -33,13 +33,13 @@ public final class VertxScheduler implements Scheduler {
    * @param handlers runs the application's code for callers that have no context
    */
   public VertxScheduler(Context context, Context handlers) {
-    this.context = (ContextInternal) context;
-    this.handlers = (ContextInternal) handlers;
+    this.context = context;
+    this.handlers = handlers;
   }
 
   /** Creates a scheduler on a new context, so that it outlives the calling verticle. */
   public static VertxScheduler create(Vertx vertx) {
-    return new VertxScheduler(((VertxInternal) vertx).createEventLoopContext());
+    return new VertxScheduler(Contexts.create(vertx));
   }
 
   /** Returns a scheduler on the caller's context, which is created if there is none. */
@@ -49,8 +49,8 @@ public final class VertxScheduler implements Scheduler {
 
   /** A promise whose future completes on the caller's context, if the caller has one. */
   static <T> Promise<T> promiseOfCaller() {
-    ContextInternal caller = ContextInternal.current();
-    return caller == null ? Promise.promise() : caller.promise();
+    Context caller = Vertx.currentContext();
+    return caller == null ? Promise.promise() : Contexts.promise(caller);
   }
 
   @Override
@@ -70,7 +70,7 @@ public final class VertxScheduler implements Scheduler {
 
   @Override
   public boolean isCurrent() {
-    return context.isRunningOnContext();
+    return Contexts.isCurrent(context);
   }
 
   @Override
@@ -85,8 +85,8 @@ public final class VertxScheduler implements Scheduler {
 
   @Override
   public Scheduler ofCaller() {
-    ContextInternal caller = ContextInternal.current();
-    ContextInternal chosen = caller == null ? handlers : caller;
+    Context caller = Vertx.currentContext();
+    Context chosen = caller == null ? handlers : caller;
     return chosen.equals(context) ? this : new VertxScheduler(chosen);
   }
 
@@ -97,7 +97,7 @@ public final class VertxScheduler implements Scheduler {
    */
   @Override
   public <T> Future<T> forApplication(Future<T> outcome) {
-    if (ContextInternal.current() != null || handlers.equals(context) || outcome.isComplete()) {
+    if (Vertx.currentContext() != null || handlers.equals(context) || outcome.isComplete()) {
       return outcome;
     }
     Promise<T> promise = Promise.promise();
@@ -107,8 +107,8 @@ public final class VertxScheduler implements Scheduler {
 
   @Override
   public void runAsApplication(Runnable action) {
-    if (!handlers.equals(context) && context.nettyEventLoop().inEventLoop()) {
-      handlers.dispatch(action, Runnable::run);
+    if (!handlers.equals(context) && Contexts.eventLoop(context).inEventLoop()) {
+      Contexts.dispatch(handlers, action);
     } else {
       action.run();
     }
@@ -116,7 +116,7 @@ public final class VertxScheduler implements Scheduler {
 
   @Override
   public <T> void dispatch(T item, Handler<T> handler) {
-    context.dispatch(item, handler);
+    Contexts.dispatch(context, item, handler);
   }
 
   @Override
@@ -131,7 +131,7 @@ public final class VertxScheduler implements Scheduler {
 
   @Override
   public boolean hasEnded() {
-    return belongsToVerticle() && context.closeFuture().isClosed();
+    return belongsToVerticle() && CloseHooks.of(context).haveStarted();
   }
 
   @Override
@@ -140,10 +140,11 @@ public final class VertxScheduler implements Scheduler {
       return Pending.NONE;
     }
     Closeable hook = done -> action.get().onComplete(any -> done.succeed());
-    if (!context.closeFuture().add(hook)) {
+    CloseHooks hooks = CloseHooks.of(context);
+    if (!hooks.add(hook)) {
       hook.close(Promise.promise());
     }
-    return () -> context.closeFuture().remove(hook);
+    return () -> hooks.remove(hook);
   }
 
   /** {@code Context.isDeployment} does not serve here: it turns false after an undeployment. */
@@ -162,16 +163,13 @@ public final class VertxScheduler implements Scheduler {
     private volatile boolean isCancelled; // A worker may cancel it while the action is queued.
 
     Timer(long millis, Runnable action) {
-      Handler<Void> due =
-          none -> {
+      Runnable due =
+          () -> {
             if (!isCancelled) {
               action.run();
             }
           };
-      task =
-          context
-              .nettyEventLoop()
-              .schedule(() -> context.emit(due), Math.max(1, millis), TimeUnit.MILLISECONDS);
+      task = Contexts.schedule(context, Math.max(1, millis), TimeUnit.MILLISECONDS, due);
     }
 
     @Override

@@ -9,13 +9,13 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.link.http.HttpLink;
 import io.balsa.client.recipe.KeptKey;
 import io.balsa.config.JsonOptions;
+import io.balsa.internals.Contexts;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.Shareable;
 import io.vertx.servicediscovery.Record;
@@ -47,9 +47,10 @@ final class DiscoveryRecords implements ServiceDiscoveryBackend, Shareable {
     ttlSeconds = own.seconds("ttlSeconds", LockOptions.TTL_SECONDS);
     own.refuseMisspeltKeys();
     BalsaClientOptions options = new BalsaClientOptions(config);
-    ContextInternal ofVertx = ((VertxInternal) vertx).createEventLoopContext();
+    Context ofVertx = Contexts.create(vertx);
     client =
-        Ownership.on(ofVertx, () -> Ownership.create(vertx, () -> new HttpLink(vertx, options)));
+        Contexts.createOn(
+            ofVertx, () -> Ownership.create(vertx, () -> new HttpLink(vertx, options)));
   }
 
   /** The backend of this Vert.x for this configuration. Any thread. */

@@ -5,6 +5,8 @@ import io.balsa.bus.StopSteps;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.bus.EventBusLink;
+import io.balsa.internals.CloseHooks;
+import io.balsa.internals.Contexts;
 import io.balsa.watchdog.ErrorTrap;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -12,9 +14,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
-import io.vertx.core.internal.CloseFuture;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Set;
@@ -36,17 +35,16 @@ final class Ownership implements Closeable {
   // The event-bus clients of all Vert.x instances, until they are closed.
   private static final Set<Ownership> ON_EVENT_BUS = ConcurrentHashMap.newKeySet();
 
-  private final CloseFuture owner;
-  private final CloseFuture resources = new CloseFuture();
-  private final ContextInternal home;
+  private final CloseHooks owner;
+  private final CloseHooks resources = CloseHooks.create();
+  private final Context home;
   private final ErrorTrap trap;
   // Weak: a client that was dropped without leases and watches is garbage, as Vert.x's own are.
   private volatile WeakReference<StandardClient> client;
 
-  private Ownership(VertxInternal vertx) {
-    ContextInternal caller = vertx.getContext();
-    this.owner = caller == null ? vertx.closeFuture() : caller.closeFuture();
-    this.home = vertx.contextBuilder().withCloseFuture(resources).build();
+  private Ownership(Vertx vertx) {
+    this.owner = CloseHooks.ofCaller(vertx);
+    this.home = resources.newContext(vertx);
     this.trap = new ErrorTrap(vertx, this::abort);
     trap.guardShared(home);
   }
@@ -54,9 +52,9 @@ final class Ownership implements Closeable {
   /** Creates a client that the caller owns. Any thread. */
   static StandardClient create(Vertx vertx, Supplier<Link> opener) {
     EventLoopPlacement eventLoopPlacement = EventLoopPlacement.ofCaller(vertx);
-    Ownership ownership = new Ownership((VertxInternal) vertx);
+    Ownership ownership = new Ownership(vertx);
     try {
-      Link link = on(ownership.home, opener);
+      Link link = Contexts.createOn(ownership.home, opener);
       Context own = eventLoopPlacement.newOwnContext();
       ownership.trap.guardShared(own);
       StandardClient client =
@@ -89,8 +87,7 @@ final class Ownership implements Closeable {
   }
 
   private EventBus eventBus() {
-    Vertx vertx = home.owner(); // VertxInternal.eventBus() has another signature before Vert.x 5.2.
-    return vertx.eventBus();
+    return home.owner().eventBus();
   }
 
   /** Returns the client, or null if it was garbage collected. */
@@ -100,17 +97,7 @@ final class Ownership implements Closeable {
 
   /** Completes when the client is closed if its owner is closing, and otherwise at once. */
   Future<Void> closedIfOwnerIsClosing() {
-    return owner.isClosed() ? resources.future() : Future.succeededFuture();
-  }
-
-  /** Creates something now, on this thread; what it opens belongs to the given context. */
-  static <T> T on(ContextInternal context, Supplier<T> creator) {
-    ContextInternal caller = context.beginDispatch();
-    try {
-      return creator.get();
-    } finally {
-      context.endDispatch(caller);
-    }
+    return owner.haveStarted() ? resources.closed() : Future.succeededFuture();
   }
 
   private void abort(Throwable error) {

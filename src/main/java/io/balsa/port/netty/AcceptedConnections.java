@@ -1,5 +1,6 @@
 package io.balsa.port.netty;
 
+import io.balsa.internals.Contexts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.bootstrap.ServerBootstrapConfig;
 import io.netty.channel.Channel;
@@ -8,7 +9,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -29,13 +29,11 @@ final class AcceptedConnections {
    */
   static PortServer server(Vertx vertx, HttpServerOptions options, Predicate<Channel> accept) {
     HeapSockets.checkLimit();
-    VertxInternal internal = (VertxInternal) vertx;
     Acceptor acceptor = new Acceptor(accept, HeapSockets.appliesTo(vertx));
     return new PortServer(
-        internal,
+        vertx,
         new OrderlyServer(
-            new BootstrapInterceptor(
-                internal, server -> acceptor.configure((ServerBootstrap) server)),
+            new BootstrapInterceptor(vertx, server -> acceptor.configure((ServerBootstrap) server)),
             options,
             acceptor.listening,
             () -> acceptor.listening.forEach(port -> port.config().setAutoRead(true))));
@@ -49,13 +47,12 @@ final class AcceptedConnections {
    */
   static PortServer withoutPort(
       Vertx vertx, HttpServerOptions options, SecretClients clients, Predicate<Channel> accept) {
-    VertxInternal internal = (VertxInternal) vertx;
-    EventLoop loop = internal.getOrCreateContext().nettyEventLoop();
+    EventLoop loop = Contexts.eventLoop(vertx.getOrCreateContext());
     Acceptor acceptor = new Acceptor(accept, HeapSockets.appliesTo(vertx));
     ServerBootstrap[] built = new ServerBootstrap[1];
     BootstrapInterceptor bootstrapInterceptor =
         new BootstrapInterceptor(
-            internal,
+            vertx,
             server -> {
               built[0] = (ServerBootstrap) server;
               acceptor.configure(built[0]);
@@ -79,7 +76,7 @@ final class AcceptedConnections {
               .addListener(closed -> clients.remove(targetServer));
         };
     return new PortServer(
-        internal, new OrderlyServer(bootstrapInterceptor, options, acceptor.listening, offer));
+        vertx, new OrderlyServer(bootstrapInterceptor, options, acceptor.listening, offer));
   }
 
   /** Runs before the handler of Netty that assigns a new connection to an event loop. */

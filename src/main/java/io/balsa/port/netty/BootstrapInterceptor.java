@@ -2,6 +2,7 @@ package io.balsa.port.netty;
 
 import io.netty.bootstrap.AbstractBootstrap;
 import io.netty.channel.ChannelFactory;
+import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.VertxWrapper;
 import io.vertx.core.spi.transport.Transport;
@@ -18,7 +19,7 @@ final class BootstrapInterceptor extends VertxWrapper {
   private final Transport transport;
 
   /** Calls {@code configure} after Vert.x has set its own options. */
-  BootstrapInterceptor(VertxInternal vertx, Consumer<AbstractBootstrap<?, ?>> configure) {
+  BootstrapInterceptor(Vertx vertx, Consumer<AbstractBootstrap<?, ?>> configure) {
     this(vertx, configure, /* hasPorts= */ true);
   }
 
@@ -27,9 +28,8 @@ final class BootstrapInterceptor extends VertxWrapper {
    *
    * @param hasPorts false to make servers listen on a {@link PortlessServerChannel}
    */
-  BootstrapInterceptor(
-      VertxInternal vertx, Consumer<AbstractBootstrap<?, ?>> configure, boolean hasPorts) {
-    super(vertx);
+  BootstrapInterceptor(Vertx vertx, Consumer<AbstractBootstrap<?, ?>> configure, boolean hasPorts) {
+    super((VertxInternal) vertx);
     this.transport =
         (Transport)
             Proxy.newProxyInstance(
@@ -39,7 +39,7 @@ final class BootstrapInterceptor extends VertxWrapper {
                   if (!hasPorts && method.getName().equals("serverChannelFactory")) {
                     return (ChannelFactory<PortlessServerChannel>) PortlessServerChannel::new;
                   }
-                  Object result = invoke(vertx.transport(), method, arguments);
+                  Object result = invoke(delegate.transport(), method, arguments);
                   if (arguments != null
                       && arguments[arguments.length - 1] instanceof AbstractBootstrap<?, ?> last) {
                     configure.accept(last);

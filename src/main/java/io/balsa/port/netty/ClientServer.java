@@ -17,7 +17,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.ServerSSLOptions;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 
 /** Creates the client port's servers: HTTP/1.1 and HTTP/2, with the handlers of this package. */
@@ -135,7 +134,7 @@ public final class ClientServer {
   }
 
   private static HttpConnection prepare(HttpConnection connection) {
-    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext context = Channels.vertxHandler(connection);
     if (connection.protocolVersion() == HttpVersion.HTTP_2
         && !ConnectionMemory.tryUpgrade(context.channel())) {
       context.executor().execute(() -> connection.shutdown(0, TimeUnit.SECONDS));

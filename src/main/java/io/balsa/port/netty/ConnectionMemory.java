@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -85,7 +84,7 @@ public final class ConnectionMemory {
    * @return false if there is no room, in which case the connection must close after this request
    */
   public static boolean tryKeepHead(HttpServerRequest request, int headBytes) {
-    Account account = ((ConnectionBase) request.connection()).channel().attr(ACCOUNT).get();
+    Account account = Channels.of(request.connection()).attr(ACCOUNT).get();
     // The metrics port has no accounts, because it must respond however many clients there are.
     if (account == null
         || request.version() == HttpVersion.HTTP_2

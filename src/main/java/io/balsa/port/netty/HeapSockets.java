@@ -15,10 +15,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.impl.HttpClientBuilderInternal;
-import io.vertx.core.http.impl.UnpooledHttpClientConnection;
 import io.vertx.core.impl.buffer.VertxByteBufAllocator;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Makes Balsa's connections use heap buffers when the JVM has little direct memory.
@@ -59,8 +56,7 @@ public final class HeapSockets {
   public static HttpClientBuilder clientBuilder(Vertx vertx) {
     return appliesTo(vertx)
         ? new HttpClientBuilderInternal(
-            new BootstrapInterceptor(
-                (VertxInternal) vertx, client -> client.option(ChannelOption.ALLOCATOR, HEAP)))
+            new BootstrapInterceptor(vertx, client -> client.option(ChannelOption.ALLOCATOR, HEAP)))
         : vertx.httpClientBuilder();
   }
 
@@ -69,15 +65,7 @@ public final class HeapSockets {
     if (!VertxExports.HEAP_BUFFERS) {
       return;
     }
-    // Only members have unpooled connections. Clients may run on Vert.x 5.0, which cannot unwrap
-    // one.
-    Channel channel =
-        connection instanceof ConnectionBase pooled
-            ? pooled.channelHandlerContext().channel()
-            : ((UnpooledHttpClientConnection) connection)
-                .unwrap()
-                .channelHandlerContext()
-                .channel();
+    Channel channel = Channels.of(connection);
     if (channel.alloc() instanceof HeapAllocator) {
       PiecewiseWrites.install(channel);
     }

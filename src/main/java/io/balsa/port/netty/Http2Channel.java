@@ -9,8 +9,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.impl.UnpooledHttpClientConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 
 /**
@@ -29,24 +27,21 @@ public final class Http2Channel {
    * Returns a connection's channel, or empty for HTTP/1.1 or if Vert.x does not export channels.
    */
   public static Optional<Http2Channel> of(HttpConnection connection) {
-    return VertxExports.CHANNELS && connection instanceof ConnectionBase base
+    return Channels.isAccessible(connection)
         ? Optional.ofNullable(
-                base.channelHandlerContext().pipeline().context(Http2ConnectionHandler.class))
+                Channels.of(connection).pipeline().context(Http2ConnectionHandler.class))
             .map(Http2Channel::new)
         : Optional.empty();
   }
 
   /** Returns the channel of an HTTP/2 connection from {@code HttpClientAgent.connect}. */
   public static Http2Channel ofDialled(HttpClientConnection connection) {
-    return new Http2Channel(
-        ((UnpooledHttpClientConnection) connection).unwrap().channelHandlerContext());
+    return new Http2Channel(Channels.vertxHandler(connection));
   }
 
   /** Whether a connection of either HTTP version is open. Any thread may call this. */
   public static boolean isOpen(HttpConnection connection) {
-    return VertxExports.CHANNELS
-        && connection instanceof ConnectionBase base
-        && base.channelHandlerContext().channel().isOpen();
+    return Channels.isAccessible(connection) && Channels.of(connection).isOpen();
   }
 
   /**
@@ -58,9 +53,9 @@ public final class Http2Channel {
    */
   public static boolean isAboveLastStream(HttpClientRequest request) {
     // Get the handler from its context, because the pipeline of a closed connection is empty.
-    if (!(VertxExports.CHANNELS
-        && request.connection() instanceof ConnectionBase base
-        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler handler
+    if (!(Channels.isAccessible(request.connection())
+        && Channels.vertxHandler(request.connection()).handler()
+            instanceof Http2ConnectionHandler handler
         && handler.connection().goAwayReceived())) {
       return false;
     }

@@ -24,13 +24,23 @@ public final class JoinedBuffers {
       length += piece.remaining();
     }
     if (length >= SHARED_BYTES_MIN) {
-      return BufferInternal.buffer(Unpooled.wrappedBuffer(pieces.toArray(new ByteBuffer[0])));
+      return wrap(pieces);
     }
     Buffer copy = Buffer.buffer((int) length);
     for (ByteBuffer piece : pieces) {
       copy.appendBytes(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
     }
     return copy;
+  }
+
+  /** Works like {@link #of}, but never copies. */
+  public static Buffer wrap(List<ByteBuffer> pieces) {
+    return BufferInternal.buffer(Unpooled.wrappedBuffer(pieces.toArray(new ByteBuffer[0])));
+  }
+
+  /** Returns a buffer's bytes, without a copy if they are in one piece. */
+  public static ByteBuffer unwrap(Buffer buffer) {
+    return ((BufferInternal) buffer).getByteBuf().nioBuffer();
   }
 
   /** Returns the chunks of a received body as one buffer, which must not be modified. */

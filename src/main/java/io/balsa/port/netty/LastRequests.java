@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ShutdownEvent;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class LastRequests extends ChannelDuplexHandler {
   private final long stayMillis;
-  private ShutdownEvent shutdown; // Null until the server stops.
+  private Object shutdown; // The event of Vert.x; null until the server stops.
   private boolean isLastAnswer;
 
   private LastRequests(long stayMillis) {
@@ -53,8 +52,8 @@ final class LastRequests extends ChannelDuplexHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ShutdownEvent first && shutdown == null) {
-      shutdown = first;
+    if (Channels.isShutdown(event) && shutdown == null) {
+      shutdown = event;
       context
           .executor()
           .schedule(() -> context.fireUserEventTriggered(event), stayMillis, TimeUnit.MILLISECONDS);

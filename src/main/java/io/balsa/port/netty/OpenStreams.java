@@ -9,7 +9,6 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +60,7 @@ public final class OpenStreams {
 
   /** Call this for a new connection, before its first request. */
   public void watch(HttpConnection connection) {
-    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext context = Channels.vertxHandler(connection);
     if (context.handler() instanceof Http2ConnectionHandler http2) {
       Account account = new Account(context, http2);
       accounts.put(connection, account);

@@ -4,6 +4,7 @@ import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.netty.channel.Channel;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerConfig;
 import io.vertx.core.http.HttpServerOptions;
@@ -34,16 +35,15 @@ final class OrderlyServer extends TcpHttpServer {
    *     port
    * @param accept starts accepting connections
    */
-  OrderlyServer(
-      VertxInternal vertx, HttpServerOptions options, List<Channel> listening, Runnable accept) {
+  OrderlyServer(Vertx vertx, HttpServerOptions options, List<Channel> listening, Runnable accept) {
     super(
-        vertx,
+        (VertxInternal) vertx,
         new HttpServerConfig(options),
         options.isSsl() ? options.getSslOptions().copy() : null,
         options.getSslEngineOptions(),
         null,
         false);
-    this.vertx = vertx;
+    this.vertx = (VertxInternal) vertx;
     this.listening = listening;
     this.accept = accept;
   }

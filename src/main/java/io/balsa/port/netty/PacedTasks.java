@@ -1,8 +1,8 @@
 package io.balsa.port.netty;
 
+import io.balsa.internals.Contexts;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ public final class PacedTasks {
 
   /** Creates a queue on a context's event loop. The tasks do not run in the context itself. */
   public static PacedTasks onLoopOf(Context context) {
-    return new PacedTasks(((ContextInternal) context).nettyEventLoop());
+    return new PacedTasks(Contexts.eventLoop(context));
   }
 
   /** The number of tasks that wait. */

@@ -1,10 +1,9 @@
 package io.balsa.port.netty;
 
+import io.balsa.internals.ForwardingRequest;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Ends a call that Vert.x cannot decode. Vert.x throws an exception for some malformed messages (a
  * compressed message in an uncompressed call, for example), and would continue with the next bytes.
  */
-public final class PeerRequest extends HttpServerRequestWrapper {
+public final class PeerRequest extends ForwardingRequest {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRequest.class);
   private static final long INTERNAL_ERROR = 2; // RFC 9113 §7.
 
@@ -20,7 +19,7 @@ public final class PeerRequest extends HttpServerRequestWrapper {
 
   /** A request of the peer port, for a gRPC server. */
   public PeerRequest(HttpServerRequest request) {
-    super((HttpServerRequestInternal) request);
+    super(request);
   }
 
   @Override

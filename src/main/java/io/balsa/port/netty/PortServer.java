@@ -1,5 +1,6 @@
 package io.balsa.port.netty;
 
+import io.vertx.core.Vertx;
 import io.vertx.core.http.impl.CleanableHttpServer;
 import io.vertx.core.internal.VertxInternal;
 
@@ -10,8 +11,8 @@ import io.vertx.core.internal.VertxInternal;
 public final class PortServer extends CleanableHttpServer {
   private final OrderlyServer server;
 
-  PortServer(VertxInternal vertx, OrderlyServer server) {
-    super(vertx, server);
+  PortServer(Vertx vertx, OrderlyServer server) {
+    super((VertxInternal) vertx, server);
     this.server = server;
   }
 

@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Pauses reading from an HTTP/2 connection to apply backpressure. Pauses are counted, so reading
@@ -21,7 +20,7 @@ public final class ReadPauses extends ChannelOutboundHandlerAdapter {
 
   /** Returns a connection's instance, and installs it on first use. */
   public static ReadPauses of(HttpConnection connection) {
-    ChannelHandlerContext http2 = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext http2 = Channels.vertxHandler(connection);
     ReadPauses known = http2.pipeline().get(ReadPauses.class);
     if (known == null) {
       known = new ReadPauses(http2.channel());

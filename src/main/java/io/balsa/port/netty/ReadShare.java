@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.UncheckedBooleanSupplier;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * How much of a client's connection the event loop reads before it turns to the next. That is up to
@@ -34,7 +33,7 @@ public final class ReadShare extends AdaptiveRecvByteBufAllocator {
 
   /** Counts calls of a batch as open, or with a negative count as ended. On the event loop. */
   public static void addCarried(HttpConnection connection, int count) {
-    Channel channel = ((ConnectionBase) connection).channelHandlerContext().channel();
+    Channel channel = Channels.of(connection);
     if (channel.config().getRecvByteBufAllocator() instanceof ReadShare share) {
       share.carried += count;
     }

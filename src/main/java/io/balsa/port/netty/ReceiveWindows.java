@@ -8,7 +8,6 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -58,7 +57,7 @@ public final class ReceiveWindows {
    * doubles what a distant peer can send in one round trip, and takes no more memory.
    */
   public static void installForPeer(HttpConnection connection) {
-    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext context = Channels.vertxHandler(connection);
     if (context.handler() instanceof Http2ConnectionHandler http2
         && http2.decoder().flowController() instanceof DefaultHttp2LocalFlowController flow) {
       flow.windowUpdateRatio(NEARLY_FULL);
@@ -84,7 +83,7 @@ public final class ReceiveWindows {
 
   /** Fills the window of a request's body to {@link #STREAM_BYTES} plus the credit, once. */
   public static void widen(HttpServerRequest request, int creditBytes) {
-    ChannelHandlerContext context = ((ConnectionBase) request.connection()).channelHandlerContext();
+    ChannelHandlerContext context = Channels.vertxHandler(request.connection());
     if (context.handler() instanceof Http2ConnectionHandler http2) {
       Http2Stream stream = http2.connection().stream((int) request.streamId());
       if (stream != null) {

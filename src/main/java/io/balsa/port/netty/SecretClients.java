@@ -9,7 +9,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,7 +60,8 @@ public final class SecretClients {
 
   /** Whether the connection of a request has proved the cluster secret. */
   public static boolean hasProved(HttpServerRequest request) {
-    return request.connection() instanceof ConnectionBase base && base.channel().hasAttr(PROVED);
+    return Channels.isAccessible(request.connection())
+        && Channels.of(request.connection()).hasAttr(PROVED);
   }
 
   /** Call this when the connection's handshake has proved the secret. */

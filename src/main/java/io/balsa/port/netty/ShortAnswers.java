@@ -1,6 +1,7 @@
 package io.balsa.port.netty;
 
 import io.balsa.data.ProtoWriter;
+import io.balsa.internals.Contexts;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,8 +21,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,7 +70,7 @@ public final class ShortAnswers {
   /** Must be called on the event loop that it is for. */
   public ShortAnswers(Vertx vertx) {
     this.context = vertx.getOrCreateContext();
-    this.isObserved = vertx.isMetricsEnabled() || ((VertxInternal) vertx).tracer() != null;
+    this.isObserved = vertx.isMetricsEnabled() || Contexts.tracer(vertx) != null;
   }
 
   /** Takes the only message of a call; false if the call must write it itself. */
@@ -94,7 +93,7 @@ public final class ShortAnswers {
   }
 
   private static void flush(HttpConnection connection, List<Answer> answers) {
-    ChannelHandlerContext channel = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext channel = Channels.vertxHandler(connection);
     List<Answer> left = answers;
     if (channel.handler() instanceof Http2ConnectionHandler http2
         && http2.encoder().configuration().headersConfiguration()

@@ -2,7 +2,6 @@ package io.balsa.port.netty;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -27,7 +26,7 @@ public final class WriteBacklog {
   /** For a connection that may have {@code share} open writes, which changes with the load. */
   public WriteBacklog(HttpConnection connection, IntSupplier share, long pauseMillisMax) {
     this.reading = ReadPauses.of(connection);
-    this.loop = ((ConnectionBase) connection).channelHandlerContext().executor();
+    this.loop = Channels.vertxHandler(connection).executor();
     this.share = share;
     this.pauseMillisMax = pauseMillisMax;
   }

@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -34,7 +33,7 @@ public final class WriteBursts {
 
   /** Creates the instance for one response on a connection. */
   public static WriteBursts of(HttpConnection connection) {
-    Channel channel = ((ConnectionBase) connection).channelHandlerContext().channel();
+    Channel channel = Channels.of(connection);
     return new WriteBursts(channel, System::nanoTime);
   }
 

@@ -1,8 +1,6 @@
 /**
- * What Balsa needs from below the public API of Vert.x. Besides {@code bus.QuietConsumer}, nothing
- * else imports its {@code impl} packages, which any release may change: after an upgrade of Vert.x,
- * check this one. It knows connections and frames, and nothing of calls or of {@code
- * io.balsa.port}.
+ * Works on the Netty channels beneath Vert.x's connections, which {@code Channels} finds. This
+ * package knows connections and frames, and nothing of calls or of {@code io.balsa.port}.
  *
  * <ul>
  *   <li>Limits, described in {@code io.balsa.port}: {@code DescriptorReserve} (through {@code

@@ -1,16 +1,14 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
+import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.wire.Frame;
 import io.balsa.wire.Wire;
-import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
-import java.nio.ByteBuffer;
 
 /** The two streams of the peer service, and frames as Vert.x buffers. */
 final class Frames {
@@ -23,12 +21,11 @@ final class Frames {
 
   /** Without a copy. */
   static Buffer encode(Frame frame) {
-    return BufferInternal.buffer(
-        Unpooled.wrappedBuffer(Wire.encodeShared(frame).toArray(new ByteBuffer[0])));
+    return JoinedBuffers.wrap(Wire.encodeShared(frame));
   }
 
   static Frame decode(Buffer buffer) throws MalformedException {
-    return Wire.decode(((BufferInternal) buffer).getByteBuf().nioBuffer());
+    return Wire.decode(JoinedBuffers.unwrap(buffer));
   }
 
   private static ServiceMethod<Buffer, Buffer> method(String name) {

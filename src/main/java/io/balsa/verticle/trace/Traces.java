@@ -3,12 +3,12 @@ package io.balsa.verticle.trace;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
+import io.balsa.internals.Contexts;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.Frame;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.tracing.SpanKind;
 import io.vertx.core.spi.tracing.TagExtractor;
 import io.vertx.core.spi.tracing.VertxTracer;
@@ -37,7 +37,7 @@ public final class Traces {
   }
 
   /** Each span has a context, because the tracer keeps the active span there. */
-  private record Span(ContextInternal context, Object operation) {}
+  private record Span(Context context, Object operation) {}
 
   private static final class Proposal {
     private final Map<String, String> headers;
@@ -49,7 +49,7 @@ public final class Traces {
   }
 
   private final VertxTracer<Object, ?> tracer;
-  private final ContextInternal root;
+  private final Context root;
   private final Tags tags;
   private volatile boolean isUsed; // Without traces, entries need not be looked at.
   private final Map<Envelope.Id, Proposal> proposals =
@@ -62,7 +62,7 @@ public final class Traces {
         }
       };
 
-  private Traces(VertxTracer<Object, ?> tracer, ContextInternal root, long member) {
+  private Traces(VertxTracer<Object, ?> tracer, Context root, long member) {
     this.tracer = tracer;
     this.root = root;
     this.tags = new Tags(Long.toHexString(member));
@@ -71,11 +71,10 @@ public final class Traces {
   /** The traces of a member; null if this Vert.x has no tracer. */
   @SuppressWarnings("unchecked") // The tracer gets back what it returned.
   public static Traces of(Vertx vertx, long member) {
-    VertxTracer<?, ?> tracer = ((VertxInternal) vertx).tracer();
+    VertxTracer<?, ?> tracer = Contexts.tracer(vertx);
     return tracer == null
         ? null
-        : new Traces(
-            (VertxTracer<Object, ?>) tracer, (ContextInternal) vertx.getOrCreateContext(), member);
+        : new Traces((VertxTracer<Object, ?>) tracer, vertx.getOrCreateContext(), member);
   }
 
   /** A proposal is traced. What is known already stays. */
@@ -116,7 +115,7 @@ public final class Traces {
       Entry entry = entries.get(i);
       Proposal proposal = proposals.get(id(entry));
       if (proposal != null) {
-        ContextInternal context = root.duplicate();
+        Context context = Contexts.duplicate(root);
         Object operation =
             tracer.receiveRequest(
                 context,

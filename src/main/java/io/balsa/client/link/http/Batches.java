@@ -4,8 +4,10 @@ import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.client.link.OnceKey;
 import io.balsa.data.Endpoint;
+import io.balsa.internals.Contexts;
 import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.RequestKind;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -13,8 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,8 +86,7 @@ final class Batches {
    * turns, and a tracer needs a request for each span.
    */
   Buffer encode(RequestKind kind, JsonObject document, OnceKey once) {
-    return vertx.getOrCreateContext().isEventLoopContext()
-            && ((VertxInternal) vertx).tracer() == null
+    return vertx.getOrCreateContext().isEventLoopContext() && Contexts.tracer(vertx) == null
         ? BatchJson.call(kind, document, once == null ? null : once.toString(), CALL_BYTES_MAX)
         : null;
   }
@@ -100,7 +99,7 @@ final class Batches {
    */
   HttpAttempt<JsonObject> start(
       Endpoint endpoint, Buffer call, long limitMillis, LongFunction<Attempt<JsonObject>> alone) {
-    ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
+    Context context = vertx.getOrCreateContext();
     Lane lane = new Lane(Thread.currentThread(), endpoint);
     int bytes = call.length() + BatchJson.CALL_END_BYTES_MAX;
     Turn turn = turns.get(lane);
@@ -115,7 +114,7 @@ final class Batches {
     return attempt;
   }
 
-  private Turn open(ContextInternal context, Lane lane) {
+  private Turn open(Context context, Lane lane) {
     Turn turn = new Turn();
     turns.put(lane, turn);
     context.runOnContext(

@@ -8,12 +8,13 @@ import io.balsa.client.link.FaultException;
 import io.balsa.client.link.RemoteLink;
 import io.balsa.client.link.Transfer;
 import io.balsa.data.Endpoint;
+import io.balsa.internals.Contexts;
 import io.balsa.protocol.BatchJson;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -23,7 +24,7 @@ import java.util.function.LongFunction;
  * to the event loop of its context, on which it completes.
  */
 final class CarriedAttempt implements HttpAttempt<JsonObject> {
-  private final ContextInternal context;
+  private final Context context;
   private final Buffer call;
   private final long limitMillis;
   private final long startNanos = System.nanoTime();
@@ -40,7 +41,7 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
    * @param startAlone sends it as a request of its own, with a time limit
    */
   CarriedAttempt(
-      ContextInternal context,
+      Context context,
       Buffer call,
       long limitMillis,
       LongFunction<Attempt<JsonObject>> startAlone) {
@@ -152,7 +153,7 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
   private void settle(Runnable step) {
     if (isWaiting()) {
       timer.cancel();
-      context.emit(none -> step.run());
+      Contexts.emit(context, step);
     }
   }
 }

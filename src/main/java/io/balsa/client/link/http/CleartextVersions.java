@@ -1,12 +1,12 @@
 package io.balsa.client.link.http;
 
 import io.balsa.data.Endpoint;
+import io.balsa.internals.Contexts;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
@@ -31,7 +31,7 @@ final class CleartextVersions {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
   private final Vertx vertx;
-  private final ContextInternal ownContext; // A caller's context could end during a probe.
+  private final Context ownContext; // A caller's context could end during a probe.
   private final int limitMillis;
   // The result for each endpoint, including probes that are still running.
   private final Map<Endpoint, Future<Boolean>> known = new ConcurrentHashMap<>();
@@ -44,7 +44,7 @@ final class CleartextVersions {
    */
   CleartextVersions(Vertx vertx, int limitMillis) {
     this.vertx = vertx;
-    this.ownContext = ((VertxInternal) vertx).createEventLoopContext();
+    this.ownContext = Contexts.create(vertx);
     this.limitMillis = limitMillis;
     // This timeout only frees the socket. The probe's timer must fire first, so that the request
     // fails instead of waiting for a connection a second time.
@@ -69,7 +69,7 @@ final class CleartextVersions {
     if (answer.succeeded()) {
       return answer;
     }
-    Promise<Boolean> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<Boolean> here = Contexts.promise(vertx);
     answer.onComplete(here);
     return here.future();
   }

@@ -1,6 +1,7 @@
 package io.balsa.client.link.http;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.internals.Contexts;
 import io.balsa.net.Certificates;
 import io.balsa.net.TlsMaterial;
 import io.balsa.net.TlsSource;
@@ -9,7 +10,6 @@ import io.balsa.net.UnusableTlsException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -19,7 +19,7 @@ import java.util.function.Function;
  * they change. This class is thread-safe.
  */
 final class ClientCertificates {
-  private final ContextInternal owner;
+  private final Context owner;
   private final TlsSources sources;
   private final Function<TlsMaterial, Future<?>> renewed;
   private volatile Future<Certificates> opened; // Null until the first attempt to read them.
@@ -32,7 +32,7 @@ final class ClientCertificates {
    * @throws IllegalArgumentException if an option is invalid; the message names it
    */
   ClientCertificates(
-      ContextInternal owner, BalsaClientOptions options, Function<TlsMaterial, Future<?>> renewed) {
+      Context owner, BalsaClientOptions options, Function<TlsMaterial, Future<?>> renewed) {
     this.owner = owner;
     this.renewed = renewed;
     if (options.getCertFile() == null && options.getKeyFile() != null) {
@@ -104,7 +104,7 @@ final class ClientCertificates {
   private synchronized Future<Certificates> openAgain() {
     if (opened == null || (opened.failed() && !isClosed)) {
       // Use the internal pool: the application's workers may all be waiting for this client.
-      opened = owner.executeBlockingInternal(this::open);
+      opened = Contexts.executeInInternalPool(owner, this::open);
     }
     return opened;
   }
@@ -116,7 +116,7 @@ final class ClientCertificates {
     if (opened.succeeded()) {
       return Future.succeededFuture();
     }
-    Promise<Certificates> here = owner.owner().getOrCreateContext().promise();
+    Promise<Certificates> here = Contexts.promise(owner.owner());
     openAgain().onComplete(here);
     return here.future();
   }

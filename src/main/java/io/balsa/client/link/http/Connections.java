@@ -9,6 +9,7 @@ import io.balsa.client.link.ConnectionCheck;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
+import io.balsa.internals.Contexts;
 import io.balsa.net.HostLookup;
 import io.balsa.net.RefusedHandshakes;
 import io.balsa.net.SecretCertificates;
@@ -18,6 +19,7 @@ import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.Http2Channel;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2NoMoreStreamIdsException;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -31,7 +33,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
@@ -84,7 +85,7 @@ final class Connections {
   private record PoolKey(Traffic traffic, Endpoint endpoint) {}
 
   private final Vertx vertx;
-  private final ContextInternal owner; // Vert.x closes a client with the verticle that built it.
+  private final Context owner; // Vert.x closes a client with the verticle that built it.
   private final HttpClientOptions http;
   private final Map<PoolKey, EndpointPool> pools = new ConcurrentHashMap<>();
   private final HttpClientAgent http1;
@@ -127,7 +128,7 @@ final class Connections {
     this.onSilence = onSilence;
     this.onClose = onClose;
     this.vertx = vertx;
-    owner = (ContextInternal) vertx.getOrCreateContext();
+    owner = vertx.getOrCreateContext();
     // A connection runs on the event loop of its first call. If the application may block that
     // loop, lease renewals need a connection of their own.
     renewals = EventLoopPlacement.isShared(vertx) ? Traffic.RENEWAL : Traffic.REQUEST;
@@ -189,25 +190,25 @@ final class Connections {
     }
     int size =
         key.traffic == Traffic.WATCH ? WATCH_CONNECTIONS_PER_ENDPOINT : CONNECTIONS_PER_ENDPOINT;
-    ContextInternal caller = owner.beginDispatch();
-    try {
-      HttpClientAgent client =
-          client(
-              http,
-              size,
-              connection -> {
-                Http2Channel.of(connection).ifPresent(channel -> prepare(key, connection, channel));
-                opened.handle(connection);
-                onOpen.accept(key.endpoint);
-              });
-      ClientSSLOptions tls = renewedTls;
-      if (tls != null) {
-        client.updateSSLOptions(tls);
-      }
-      return client;
-    } finally {
-      owner.endDispatch(caller);
-    }
+    return Contexts.createOn(
+        owner,
+        () -> {
+          HttpClientAgent client =
+              client(
+                  http,
+                  size,
+                  connection -> {
+                    Http2Channel.of(connection)
+                        .ifPresent(channel -> prepare(key, connection, channel));
+                    opened.handle(connection);
+                    onOpen.accept(key.endpoint);
+                  });
+          ClientSSLOptions tls = renewedTls;
+          if (tls != null) {
+            client.updateSSLOptions(tls);
+          }
+          return client;
+        });
   }
 
   private HttpClientAgent client(
@@ -404,7 +405,7 @@ final class Connections {
     if (opened.succeeded()) {
       return pool.request(request);
     }
-    Promise<Void> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<Void> here = Contexts.promise(vertx);
     long millis = request.getConnectTimeout();
     Scheduler.Pending timer =
         VertxScheduler.current(vertx)

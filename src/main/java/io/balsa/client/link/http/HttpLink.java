@@ -22,6 +22,7 @@ import io.balsa.client.link.Repetition;
 import io.balsa.client.link.http.Connections.Traffic;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Refusal;
+import io.balsa.internals.Contexts;
 import io.balsa.net.Http2Client;
 import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.Problem;
@@ -38,7 +39,6 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -415,7 +415,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     if (shared.succeeded()) {
       return shared;
     }
-    Promise<Void> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<Void> here = Contexts.promise(vertx);
     shared.onComplete(here);
     return here.future();
   }

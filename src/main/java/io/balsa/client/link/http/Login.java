@@ -7,13 +7,12 @@ import io.balsa.client.link.http.Connections.Traffic;
 import io.balsa.data.Endpoint;
 import io.balsa.data.OddCharacters;
 import io.balsa.data.Text;
+import io.balsa.internals.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
@@ -36,7 +35,7 @@ final class Login {
 
   private Login(Vertx vertx, Connections connections, String user, Ask ask, String hint) {
     this.vertx = vertx;
-    this.home = ((VertxInternal) vertx).createEventLoopContext();
+    this.home = Contexts.create(vertx);
     this.connections = connections;
     this.user = user;
     this.ask = ask;
@@ -77,7 +76,7 @@ final class Login {
     if (present.succeeded()) {
       return present;
     }
-    Promise<String> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<String> here = Contexts.promise(vertx);
     present.onComplete(here);
     return here.future();
   }

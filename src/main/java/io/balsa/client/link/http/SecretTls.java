@@ -1,11 +1,12 @@
 package io.balsa.client.link.http;
 
+import io.balsa.internals.Contexts;
 import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -19,7 +20,7 @@ import javax.net.ssl.SSLHandshakeException;
  * know the secret; see {@link SecretCertificates}. This class is thread-safe.
  */
 final class SecretTls {
-  private final ContextInternal owner;
+  private final Context owner;
   private final Future<?> inUse;
   private final String hint;
 
@@ -29,13 +30,13 @@ final class SecretTls {
    * @param use applies the resulting TLS options to all connections
    */
   SecretTls(
-      ContextInternal owner,
+      Context owner,
       SecretCertificates.Secrets secrets,
       Function<ClientSSLOptions, Future<?>> use) {
     this.owner = owner;
     this.hint = secrets.hint();
     // Use the internal pool: the application's workers may all be waiting for this client.
-    this.inUse = owner.executeBlockingInternal(() -> options(secrets)).compose(use::apply);
+    this.inUse = Contexts.executeInInternalPool(owner, () -> options(secrets)).compose(use::apply);
   }
 
   private static ClientSSLOptions options(SecretCertificates.Secrets secrets)
@@ -50,7 +51,7 @@ final class SecretTls {
     if (inUse.succeeded()) {
       return Future.succeededFuture();
     }
-    Promise<Object> here = owner.owner().getOrCreateContext().promise();
+    Promise<Object> here = Contexts.promise(owner.owner());
     inUse.onComplete(here::succeed, here::fail);
     return here.future();
   }

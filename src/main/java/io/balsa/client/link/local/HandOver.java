@@ -1,7 +1,7 @@
 package io.balsa.client.link.local;
 
+import io.balsa.internals.Contexts;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -11,11 +11,11 @@ import java.util.concurrent.Executor;
  * share one task. Any thread.
  */
 final class HandOver implements Executor {
-  private final ContextInternal context;
+  private final Context context;
   private List<Runnable> waiting; // Null unless a task is scheduled.
 
   HandOver(Context context) {
-    this.context = (ContextInternal) context;
+    this.context = context;
   }
 
   boolean leadsTo(Context other) {
@@ -24,7 +24,7 @@ final class HandOver implements Executor {
 
   /** Whether its event loop has ended. */
   boolean isDead() {
-    return context.nettyEventLoop().isShutdown();
+    return Contexts.eventLoop(context).isShutdown();
   }
 
   @Override
@@ -51,7 +51,7 @@ final class HandOver implements Executor {
     try {
       action.run();
     } catch (RuntimeException | Error e) { // The other actions belong to other calls.
-      context.reportException(e);
+      Contexts.reportException(context, e);
     }
   }
 }
