@@ -2,11 +2,10 @@ package io.balsa.backupstore;
 
 import static io.balsa.backupstore.BucketAction.GET;
 
-import io.balsa.storage.file.StoreFile;
+import io.balsa.storage.file.ReadOnlyFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.NonWritableChannelException;
 import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,7 +22,7 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
  * <p>The first pass from the object's start to its end reads ahead. Jumps do not, so reading only a
  * backup's header costs one block.
  */
-final class RangeReader implements StoreFile {
+final class RangeReader implements ReadOnlyFile {
   private static final int BLOCKS_MAX = 3;
 
   private final BucketStore store;
@@ -126,16 +125,6 @@ final class RangeReader implements StoreFile {
   @Override
   public long size() {
     return size;
-  }
-
-  @Override
-  public void write(ByteBuffer source, long position) {
-    throw new NonWritableChannelException();
-  }
-
-  @Override
-  public void force(boolean metadata) {
-    throw new NonWritableChannelException();
   }
 
   @Override

@@ -2,12 +2,12 @@ package io.balsa.restore;
 
 import io.balsa.data.Sha256;
 import io.balsa.engine.backup.Progress;
+import io.balsa.storage.file.ReadOnlyFile;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.NonWritableChannelException;
 import java.security.MessageDigest;
 
 /**
@@ -15,7 +15,7 @@ import java.security.MessageDigest;
  * the reader, so it finds the bytes in the file's cache, and a remote file is downloaded only once.
  * The result covers every byte, whatever the reader reads or skips. This class is not thread-safe.
  */
-final class HashedFile implements StoreFile {
+final class HashedFile implements ReadOnlyFile {
   private static final int PART_BYTES = 64 * 1024;
 
   private final StoreFile file;
@@ -67,16 +67,6 @@ final class HashedFile implements StoreFile {
   @Override
   public long size() throws IOException {
     return file.size();
-  }
-
-  @Override
-  public void write(ByteBuffer source, long position) {
-    throw new NonWritableChannelException();
-  }
-
-  @Override
-  public void force(boolean metadata) {
-    throw new NonWritableChannelException();
   }
 
   @Override

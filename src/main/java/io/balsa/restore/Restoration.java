@@ -4,6 +4,7 @@ import io.balsa.backupstore.StoredFile;
 import io.balsa.config.InitialCluster;
 import io.balsa.config.RestoreConfig;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Revisions;
 import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.membership.probe.JoinStep;
@@ -49,8 +50,7 @@ public final class Restoration {
       SortedMap<String, Integer> machines) {
     /** Roughly the first revision of a cluster that is restored from it and starts at this time. */
     public long nextRevision(long clockMillis) {
-      return Math.max(
-          revision + ClusterState.REVISIONS_LEFT_OUT, ClusterState.revisionAt(clockMillis));
+      return Math.max(revision + Revisions.MARGIN, ClusterState.revisionAt(clockMillis));
     }
   }
 
@@ -308,8 +308,7 @@ public final class Restoration {
    * revision, so a member restored by it has other data and must get other ids.
    */
   private static String startOf(Contents contents) {
-    return Text.format(
-        "%s at %d", contents.sha256(), contents.revision() + ClusterState.REVISIONS_LEFT_OUT);
+    return Text.format("%s at %d", contents.sha256(), contents.revision() + Revisions.MARGIN);
   }
 
   private static StorageException unreadable(StoredFile file, MalformedException e) {

@@ -1,6 +1,7 @@
 package io.balsa.restore;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Revisions;
 import io.balsa.data.Text;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Lineage;
@@ -92,9 +93,8 @@ public final class Restorer {
   }
 
   /**
-   * Begins the cluster. Keys keep their revisions; the next one is {@link
-   * ClusterState#REVISIONS_LEFT_OUT} higher, and all before it counts as compacted, so that clients
-   * notice that they missed something.
+   * Begins the cluster. Keys keep their revisions; the next one is {@link Revisions#MARGIN} higher,
+   * and all before it counts as compacted, so that clients notice that they missed something.
    *
    * @param founders the same on every founder, as is the backup
    */
@@ -163,9 +163,7 @@ public final class Restorer {
 
   private void found(List<MemberInfo> founders, Set<Long> gone, ClusterState.Beginning beginning)
       throws StorageException {
-    Store keys =
-        StoreLoader.goOnAt(
-            backup.revision() + ClusterState.REVISIONS_LEFT_OUT, backup.state().store());
+    Store keys = StoreLoader.goOnAt(backup.revision() + Revisions.MARGIN, backup.state().store());
     values.force(); // The snapshot names their places.
     check();
     Recovery.found(store, founders, gone, beginning, keys, backup.state().auth(), values);

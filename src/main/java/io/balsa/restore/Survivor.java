@@ -1,5 +1,6 @@
 package io.balsa.restore;
 
+import io.balsa.data.Revisions;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.Lineage;
 import io.balsa.engine.MachineEntry;
@@ -148,9 +149,8 @@ public final class Survivor {
 
   /**
    * Founds a cluster of one voter. Keys keep their revisions; the next one is {@link
-   * ClusterState#REVISIONS_LEFT_OUT} higher, because the lost members may have given out others
-   * since, and all before it counts as compacted. The new cluster treats the members of the old one
-   * as removed.
+   * Revisions#MARGIN} higher, because the lost members may have given out others since, and all
+   * before it counts as compacted. The new cluster treats the members of the old one as removed.
    *
    * @param founder with an id that no member of the old cluster had
    */
@@ -172,7 +172,7 @@ public final class Survivor {
             Math.max(clusterVersion, cluster.version()),
             fresh.identity().clusterId(),
             cluster.lineage().followedBy(link));
-    Store keys = StoreLoader.goOnAt(revision() + ClusterState.REVISIONS_LEFT_OUT, state.store());
+    Store keys = StoreLoader.goOnAt(revision() + Revisions.MARGIN, state.store());
     keeper.values().force(); // The snapshot names their places.
     keeper.check();
     Recovery.found(fresh, List.of(founder), gone, beginning, keys, state.auth(), keeper.values());

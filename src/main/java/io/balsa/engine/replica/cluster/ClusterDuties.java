@@ -167,9 +167,7 @@ public final class ClusterDuties {
   private long firstRevision() {
     long restored = state.store().revision();
     long byClock = ClusterState.revisionAt(state.surroundings().clockMillis()) + clockLead();
-    return byClock > restored
-        ? byClock
-        : restored + random.nextLong(ClusterState.REVISIONS_LEFT_OUT);
+    return byClock > restored ? byClock : restored + random.nextLong(Revisions.MARGIN);
   }
 
   /**
@@ -183,7 +181,7 @@ public final class ClusterDuties {
         .map(
             highest ->
                 highest.revision()
-                    + ClusterState.REVISIONS_LEFT_OUT
+                    + Revisions.MARGIN
                     - Math.max(
                         0,
                         ClusterState.revisionAt(

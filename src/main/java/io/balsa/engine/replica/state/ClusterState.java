@@ -4,7 +4,6 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
-import io.balsa.data.Revisions;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Lineage;
 import io.balsa.engine.MachineEntry;
@@ -21,14 +20,6 @@ import java.util.TreeMap;
  * state; in snapshots from cluster version 3 on, before which it holds nothing.
  */
 public final class ClusterState {
-  /**
-   * How far above the revision of a backup a cluster goes on that is founded out of it, at least:
-   * its first leader goes further, see {@link #revisionAt}. More than were given out since the
-   * backup was taken: else a client that resumes a watch, or holds a revision for a condition,
-   * could meet another change under the same number.
-   */
-  public static final long REVISIONS_LEFT_OUT = Revisions.MARGIN;
-
   private static final long UNKNOWN_SHARE_BYTES = 32 << 20; // Until a member has told its own.
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
   private static final long REVISIONS_PER_MILLI = 1_000;

@@ -2,6 +2,7 @@ package io.balsa.engine.replica;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Revisions;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
@@ -212,7 +213,7 @@ public final class EngineInsight {
 
   /** The same with the contents of a backup. */
   public static State restored(Backup backup, List<MemberInfo> founders) {
-    long revision = backup.revision() + ClusterState.REVISIONS_LEFT_OUT;
+    long revision = backup.revision() + Revisions.MARGIN;
     Store keys = StoreLoader.goOnAt(revision, backup.state().store());
     StateMachine state =
         StateMachine.genesis(firstSnapshot(founders), founders, keys, backup.state().auth());

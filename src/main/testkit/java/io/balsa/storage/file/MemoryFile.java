@@ -4,7 +4,7 @@ import io.balsa.data.Bytes;
 import java.nio.ByteBuffer;
 
 /** A file in memory that is only read. */
-public record MemoryFile(Bytes content) implements StoreFile {
+public record MemoryFile(Bytes content) implements ReadOnlyFile {
   @Override
   public int read(ByteBuffer target, long position) {
     int count = (int) Math.max(0, Math.min(target.remaining(), content.length() - position));
@@ -17,16 +17,6 @@ public record MemoryFile(Bytes content) implements StoreFile {
   @Override
   public long size() {
     return content.length();
-  }
-
-  @Override
-  public void write(ByteBuffer source, long position) {
-    throw new UnsupportedOperationException("only for reading");
-  }
-
-  @Override
-  public void force(boolean metadata) {
-    throw new UnsupportedOperationException("only for reading");
   }
 
   @Override
