@@ -235,7 +235,6 @@ final class BackupVerticle extends VerticleBase implements MemberDeployable {
     }
   }
 
-  /** The {@code doctor} of release 0.8.0 chooses its advice by this wording. */
   private String explain(String failure) {
     return Text.format("%s cannot back up to %s: %s", status.self().name(), directory, failure);
   }

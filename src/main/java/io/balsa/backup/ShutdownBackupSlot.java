@@ -67,9 +67,9 @@ final class ShutdownBackupSlot {
    * Writes a backup and returns it. If another member has meanwhile saved the same or a newer
    * state, returns that member's backup instead.
    *
-   * <p>Operators and releases up to 0.7.0 choose a backup by file name, which contains the revision
-   * and a timestamp but not the applied index. This method therefore advances the timestamp if
-   * necessary, so that the newer state sorts last.
+   * <p>Operators choose a backup by file name, which contains the revision and a timestamp but not
+   * the applied index. This method therefore advances the timestamp if necessary, so that the newer
+   * state sorts last.
    */
   BackupName fill(
       BackupDirectory.WriteRequest request, BackupDirectory.Source source, Progress progress)

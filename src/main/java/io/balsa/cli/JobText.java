@@ -99,8 +99,8 @@ final class JobText {
   }
 
   /**
-   * Names the instance that runs the job. Falls back to the lock holder, because a 0.5.0 client
-   * holds the lock without recording its run.
+   * Names the instance that runs the job. Falls back to the lock holder, because a run takes the
+   * lock before it records its start.
    */
   private static String runner(JobInfo job) {
     JobAttempt running = job.running();

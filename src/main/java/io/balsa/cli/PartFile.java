@@ -48,7 +48,6 @@ final class PartFile implements AutoCloseable {
     Pattern part = Pattern.compile(Pattern.quote(name + ".") + "[0-9]+" + Pattern.quote(SUFFIX));
     Instant limit = Instant.now().minus(ABANDONED);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      Files.deleteIfExists(directory.resolve(name + SUFFIX)); // Of releases up to 0.2.0.
       for (Path file : files) {
         if (part.matcher(file.getFileName().toString()).matches()
             && Files.getLastModifiedTime(file).toInstant().isBefore(limit)) {

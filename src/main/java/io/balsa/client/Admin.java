@@ -9,10 +9,9 @@ import java.util.List;
 
 /**
  * Cluster administration: membership, leadership, state machines and backups. It is available in
- * the embedded client and over HTTP, also against 0.2.0 except for demotions and the methods on
- * machines. An event bus client refuses all calls but {@link #status} and {@link #machines} as
- * {@code not-on-event-bus} (403). If authentication is enabled, changes and backups require the
- * root role, and are otherwise refused as {@code permission-denied}.
+ * the embedded client and over HTTP. An event bus client refuses all calls but {@link #status} and
+ * {@link #machines} as {@code not-on-event-bus} (403). If authentication is enabled, changes and
+ * backups require the root role, and are otherwise refused as {@code permission-denied}.
  *
  * <p>A member is identified by its name or ID; an unknown one is refused as {@code
  * member-not-found}. A change that is currently unsafe, such as one that would lose the quorum, is
@@ -81,8 +80,7 @@ public interface Admin {
 
   /**
    * Returns the responding member's status. Requires no quorum. To query a specific member, use a
-   * client that has only its endpoint. Over the event bus, a member of a release before 0.9.0
-   * refuses this call as {@code not-on-event-bus}.
+   * client that has only its endpoint.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<MemberStatus> status();

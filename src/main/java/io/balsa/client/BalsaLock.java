@@ -75,7 +75,7 @@ public interface BalsaLock {
    * the same, so wait for the outcomes of guarded writes first.
    *
    * <p>It does nothing for a read lock. It is refused as {@code lock-lost} if the lock is not held
-   * any more, and as {@code invalid} for a permit. Clients before 0.5.0 wait until the release.
+   * any more, and as {@code invalid} for a permit.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */

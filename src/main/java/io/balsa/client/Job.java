@@ -105,7 +105,7 @@ public interface Job {
 
   /**
    * Pauses the job on all instances. No further run begins, and the job raises no warning. A run in
-   * progress continues. Instances of 0.6.0 ignore this and the other commands.
+   * progress continues.
    *
    * <p>You can pause a job before its first deployment. Because that looks like a misspelt name, a
    * command for a job that no instance has scheduled logs a warning.
@@ -138,7 +138,7 @@ public interface Job {
 
   /**
    * Reads when the current pause began, in milliseconds since the epoch. The result is null if the
-   * job is not paused, or if release 0.7.0 has paused it.
+   * job is not paused, or if the stored pause has no time.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */

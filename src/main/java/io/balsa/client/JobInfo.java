@@ -11,8 +11,7 @@ import java.util.TreeMap;
  * success and failure, missed periods and warnings. A period is the interval, such as an hour or a
  * day, in which the job should succeed once.
  *
- * <p>Times are milliseconds since the epoch, and unknown values are null. Runs by clients of
- * release 0.5.0 appear only in {@code lastDoneMillis} and {@code holder}.
+ * <p>Times are milliseconds since the epoch, and unknown values are null.
  *
  * @param lastDoneMillis the start of the last period that is done, meaning that a run succeeded for
  *     it

@@ -48,7 +48,7 @@ public final class MemberStatus {
     return json.getLong("revision");
   }
 
-  /** Returns the member's Balsa version, such as {@code 0.2.0}. */
+  /** Returns the member's Balsa version, such as {@code 0.11.0}. */
   public String version() {
     return json.getString("version");
   }

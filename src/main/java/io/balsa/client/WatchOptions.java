@@ -78,9 +78,6 @@ public class WatchOptions {
    * Restricts a watch to the keys that end with a suffix; null for no restriction. The member
    * filters the changes, so other keys cause no traffic. The user still needs permission to read
    * the whole prefix. A suffix cannot be combined with a key, and a mirror refuses it.
-   *
-   * <p>Members before release 0.8.0 refuse a suffix with {@link ErrorKinds#INVALID}. An open watch
-   * fails with that error if it resumes on such a member.
    */
   public WatchOptions setSuffix(Buffer suffix) {
     this.suffix = suffix;

@@ -65,12 +65,11 @@
  * <ul>
  *   <li>A killed member is detected immediately; after 7 s on the event bus, or if its host is
  *       gone.
- *   <li>A paused or hung member is detected after 3 s over HTTP/2. Otherwise it takes 7 s, or 37 s
- *       if the member is older than 0.3.0. Its embedded client resumes with the process, but loses
- *       its leases.
+ *   <li>A paused or hung member is detected after 3 s over HTTP/2. Otherwise it takes 7 s. Its
+ *       embedded client resumes with the process, but loses its leases.
  *   <li>A member that is partitioned from its peers, or cannot keep up with them, is detected after
- *       five election timeouts (5 s). Its embedded client fails streams and latches with status 503
- *       after 12 s.
+ *       five election timeouts (5 s). The streams and latches of its embedded client wait until it
+ *       has a quorum again.
  *   <li>A member that is removed, or stopped by a disk failure, is detected immediately. Its
  *       embedded client is closed, and all calls fail with the cause.
  * </ul>

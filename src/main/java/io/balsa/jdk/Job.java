@@ -261,7 +261,7 @@ public class Job {
 
   /**
    * Pauses the job on all instances. No further run begins, and the job raises no warning. A run in
-   * progress continues. Instances of 0.6.0 ignore this and the other commands.
+   * progress continues.
    *
    * <p>You can pause a job before its first deployment. Because that looks like a misspelt name, a
    * command for a job that no instance has scheduled logs a warning.

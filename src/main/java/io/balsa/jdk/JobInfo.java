@@ -9,9 +9,6 @@ import java.util.Optional;
  * Reports the status of a {@link Job} across all instances: the current run, the last success and
  * failure, missed periods and warnings. A period is the interval, such as an hour or a day, in
  * which the job should succeed once.
- *
- * <p>Instances that use Balsa 0.5.0 record no run history. Their runs appear only in {@link
- * #lastDone} and {@link #holder}.
  */
 public class JobInfo {
   private final io.balsa.client.JobInfo info;
@@ -32,8 +29,8 @@ public class JobInfo {
   }
 
   /**
-   * Returns when the current pause began. The result is empty if the job is not paused, or if
-   * release 0.7.0 has paused it.
+   * Returns when the current pause began. The result is empty if the job is not paused, or if the
+   * stored pause has no time.
    */
   public Optional<Instant> pausedAt() {
     return time(pausedAtMillis);

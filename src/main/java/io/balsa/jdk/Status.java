@@ -77,7 +77,7 @@ public final class Status {
     return status.toJson().getJsonObject("store").getLong(field);
   }
 
-  /** Returns the member's release of Balsa, such as {@code 0.3.0}. */
+  /** Returns the member's release of Balsa, such as {@code 0.11.0}. */
   public String version() {
     return status.version();
   }

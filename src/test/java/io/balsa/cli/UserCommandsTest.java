@@ -133,18 +133,14 @@ class UserCommandsTest {
   /** It holds values and the hashes of passwords. */
   @Test
   void onlyTheOwnerCanReadASnapshot() throws Exception {
-    for (String old :
-        List.of("mine", "mine.part")) { // The second is left by a run that was killed.
-      Files.createFile(
-          dir.resolve(old),
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
-    }
+    Files.createFile(
+        dir.resolve("mine"),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
 
     assertThat(save("mine", "--user", "root:rootpw").exitCode()).isZero();
 
     assertThat(Files.getPosixFilePermissions(dir.resolve("mine")))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-    assertThat(dir.resolve("mine.part")).doesNotExist();
   }
 
   @Test

@@ -181,6 +181,10 @@ class JobTest {
       isRefused.run();
 
       users.permit(root, "READWRITE", "balsa/job/denied/lock/", "balsa/job/denied/lock0");
+      isRefused.run();
+      assertThat(runs).hasValue(0);
+
+      users.permit(root, "READWRITE", "balsa/job/denied/record", "balsa/job/denied/s");
       job.schedule(run -> runs.incrementAndGet());
       until(
           () ->
@@ -190,7 +194,6 @@ class JobTest {
       users.permit(root, "READWRITE", "balsa/job/denied/done", "balsa/job/denied/e");
       until(() -> store.get("balsa/job/denied/done").isPresent());
       assertThat(runs).hasValue(1);
-      assertThat(log.count("WARN", "running without it", "job=denied")).isOne();
     }
   }
 

@@ -306,8 +306,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   }
 
   private static boolean isNew(LinkCall<?> call) {
-    return call.kind() == RequestKind.ADD
-        || call.kind() == RequestKind.LOCK_WAIT
+    return call.kind() == RequestKind.LOCK_WAIT
         || (call.kind() == RequestKind.TXN
             && call.remote()
                 .document()
@@ -319,9 +318,6 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
-    if (meetsOldMembers && options.getSuffix() != null) {
-      return Future.failedFuture(ClientErrors.invalid("unknown parameter 'suffix'"));
-    }
     WatchedKeys keys = Requests.watched(Fields.local(options.toJson()));
     return repeatWatch(
         sink,

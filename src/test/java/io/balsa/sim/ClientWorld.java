@@ -25,11 +25,11 @@ import java.util.stream.Stream;
  *
  * <p>The seed selects the variant. In every fourth seed, broken locks are the only fault, so a
  * holder must notice its loss within a second. Every third seed ends with a restore, and every
- * fifth uses the cluster version of 0.3.0. Seeds that are 2 or 5 modulo 7 add readers and a
+ * fifth uses the cluster version of 0.10.0. Seeds that are 2 or 5 modulo 7 add readers and a
  * semaphore. Seeds that are 3, 5 or 6 modulo 7 add the scoped calls and {@link Rollouts}.
  */
 final class ClientWorld {
-  private static final int OLD_RELEASE = 3;
+  private static final int OLD_RELEASE = 6;
   private static final int RECOVERY_SECONDS_MAX = 30;
   private static final int SETTLE_SECONDS_MAX = 60;
   private static final int ROLLOUT_SECONDS_MAX = 30; // An undeployment may precede the last close.

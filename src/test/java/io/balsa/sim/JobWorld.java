@@ -20,13 +20,13 @@ import java.util.stream.IntStream;
  * own check.
  *
  * <p>Every fourth seed has only crashes, rollouts and outages of the instances. Every fifth uses
- * the cluster version of 0.3.0. Every third restores a backup midway. A restore forgets which
+ * the cluster version of 0.10.0. Every third restores a backup midway. A restore forgets which
  * periods were done or missed since the backup, so the histories before and after it are checked
  * separately. Two seeds in seven limit how late a run may start.
  */
 final class JobWorld {
   private static final int INSTANCES = 3;
-  private static final int OLD_RELEASE = 3;
+  private static final int OLD_RELEASE = 6;
   private static final List<Integer> SKEWS_MILLIS = List.of(1, 500, 3_000, 8_000, 20_000, 59_000);
   private static final long HALF_NANOS = 25 * Timeline.SECONDS;
   private static final int SETTLE_SECONDS_MAX = 60;

@@ -11,11 +11,11 @@ import java.util.Objects;
  * to run it now. It is stored as JSON in the job's key {@code control}. Running the job reads this
  * key, but never changes it.
  *
- * <p>The commands are stored apart from the job's run history ({@link JobRecord}). Clients of
- * release 0.6.0 do not know them, and would drop them when rewriting that history.
+ * <p>The commands are stored apart from the job's run history ({@link JobRecord}), so that a client
+ * can watch for commands without hearing of every run.
  *
  * @param pausedAt when the current pause began. It is null if the job is not paused, or if release
- *     0.7.0 has paused it
+ *     0.7.0 stored the pause
  * @param pauses the latest pauses that have ended, the oldest first. The job's next run needs them
  *     to tell skipped periods from missed periods
  * @param request the last request to run now, or null
@@ -93,10 +93,7 @@ public record JobControl(
     return new JobControl(isPaused, pausedAt, pauses, next);
   }
 
-  /**
-   * Returns the stored form. Readers ignore unknown fields. Release 0.7.0 knows only {@code
-   * paused}, {@code resumedAt} and {@code run}, and drops the other fields when it writes.
-   */
+  /** Returns the stored form. Readers ignore unknown fields. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject().put("paused", isPaused).put("resumedAt", resumedAt());
     if (pausedAt != null) {

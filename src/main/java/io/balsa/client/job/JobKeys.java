@@ -225,7 +225,7 @@ public final class JobKeys {
    * Writes the given keys if the condition holds, and returns whether it held.
    *
    * @param done the start of the done period, or null to leave that key unchanged
-   * @param record the new record, or null to leave the record unchanged
+   * @param record the new record
    */
   public Future<Boolean> write(Condition condition, Long done, JobRecord record) {
     return write(new Txn().when(condition), done, record);
@@ -235,9 +235,7 @@ public final class JobKeys {
     if (done != null) {
       txn.then(Operation.put(doneKey(), Instant.ofEpochMilli(done).toString()));
     }
-    if (record != null) {
-      txn.then(Operation.put(prefix + RECORD, record.toJson()));
-    }
+    txn.then(Operation.put(prefix + RECORD, record.toJson()));
     return channel.sendPlain(LinkCalls.txn(txn).as(Effect.LEASE)).map(TxnResult::succeeded);
   }
 }

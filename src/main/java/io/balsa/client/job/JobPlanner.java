@@ -146,14 +146,6 @@ public final class JobPlanner {
     }
   }
 
-  /**
-   * Returns whether the job needs its stored record to work. A job that uses only the options of
-   * release 0.5.0 does not.
-   */
-  public boolean needsRecord() {
-    return timetable instanceof Calendar || maxAttempts > 0 || startWithinMillis > 0;
-  }
-
   /** Returns the maximum duration of a run, or 0 if there is no limit. */
   public long timeoutMillis() {
     return Math.min(timeoutMillis, Timetable.NEVER);

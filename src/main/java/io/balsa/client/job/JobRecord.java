@@ -96,7 +96,7 @@ public record JobRecord(
    */
   JobRecord settled(Long done) {
     if (open != null && done != null && done >= open.periodStartMillis()) {
-      // A 0.5.0 client or an operator has marked the period done without updating the record.
+      // For example, an operator has marked the period done without updating the record.
       return new JobRecord(since, forecast, null, 0, success, failure, 0, missed);
     }
     return token == 0 ? this : failed(0, UNREPORTED);

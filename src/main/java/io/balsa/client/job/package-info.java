@@ -9,8 +9,8 @@
  *   <li>{@code control} holds an operator's commands, and is changed by a {@code JobAction}.
  * </ul>
  *
- * <p>Clients of release 0.5.0 know only the lock and {@code done}, so {@code done} alone decides
- * whether a period is done.
+ * <p>The key {@code done} alone decides whether a period is done. An operator may set that key by
+ * hand, and a job that release 0.5.0 stored has no {@code record}.
  *
  * <p>Start with {@link io.balsa.client.job.JobPlanner}, which decides from a {@code JobState} and a
  * {@code Timetable} whether a run is due. {@code JobReport} describes the state to operators. Only

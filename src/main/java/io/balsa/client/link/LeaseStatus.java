@@ -6,8 +6,7 @@ import java.util.Set;
 /**
  * Holds a member's response to granting, renewing or reading a lease.
  *
- * @param clusterId the cluster's ID, which changes with each restore; null from members before
- *     0.4.0
+ * @param clusterId the cluster's ID, which changes with each restore
  * @param keys the keys attached to the lease, except binary keys; filled only when the lease is
  *     read
  */

@@ -83,8 +83,8 @@ public final class LinkCalls {
   /**
    * Reads one page with a size limit. A page with a single item may exceed the limit.
    *
-   * @param maxBytes the limit for keys and values, or null for none. Members before 0.6.0 refuse a
-   *     limit. With a limit, a link that has {@link LargePages} accepts more than 1,000 keys
+   * @param maxBytes the limit for keys and values, or null for none. With a limit, a link that has
+   *     {@link LargePages} accepts more than 1,000 keys
    */
   public static LinkCall<RangeResult> range(RangeOptions page, Long maxBytes) {
     // Copy the options, because they are needed again to decode the result.
@@ -117,10 +117,7 @@ public final class LinkCalls {
         new Local<>(() -> LocalFields.txn(txn), LocalResults::txn));
   }
 
-  /**
-   * Runs a transaction on the sole condition that no key has the prefix. Members before 0.4.0
-   * refuse this call.
-   */
+  /** Runs a transaction on the sole condition that no key has the prefix. */
   public static LinkCall<TxnResult> txnIfNone(String prefix, Txn writes) {
     return of(
         RequestKind.TXN,
@@ -194,7 +191,7 @@ public final class LinkCalls {
 
   /**
    * Waits up to a few seconds for a key to become the oldest in its lock's queue. The caller
-   * retries if the outcome is unknown. Members before 0.3.0 refuse this call.
+   * retries if the outcome is unknown.
    */
   public static LinkCall<Reply.LockPlace.State> waitForLock(String key, long createRevision) {
     return of(

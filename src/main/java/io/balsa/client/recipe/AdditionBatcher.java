@@ -20,8 +20,8 @@ import java.util.OptionalLong;
  * Adds to one number for all callers of a client. Additions that arrive during a write are combined
  * in the next one, unless the {@link ServiceTime} refuses them. Confined to the client's scheduler.
  *
- * <p>The members apply the sum, so clients never race. Compare-and-set serves a cluster before
- * version 4, and finds which addition of a batch overflows.
+ * <p>The members apply the sum, so clients never race. If the sum overflows, a compare-and-set
+ * finds the additions of the batch that must be refused.
  */
 final class AdditionBatcher {
   /** The most additions that wait for the current write. */
@@ -29,7 +29,6 @@ final class AdditionBatcher {
 
   private record Addition(long delta, long sinceNanos, Deadline deadline, Promise<Long> promise) {}
 
-  private final Numbers numbers;
   private final NumberKey number;
   private final Scheduler scheduler;
   private final Runnable idle;
@@ -42,8 +41,7 @@ final class AdditionBatcher {
    *
    * @param idle called after the last addition; this object must not be used again
    */
-  AdditionBatcher(Numbers numbers, NumberKey number, Runnable idle) {
-    this.numbers = numbers;
+  AdditionBatcher(NumberKey number, Runnable idle) {
     this.number = number;
     this.scheduler = number.channel().scheduler();
     this.idle = idle;
@@ -107,8 +105,7 @@ final class AdditionBatcher {
     }
 
     void write() {
-      (delta != 0 && numbers.mayMembersAdd() ? addAtMembers() : compareAndSet())
-          .onComplete(this::done);
+      (delta != 0 ? addAtMembers() : compareAndSet()).onComplete(this::done);
     }
 
     private Future<Void> addAtMembers() {
@@ -117,14 +114,10 @@ final class AdditionBatcher {
           .onSuccess(this::distribute)
           .<Void>mapEmpty()
           .recover(
-              failure -> {
-                if (ClientErrors.isUnsupported(failure)) {
-                  numbers.noteUnsupported();
-                } else if (!ClientErrors.is(failure, ErrorKinds.COUNTER_OVERFLOW)) {
-                  return Future.failedFuture(failure);
-                }
-                return compareAndSet();
-              });
+              failure ->
+                  ClientErrors.is(failure, ErrorKinds.COUNTER_OVERFLOW)
+                      ? compareAndSet()
+                      : Future.failedFuture(failure));
     }
 
     /** Only reads if the additions cancel out. */

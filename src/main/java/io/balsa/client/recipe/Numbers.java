@@ -13,14 +13,10 @@ import java.util.Map;
  * in one key. Concurrent additions to the same key are batched. The public methods are thread-safe.
  */
 public final class Numbers {
-  private static final long UNSUPPORTED_MILLIS = 10_000;
-
   private final Watches watches;
   private final Channel channel;
   // Confined to the scheduler.
   private final Map<String, AdditionBatcher> additions = new HashMap<>();
-  // Confined to the scheduler. Null unless the cluster has refused an addition as unsupported.
-  private Deadline unsupported;
 
   public Numbers(Watches watches) {
     this.watches = watches;
@@ -47,19 +43,7 @@ public final class Numbers {
                 additions
                     .computeIfAbsent(
                         number.key(),
-                        key -> new AdditionBatcher(this, number, () -> additions.remove(key)))
+                        key -> new AdditionBatcher(number, () -> additions.remove(key)))
                     .add(delta, deadline));
-  }
-
-  /**
-   * Returns whether to try a server-side addition. After an older cluster has refused one, the next
-   * try waits for 10 s.
-   */
-  boolean mayMembersAdd() {
-    return unsupported == null || unsupported.hasPassed();
-  }
-
-  void noteUnsupported() {
-    unsupported = Deadline.in(UNSUPPORTED_MILLIS, channel.scheduler());
   }
 }

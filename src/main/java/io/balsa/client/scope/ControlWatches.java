@@ -1,7 +1,6 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.Change;
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
@@ -24,46 +23,34 @@ import java.util.Map;
  * <p>Normally all jobs share one watch on the prefix {@code balsa/job/}, which the member filters
  * to the keys that end with {@code /control}. Runs therefore cause no traffic on that watch.
  *
- * <p>Members before release 0.8.0 refuse the filter. The first few jobs then get a watch each, and
- * all further jobs share an unfiltered watch on the prefix, because a member serves only a limited
- * number of watches.
- *
  * <p>The client's user may lack permission to read all those keys. Jobs then get separate watches
- * up to a higher limit, and the remaining jobs get none. A job without a watch still notices a
- * command, because it also reads its keys periodically.
+ * up to a limit, and the remaining jobs get none. A job without a watch still notices a command,
+ * because it also reads its keys periodically.
  *
  * <p>While the members have no room for a watch, the jobs without one read their keys more often.
  *
- * <p>A refusal expires, because the member may be upgraded or the user may gain the permission.
- * Each job then moves to the filtered watch when it next reads its keys. If that watch is refused
- * again, only the jobs that have moved need to reread their keys.
+ * <p>A refusal expires, because the user may gain the permission. Each job then moves to the shared
+ * watch when it next reads its keys. If that watch is refused again, only the jobs that have moved
+ * need to reread their keys.
  *
  * <p>This class must be used only on the client's scheduler.
  */
 final class ControlWatches {
-  private static final int OWN_WATCHES = 4;
   // Limits the watches of a user that may not open the shared watch. The member's remaining watches
   // are left to the application.
   private static final int OWN_WATCHES_MAX = 100;
   private static final long RETRY_MILLIS = 10_000;
-  private static final long FILTER_RETRY_MILLIS = 60_000;
-  private static final Target ALL_KEYS = new Target(RecipeKeys.JOBS, null, null);
-  private static final Target ALL_CONTROLS =
-      new Target(RecipeKeys.JOBS, "/" + JobKeys.CONTROL, null);
+  private static final Target ALL_CONTROLS = new Target(null);
 
-  /** What one watch covers. A component is null if the watch does not set that option. */
-  private record Target(String prefix, String suffix, String key) {
-    static Target ofKey(String key) {
-      return new Target(null, null, key);
-    }
-
+  /** What one watch covers: one job's control key, or those of all jobs if the key is null. */
+  private record Target(String key) {
     boolean isShared() {
       return key == null;
     }
 
     WatchOptions options() {
       return isShared()
-          ? WatchOptions.ofPrefix(prefix).setSuffix(suffix == null ? null : Buffer.buffer(suffix))
+          ? WatchOptions.ofPrefix(RecipeKeys.JOBS).setSuffix(Buffer.buffer("/" + JobKeys.CONTROL))
           : WatchOptions.ofKey(key);
     }
   }
@@ -72,13 +59,11 @@ final class ControlWatches {
   private final Scheduler scheduler;
   private final Map<Target, Feed> feeds = new LinkedHashMap<>();
   private Deadline sharedDenial;
-  private Deadline filterRefusal;
 
   ControlWatches(Watches watches) {
     this.watches = watches;
     this.scheduler = watches.channel().scheduler();
     this.sharedDenial = Deadline.in(0, scheduler);
-    this.filterRefusal = Deadline.in(0, scheduler);
   }
 
   /**
@@ -108,12 +93,10 @@ final class ControlWatches {
       if (isPolling || !nextTry.hasPassed()) {
         return;
       }
-      if (sharedDenial.hasPassed() && filterRefusal.hasPassed()) {
+      if (sharedDenial.hasPassed()) {
         moveTo(ALL_CONTROLS, revision);
-      } else if (feed == null && sharedDenial.hasPassed() && feeds.size() >= OWN_WATCHES) {
-        moveTo(ALL_KEYS, revision);
       } else if (feed == null && feeds.size() < OWN_WATCHES_MAX) {
-        moveTo(Target.ofKey(key), revision);
+        moveTo(new Target(key), revision);
       }
     }
 
@@ -158,12 +141,10 @@ final class ControlWatches {
 
     private void dispatch(WatchEvent event) {
       for (Change change : event.changes()) {
+        passedRevision = event.revision();
         String key = change.key().toString();
-        if (key.endsWith(JobKeys.CONTROL)) {
-          passedRevision = event.revision();
-          List.copyOf(listeners.getOrDefault(key, List.of()))
-              .forEach(listener -> listener.wake.run());
-        }
+        List.copyOf(listeners.getOrDefault(key, List.of()))
+            .forEach(listener -> listener.wake.run());
       }
     }
 
@@ -186,15 +167,9 @@ final class ControlWatches {
       if (isDenied) {
         sharedDenial = Deadline.in(JobKeys.DENIAL_MILLIS, scheduler);
       }
-      boolean isFilterRefused =
-          target.equals(ALL_CONTROLS) && ClientErrors.is(failure, ErrorKinds.INVALID);
-      if (isFilterRefused) {
-        filterRefusal = Deadline.in(FILTER_RETRY_MILLIS, scheduler);
-      }
-      boolean fallsBack = isDenied || isFilterRefused;
       for (Listener listener : listeners.values().stream().flatMap(List::stream).toList()) {
         listener.feed = null;
-        listener.nextTry = Deadline.in(failure == null || fallsBack ? 0 : RETRY_MILLIS, scheduler);
+        listener.nextTry = Deadline.in(failure == null || isDenied ? 0 : RETRY_MILLIS, scheduler);
         listener.wake.run();
       }
     }

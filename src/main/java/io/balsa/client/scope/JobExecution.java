@@ -37,7 +37,6 @@ final class JobExecution extends HeldScope implements JobRun {
     private final ClientContext clientContext;
     private final JobKeys keys;
     private final JobPlanner planner;
-    private boolean hasReportedDenial;
     private PeriodRange loggedMissed; // The missed periods last logged; null at first.
 
     Shared(ClientContext clientContext, JobKeys keys, JobPlanner planner) {
@@ -52,7 +51,7 @@ final class JobExecution extends HeldScope implements JobRun {
   // This field is set before the work begins. The work may read it on any thread.
   private volatile JobPlanner.Run run;
 
-  private JobRecord begun; // Null if the user may not write the record.
+  private JobRecord begun;
   private long startNanos;
   private long durationMillis;
   private RefusedException timeout; // Null unless the work has timed out.
@@ -95,11 +94,7 @@ final class JobExecution extends HeldScope implements JobRun {
             Deadline.NEVER,
             failure -> failure instanceof OutcomeUnknownException && shouldContinue(),
             () -> job.keys.begin(held(), state, begun))
-        // Repeating a done period needs the record, because only the record shows that the
-        // operator's request has been served.
-        .recover(
-            failure ->
-                state.isDone(due.start()) ? Future.failedFuture(failure) : withoutRecord(failure))
+        .recover(job.keys::explainDenial)
         // Log even after a failure: the write may have been applied, and have counted the missed
         // periods.
         .andThen(written -> logMissed(run.missed()))
@@ -111,25 +106,6 @@ final class JobExecution extends HeldScope implements JobRun {
 
   private boolean shouldContinue() {
     return !hasEnded() && call().cancellation() == null && !job.clientContext.isClosed();
-  }
-
-  /**
-   * Continues without the record if the user may not write it and the job does not need it. A user
-   * set up for release 0.5.0 may have access only to the lock and the key {@code done}.
-   */
-  private Future<Boolean> withoutRecord(Throwable failure) {
-    if (!ClientErrors.isDenied(failure) || job.planner.needsRecord()) {
-      return Future.failedFuture(failure);
-    }
-    begun = null;
-    if (!job.hasReportedDenial) {
-      job.hasReportedDenial = true;
-      LOG.warn(
-          "cannot write the job's record; running without it job={} reason=\"{}\"",
-          job.keys.name(),
-          ClientErrors.deniedOn(failure, job.keys.prefix()).getMessage());
-    }
-    return Future.succeededFuture(true);
   }
 
   private void logMissed(PeriodRange missed) {
@@ -199,7 +175,7 @@ final class JobExecution extends HeldScope implements JobRun {
 
   private Future<Void> recordFailure(Throwable failure) {
     if (!(failure instanceof WorkFailure workFailure)) { // The work has not begun.
-      return recordAndFail(begun == null ? null : begun.withdrawn(durationMillis), failure);
+      return recordAndFail(begun.withdrawn(durationMillis), failure);
     }
     Throwable thrown = workFailure.getCause();
     if (thrown == null) {
@@ -213,7 +189,7 @@ final class JobExecution extends HeldScope implements JobRun {
             logFields());
       }
       // If it was not a shutdown, the lock is lost, and the next holder counts the attempt.
-      boolean isShutdown = call().cancellation() != null && begun != null;
+      boolean isShutdown = call().cancellation() != null;
       return recordAndFail(
           isShutdown ? begun.withdrawn(durationMillis) : null, WorkFailure.cancelled(thrown));
     }
@@ -222,7 +198,7 @@ final class JobExecution extends HeldScope implements JobRun {
     }
     String message = timeout != null ? timeout.getMessage() : JobRecord.describe(thrown);
     return recordAndFail(
-        begun == null ? null : begun.failed(durationMillis, message),
+        begun.failed(durationMillis, message),
         WorkFailure.failed(thrown, logFields(), this::retryMillis));
   }
 
@@ -292,7 +268,7 @@ final class JobExecution extends HeldScope implements JobRun {
    * the run.
    */
   private Future<Boolean> writeSuccess() {
-    JobRecord record = begun == null ? null : job.planner.succeeded(begun, run, durationMillis);
+    JobRecord record = job.planner.succeeded(begun, run, durationMillis);
     return job.keys
         .read()
         .compose(

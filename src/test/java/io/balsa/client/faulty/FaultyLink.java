@@ -69,7 +69,7 @@ public final class FaultyLink implements Link {
   /** If not null, refuses watches with this failure and lock waits with 429, as a full member. */
   public volatile RefusedException noRoomForWatches;
 
-  /** Refuses waits for locks, additions and watches with a suffix, as a member before 0.3.0. */
+  /** Refuses waits for locks, as a proxy that does not pass their route on. */
   public volatile boolean isOld;
 
   /** Lets watches be in place and tell nothing, as at a member that is behind the others. */
@@ -245,8 +245,7 @@ public final class FaultyLink implements Link {
     sent.merge(call.kind(), 1, Integer::sum);
     Supplier<Future<T>> request = () -> link.send(call);
     return switch (call.kind()) {
-      case PUT, DELETE, DELETE_PREFIX -> write(call.once(), request);
-      case ADD -> isOld ? noRoute() : write(call.once(), request);
+      case PUT, DELETE, DELETE_PREFIX, ADD -> write(call.once(), request);
       case TXN ->
           call.effect() == Effect.READ
               ? request.get().onSuccess(read -> reads.incrementAndGet())
@@ -297,9 +296,6 @@ public final class FaultyLink implements Link {
     }
     if (refusesWatches) {
       return Future.failedFuture(new RefusedException(503, "no-leader", "no leader"));
-    }
-    if (isOld && options.getSuffix() != null) {
-      return Future.failedFuture(new RefusedException(400, "invalid", "unknown parameter"));
     }
     openings.incrementAndGet();
     watchedFrom = options.getFrom();

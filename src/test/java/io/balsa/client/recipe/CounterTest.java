@@ -66,24 +66,6 @@ class CounterTest {
   }
 
   @Test
-  void clientsThatCompareAndSetCountTogetherWithTheOthers() {
-    FaultyLink link = cluster.faultyLink();
-    link.isOld = true;
-    BalsaClient old = cluster.client(link);
-    List<Long> sums = new ArrayList<>();
-    for (int i = 0; i < 20; i++) {
-      sums.addAll(
-          cluster
-              .await(
-                  Future.all(old.counter("mixed").increment(), client.counter("mixed").increment()))
-              .<Long>list());
-    }
-    assertThat(sums.stream().sorted())
-        .containsExactlyElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
-    cluster.await(old.close());
-  }
-
-  @Test
   void addsInFewWritesWhatOneClientAddsAtOnce() {
     Counter counter = client.counter("few");
     List<Future<Long>> sums = new ArrayList<>();

@@ -128,36 +128,6 @@ class ScheduledJobsTest {
   }
 
   @Test
-  void aCommandArrivesWhileTheWatchResumesOnAnOldMember() {
-    scheduleIdleJobs();
-
-    link.isOld = true;
-    link.endWatches(false);
-    cluster.await(job.runNow());
-
-    assertThat(untilRuns(1)).isLessThan(2_000);
-    cluster.advance(2_000);
-    assertThat(cluster.heldWaits()).isEqualTo(5);
-  }
-
-  @Test
-  void jobsReturnToOneWatchAfterTheMemberIsUpgraded() {
-    link.isOld = true;
-    scheduleIdleJobs();
-    cluster.advance(130_000); // The filter is refused a second time.
-    assertThat(cluster.heldWaits()).isBetween(4L, 5L); // A job may have joined the shared watch.
-    cluster.await(job.runNow());
-    assertThat(untilRuns(1)).isLessThan(500);
-
-    link.isOld = false;
-    cluster.advance(111_000);
-
-    assertThat(cluster.heldWaits()).isOne();
-    cluster.await(job.runAgain());
-    assertThat(untilRuns(2)).isLessThan(500);
-  }
-
-  @Test
   void aPauseLetsTheRunFinishAndNoOtherBegin() {
     client.job("j", 10_000).schedule(run -> succeed(run).compose(none -> cluster.delay(1_000)));
     untilRuns(1);
