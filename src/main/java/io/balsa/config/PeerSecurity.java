@@ -10,24 +10,15 @@ import java.util.Optional;
  * Holds the shared secrets with which members authenticate each other, and records whether the
  * settings leave the peer port unprotected. Certificates are held separately, in {@link PeerTls}.
  *
- * <p>Release 0.5.0 parsed the configured secrets by different rules. A peer on that release may
- * therefore derive other secrets from the same text, so this record holds both results.
- *
  * @param secrets the cluster secrets, if any. A member presents the first and accepts all of them
- * @param formerSecrets the secrets by the rules of 0.5.0; empty if they are the same, or if those
- *     rules reject the text
  * @param allowsPlainText whether the operator has allowed unauthenticated peers
  * @param exposure a warning that says why the port is unprotected and how to protect it; empty if
  *     the port is protected or the operator has accepted the risk
  */
 public record PeerSecurity(
-    List<String> secrets,
-    List<String> formerSecrets,
-    boolean allowsPlainText,
-    Optional<String> exposure) {
+    List<String> secrets, boolean allowsPlainText, Optional<String> exposure) {
   public PeerSecurity {
     secrets = List.copyOf(secrets);
-    formerSecrets = List.copyOf(formerSecrets);
   }
 
   static PeerSecurity of(
@@ -63,8 +54,7 @@ public record PeerSecurity(
           "the peer port speaks plain text despite its certificate: change the peer URL to https"
               + " once all members have certificates";
     }
-    return new PeerSecurity(
-        secrets.current(), secrets.former(), allowsPlainText, Optional.ofNullable(exposure));
+    return new PeerSecurity(secrets.current(), allowsPlainText, Optional.ofNullable(exposure));
   }
 
   static Optional<PeerTls> certificates(Settings settings) throws BadSettingException {

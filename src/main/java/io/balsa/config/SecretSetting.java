@@ -25,12 +25,10 @@ final class SecretSetting {
    * The parsed secrets, and the problems that were found in them.
    *
    * @param current the secrets, in the order given
-   * @param former see {@link PeerSecurity#formerSecrets}
    * @param mistakes see {@link SettingsReview#mistakes}
    * @param doubts see {@link SettingsReview#doubts}
    */
-  record Secrets(
-      List<String> current, List<String> former, List<String> mistakes, List<String> doubts) {
+  record Secrets(List<String> current, List<String> mistakes, List<String> doubts) {
     @Override
     public String toString() {
       return "Secrets[" + current.size() + "]";
@@ -51,7 +49,7 @@ final class SecretSetting {
   static Secrets read(Settings settings) throws BadSettingException {
     Setting source = source(settings).orElse(null);
     if (source == null) {
-      return new Secrets(List.of(), List.of(), List.of(), List.of());
+      return new Secrets(List.of(), List.of(), List.of());
     }
     return read(source, settings.given(Flag.CLUSTER_SECRET).isEmpty());
   }
@@ -59,10 +57,9 @@ final class SecretSetting {
   static Secrets read(Setting source, boolean isFile) throws BadSettingException {
     String text = isFile ? file(source) : source.value();
     List<String> secrets = SecretText.secrets(text);
-    List<String> former = SecretText.formerSecrets(isFile ? text : source.former());
-    boolean wasValid = brokenRule(former).isEmpty();
+    List<String> literal = SecretText.literalSecrets(isFile ? text : source.former());
     Optional<String> broken = brokenRule(secrets);
-    if (broken.isPresent() && !wasValid) {
+    if (broken.isPresent() && brokenRule(literal).isPresent()) {
       throw source.refused(broken.get() + "; make one with \"" + COMMAND + "\"");
     }
     if (broken.isPresent()) {
@@ -71,7 +68,7 @@ final class SecretSetting {
               + (secrets.isEmpty() ? "there is none" : broken.get())
               + REMEDY
               + ", with the present text in quotes as the old secret";
-      return new Secrets(former, List.of(), List.of(source.remark(mistake)), List.of());
+      return new Secrets(literal, List.of(source.remark(mistake)), List.of());
     }
     List<String> mistakes = new ArrayList<>();
     List<String> doubts = new ArrayList<>();
@@ -84,8 +81,7 @@ final class SecretSetting {
             source.remark(which + " begins with #, but is in use: a comment needs a space in it"));
       }
     }
-    return new Secrets(
-        secrets, wasValid && !former.equals(secrets) ? former : List.of(), mistakes, doubts);
+    return new Secrets(secrets, mistakes, doubts);
   }
 
   private static Optional<String> brokenRule(List<String> secrets) {

@@ -50,11 +50,8 @@ final class SecretText {
             .flatMap(SEPARATOR::splitAsStream));
   }
 
-  /**
-   * Returns the secrets as release 0.5.0 parsed them. It removed only the quotes around each
-   * secret.
-   */
-  static List<String> formerSecrets(String text) {
+  /** Returns the secrets with all extra text. Only the quotes around each secret are removed. */
+  static List<String> literalSecrets(String text) {
     return items(SEPARATOR.splitAsStream(text));
   }
 

@@ -84,7 +84,6 @@ public final class Member {
   private final ScheduledBackups backups;
   private volatile MemberRunner memberRunner; // Null until the certificates are read.
   private volatile ClientVerticles clients; // Null until the life has started.
-  private volatile String versionWatch; // Its deployment; null if none is needed.
   private Future<Void> stopped;
 
   private Member(
@@ -251,7 +250,6 @@ public final class Member {
                       : new ManualMemberRunner(member, aborted.future(), new Ending());
               return failingOnThrow(memberRunner::start)
                   .compose(done -> backups.start(memberRunner.addresses()))
-                  .compose(done -> watchVersion())
                   .compose(done -> deployClients(member.options()))
                   .recover(failure -> stop().transform(done -> Future.failedFuture(failure)));
             })
@@ -265,24 +263,10 @@ public final class Member {
   }
 
   private List<Reply.Warning> settingsWarning() {
-    List<String> lines =
-        Stream.concat(config.review().warnings().stream(), tls.formerSecrets().stream()).toList();
+    List<String> lines = config.review().warnings();
     return lines.isEmpty()
         ? List.of()
         : List.of(new Reply.Warning(Reply.Warning.SETTINGS, String.join("; and ", lines)));
-  }
-
-  private Future<?> watchVersion() {
-    return tls.awaitsVersion()
-        ? vertx
-            .deployVerticle(new VersionWatch(memberRunner.addresses(), tls))
-            .andThen(ifSucceeded(deployment -> versionWatch = deployment))
-        : Future.succeededFuture();
-  }
-
-  private Future<Void> endVersionWatch() {
-    String deployment = versionWatch;
-    return deployment == null ? Future.succeededFuture() : vertx.undeploy(deployment);
   }
 
   /** Null if there is none. */
@@ -399,7 +383,6 @@ public final class Member {
       stopped =
           StopSteps.run("stop reloading certificates", tls::close)
               .compose(none -> clients == null ? Future.succeededFuture() : clients.undeploy())
-              .eventually(() -> StopSteps.attempt("stop the version watch", this::endVersionWatch))
               .eventually(() -> StopSteps.attempt("stop the scheduled backups", backups::stop))
               .eventually(() -> StopSteps.attempt("stop the engine", memberRunner::stop))
               .eventually(() -> StopSteps.attempt("stop the discovery", this::closeSeeds))
@@ -448,7 +431,6 @@ public final class Member {
                 memberRunner.abandon();
               }
             },
-            this::endVersionWatch,
             backups::stop,
             () -> Optional.ofNullable(tls).ifPresent(MemberTls::close),
             this::closeSeeds,

@@ -53,8 +53,6 @@ record MemberData(
                 "members were added to the cluster of data directory %s: listenPeerUrls must not be none",
                 config.dataDir()));
       }
-      // TLS must know the cluster version before any connection is made.
-      member.tls().clusterVersion(recovery.state().cluster().version());
       LOG.info(
           "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
           Long.toHexString(identity.memberId()),

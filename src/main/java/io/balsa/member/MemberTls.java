@@ -3,8 +3,6 @@ package io.balsa.member;
 import static io.balsa.bus.Steps.ifFailed;
 
 import io.balsa.config.MemberConfig;
-import io.balsa.config.PeerSecurity;
-import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.disk.PeerTlsFile;
 import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.engine.request.Reply;
@@ -15,7 +13,6 @@ import io.balsa.net.TlsSources;
 import io.balsa.port.netty.SecretClients;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.StorageException;
-import io.balsa.verticle.peer.AcceptedSecrets;
 import io.balsa.verticle.peer.AllowedNames;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.SecretGuard;
@@ -27,7 +24,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,19 +36,12 @@ import org.slf4j.LoggerFactory;
 final class MemberTls {
   private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
-  private static final String FORMER_SECRETS =
-      "release 0.5.0 took quotes, a comment or a name for a part of the cluster secret, and that reading is accepted too until the cluster version rises: leave the text as it is until then, and check that the secrets without those are the same on all members";
-
   private final Vertx vertx;
   private final MemberConfig config;
   private final Certificates clients; // Null without such files, as the next two.
   private final Certificates peers;
   private final Certificates peerClients;
   private final SecretGuard secret; // Null without one.
-  private final AcceptedSecrets secrets;
-  private final AtomicBoolean hasWarnedOfFormer = new AtomicBoolean();
-  private volatile PeerTlsFile
-      entered; // Null until a member with a secret has opened its directory.
   private volatile boolean isClosed;
 
   private MemberTls(
@@ -61,15 +50,13 @@ final class MemberTls {
       Certificates clients,
       Certificates peers,
       Certificates peerClients,
-      SecretGuard secret,
-      AcceptedSecrets secrets) {
+      SecretGuard secret) {
     this.vertx = vertx;
     this.config = config;
     this.clients = clients;
     this.peers = peers;
     this.peerClients = peerClients;
     this.secret = secret;
-    this.secrets = secrets;
   }
 
   /**
@@ -90,10 +77,9 @@ final class MemberTls {
             vertx,
             "peer connections of " + config.name(),
             files.flatMap(MemberConfig.PeerTls::clientFiles));
-    PeerSecurity security = config.peerSecurity();
-    AcceptedSecrets secrets = new AcceptedSecrets(security.secrets(), security.formerSecrets());
+    List<String> secrets = config.peerSecurity().secrets();
     Future<SecretGuard> secret =
-        security.secrets().isEmpty()
+        secrets.isEmpty()
             ? Future.succeededFuture()
             : vertx.executeBlocking(() -> new SecretGuard(secrets));
     return Future.join(clients, peers, peerClients, secret)
@@ -105,8 +91,7 @@ final class MemberTls {
                     clients.result(),
                     peers.result(),
                     peerClients.result(),
-                    secret.result(),
-                    secrets))
+                    secret.result()))
         .andThen(
             ifFailed(
                 failure ->
@@ -144,10 +129,6 @@ final class MemberTls {
   }
 
   private void begin(PeerTlsFile note) throws StorageException {
-    entered = note;
-    if (secrets.mayNeedFormer() && note.hasEndedFormerSecrets()) {
-      secrets.clusterVersion(ClusterVersion.LINEAGE);
-    }
     Stage before = secret.stage(); // A healing may find the directory emptied.
     if (before == Stage.SEALED) {
       note.store(before);
@@ -178,42 +159,6 @@ final class MemberTls {
                         "the next start will accept plain text until it meets a member reason={}",
                         failure.getMessage())))
         .otherwiseEmpty();
-  }
-
-  /** Whether {@link #clusterVersion} still matters. */
-  boolean awaitsVersion() {
-    return secrets.mayNeedFormer();
-  }
-
-  /** Learns the cluster's version, which decides whether the former secrets are accepted. */
-  void clusterVersion(int version) {
-    secrets.clusterVersion(version);
-    if (secrets.needsFormer() && hasWarnedOfFormer.compareAndSet(false, true)) {
-      LOG.warn("{}", FORMER_SECRETS);
-    }
-  }
-
-  /** Stores that the cluster version has ended the former secrets. Never fails. */
-  Future<?> keepEndOfFormerSecrets() {
-    return vertx
-        .executeBlocking(
-            () -> {
-              entered.endFormerSecrets();
-              return null;
-            },
-            false)
-        .andThen(
-            ifFailed(
-                failure ->
-                    LOG.warn(
-                        "the next start will accept the secret as release 0.5.0 read it until it has a leader reason={}",
-                        failure.getMessage())))
-        .otherwiseEmpty();
-  }
-
-  /** The warning about the former secrets, while they are accepted. */
-  Optional<String> formerSecrets() {
-    return Optional.of(FORMER_SECRETS).filter(any -> secrets.needsFormer());
   }
 
   /** For all connections between members; empty without TLS. */

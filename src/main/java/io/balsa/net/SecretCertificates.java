@@ -46,9 +46,9 @@ import javax.security.auth.x500.X500Principal;
  * the secret in UTF-8. Its input is {@code balsa peer key v1}, a zero byte, and the public key in
  * DER.
  *
- * <p>The certificate's issuer holds such an HMAC too, usually the same one. It differs if release
- * 0.5.0 would parse another secret from the same settings, so that one certificate can prove both
- * secrets. Either field is accepted as proof, and all other fields are ignored.
+ * <p>The certificate's issuer holds the same HMAC, and either field is accepted as proof. A member
+ * of release 0.10.0 has the proof only in the issuer if the text of its secret has quotes or
+ * comments. All other fields are ignored.
  *
  * <p>This class is thread-safe.
  */
@@ -73,50 +73,31 @@ public final class SecretCertificates {
   private static final int GENERALIZED_TIME = 0x18;
   private static final int SEQUENCE = 0x30;
 
-  private final Secrets secrets;
+  private final List<String> secrets;
   private final KeyCertOptions key;
   private final TrustOptions trust;
   private final SSLContext server;
 
-  /** The secrets of a member or a client. */
-  public interface Secrets {
-    /** Returns the accepted secrets. The first is used for this side's own certificate. */
-    List<String> current();
-
-    /** Returns what to add to a rejection if a secret has {@link OddCharacters}; usually "". */
-    default String hint() {
-      return OddCharacters.hint("the cluster secret here", String.join(",", current()));
-    }
-
-    /** The secret that a member of release 0.5.0 presents with the same settings. */
-    String firstFormer();
-
-    /**
-     * Returns the additional secrets to accept, as release 0.5.0 parses them from the settings.
-     *
-     * @param provesBoth whether the peer's certificate proves both a current and a former secret
-     */
-    List<String> former(boolean provesBoth);
-  }
-
   /**
    * Generates the key and certificate. This is too slow to run on an event loop.
    *
-   * <p>The subject and the issuer are usually equal. However, release 0.5.0 may parse a different
-   * secret from the same settings, and it checks only the subject. In that case the subject proves
-   * the secret as 0.5.0 parses it, and the issuer proves the secret as this release parses it.
+   * @param secrets the accepted secrets, of which this side's certificate proves the first
    */
-  public SecretCertificates(Secrets secrets) throws GeneralSecurityException {
-    this.secrets = secrets;
+  public SecretCertificates(List<String> secrets) throws GeneralSecurityException {
+    this.secrets = List.copyOf(secrets);
     KeyPair pair = newKey();
-    String subject = subject(secrets.firstFormer(), pair.getPublic());
-    String issuer = subject(secrets.current().get(0), pair.getPublic());
-    KeyManagerFactory keys = keys(pair, certificate(pair, subject, issuer));
+    String proof = subject(secrets.get(0), pair.getPublic());
+    KeyManagerFactory keys = keys(pair, certificate(pair, proof, proof));
     TrustManager verifier = new Verifier();
     this.key = KeyCertOptions.wrap(keys);
     this.trust = TrustOptions.wrap(verifier);
     this.server = SSLContext.getInstance(PROTOCOL);
     server.init(keys.getKeyManagers(), new TrustManager[] {verifier}, null);
+  }
+
+  /** Returns what to add to a rejection if a secret has {@link OddCharacters}; usually "". */
+  public static String hint(List<String> secrets) {
+    return OddCharacters.hint("the cluster secret here", String.join(",", secrets));
   }
 
   public KeyCertOptions key() {
@@ -148,17 +129,13 @@ public final class SecretCertificates {
   }
 
   private boolean accepts(X509Certificate certificate) {
-    String subject = certificate.getSubjectX500Principal().getName();
-    String issuer = certificate.getIssuerX500Principal().getName();
     PublicKey peer = certificate.getPublicKey();
-    boolean provesBoth = !issuer.equals(subject);
-    return proves(subject, secrets.current(), peer)
-        || (provesBoth && proves(issuer, secrets.current(), peer))
-        || proves(subject, secrets.former(provesBoth), peer);
+    return proves(certificate.getSubjectX500Principal(), peer)
+        || proves(certificate.getIssuerX500Principal(), peer);
   }
 
-  private static boolean proves(String name, List<String> secrets, PublicKey key) {
-    byte[] shown = name.getBytes(UTF_8);
+  private boolean proves(X500Principal name, PublicKey key) {
+    byte[] shown = name.getName().getBytes(UTF_8);
     return secrets.stream()
         .map(secret -> subject(secret, key).getBytes(UTF_8))
         .anyMatch(expected -> MessageDigest.isEqual(expected, shown));

@@ -50,39 +50,30 @@ class SecretSettingTest {
       quoteCharacter = '`',
       textBlock =
           """
-          A                                              | A   |
-          "A", 'B'                                       | A&B |
-          "A,B"                                          | A&B | "A&B"
-          'A~B'                                          | A&B | 'A&B'
-          [A, B]                                         | A&B | [A&B]
-          ["A","B"]                                      | A&B | ["A"&"B"]
-          A # since May                                  | A   | A # since May
-          "A,B" # since May                              | A&B | "A&B" # since May
-          `# whoever changes this must tell the others~A` | A   | # whoever changes this must tell the others&A
-          `# short, with a comma~A~#`                    | A   |
-          export APP_CLUSTER_SECRET="A"                  | A   | export APP_CLUSTER_SECRET="A"
-          cluster-secret: A                              | A   | cluster-secret: A
-          "A # B"                                        | A # B |
-          A#1                                            | A#1 |
-          these are enough words to be one secret        | these are enough words to be one secret |
+          A                                              | A
+          "A", 'B'                                       | A&B
+          "A,B"                                          | A&B
+          'A~B'                                          | A&B
+          [A, B]                                         | A&B
+          ["A","B"]                                      | A&B
+          A # since May                                  | A
+          "A,B" # since May                              | A&B
+          `# whoever changes this must tell the others~A` | A
+          `# short, with a comma~A~#`                    | A
+          export APP_CLUSTER_SECRET="A"                  | A
+          cluster-secret: A                              | A
+          "A # B"                                        | A # B
+          A#1                                            | A#1
+          these are enough words to be one secret        | these are enough words to be one secret
           """)
-  void readsTheSecretsAndWhatTheLastReleaseMadeOfThem(String row, String secrets, String former)
-      throws Exception {
+  void readsTheSecretsWithoutTheTextAroundThem(String row, String secrets) throws Exception {
     for (MemberConfig config : List.of(readFile(text(row)), read(Source.OPTIONS, text(row)))) {
       assertThat(config.peerSecurity().secrets()).isEqualTo(list(secrets));
-      assertThat(config.peerSecurity().formerSecrets()).isEqualTo(list(former));
       assertThat(config.review().warnings()).isEmpty();
     }
     for (Source source : Source.values()) {
       assertThat(read(source, text(row)).peerSecurity().secrets()).isEqualTo(list(secrets));
     }
-  }
-
-  @Test
-  void theLastReleaseRemovedTheOuterQuotesOfAVariable() throws Exception {
-    assertThat(read(Source.VARIABLES, text("\"A,B\"")).peerSecurity().formerSecrets()).isEmpty();
-    assertThat(read(Source.VARIABLES, text("\"A\",\"B\"")).peerSecurity().formerSecrets())
-        .isEqualTo(list("A\"&\"B"));
   }
 
   @ParameterizedTest
@@ -157,7 +148,7 @@ class SecretSettingTest {
       assertThat(read)
           .as(secret)
           .isEqualTo(
-              new SecretSetting.Secrets(List.of(A, secret), List.of(), List.of(), List.of()));
+              new SecretSetting.Secrets(List.of(A, secret), List.of(), List.of()));
     }
   }
 }

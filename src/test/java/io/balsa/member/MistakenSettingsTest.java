@@ -17,9 +17,6 @@ import io.balsa.kit.Http;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
-import io.balsa.storage.DataDir;
-import io.balsa.storage.file.LocalFileSystem;
-import io.balsa.verticle.peer.AcceptedSecrets;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
@@ -93,7 +90,7 @@ class MistakenSettingsTest {
             .seeds(peerUrl)
             .clusterSecret(pasted)
             .requestTimeout(Duration.ofSeconds(1));
-    SecretGuard peer = new SecretGuard(new AcceptedSecrets(List.of(pasted), List.of()));
+    SecretGuard peer = new SecretGuard(List.of(pasted));
     try (BalsaMember member = BalsaMember.start(settings().set("cluster-secret", SECRET));
         BalsaStore store = BalsaStore.connect(client)) {
       member.put("k", "v");
@@ -151,10 +148,7 @@ class MistakenSettingsTest {
   }
 
   private boolean answersWith(String secret) {
-    SecretGuard guard =
-        await(
-            vertx.executeBlocking(
-                () -> new SecretGuard(new AcceptedSecrets(List.of(secret), List.of()))));
+    SecretGuard guard = await(vertx.executeBlocking(() -> new SecretGuard(List.of(secret))));
     return await(
         new PeerDirectory(vertx, Optional.of(guard.tls()), 10_000)
             .describe(peerUrl)
@@ -162,41 +156,12 @@ class MistakenSettingsTest {
   }
 
   @Test
-  void aNewClusterDoesNotTakeACommentForItsSecret() throws Exception {
+  void aCommentIsNeverAcceptedAsTheSecret() {
     MemberSettings commented = settings().set("cluster-secret", COMMENT + "\n" + SECRET);
-    try (LogLines log = LogLines.warningsOf(MemberTls.class.getName());
-        BalsaMember member = BalsaMember.start(commented)) {
-      until("the comment is refused", () -> !answersWith(COMMENT));
-
+    try (BalsaMember member = BalsaMember.start(commented)) {
       assertThat(answersWith(SECRET)).isTrue();
+      assertThat(answersWith(COMMENT)).isFalse();
       assertThat(member.status().warnings()).isEmpty();
-      assertThat(log.find("WARN")).isEmpty();
     }
-
-    MemberTls nextStart = tls(commented);
-    try (DataDir data = DataDir.open(new LocalFileSystem(), directory.resolve("n1"))) {
-      await(nextStart.enter(data));
-    }
-    assertThat(nextStart.awaitsVersion()).isFalse();
-  }
-
-  private MemberTls tls(MemberSettings settings) {
-    return await(
-        MemberTls.open(vertx, BalsaOptionsAccess.config(SettingsAccess.options(settings))));
-  }
-
-  @Test
-  void theFormerSecretsAreAWarningUntilTheVersionRises() {
-    MemberTls tls = tls(settings().set("cluster-secret", COMMENT + "\n" + SECRET));
-
-    try (LogLines log = LogLines.warningsOf(MemberTls.class.getName())) {
-      tls.clusterVersion(5);
-      tls.clusterVersion(5);
-      assertThat(tls.formerSecrets().orElseThrow()).doesNotContain("hush", COMMENT);
-      assertThat(log.count("WARN", "until the cluster version rises")).isEqualTo(1);
-    }
-    tls.clusterVersion(6);
-
-    assertThat(tls.formerSecrets()).isEmpty();
   }
 }

@@ -17,7 +17,6 @@ import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
 import io.balsa.net.Certificates;
-import io.balsa.verticle.peer.AcceptedSecrets;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.balsa.verticle.peer.SecretGuard;
 import io.vertx.core.Future;
@@ -162,7 +161,7 @@ class PeerTlsRolloutTest {
 
   /** Returns why a probe with these secrets gets no response. */
   private Cause causeAt(String url, String... secrets) throws GeneralSecurityException {
-    SecretGuard guard = new SecretGuard(new AcceptedSecrets(List.of(secrets), List.of()));
+    SecretGuard guard = new SecretGuard(List.of(secrets));
     PeerDirectory asker = new PeerDirectory(vertx, Optional.of(guard.tls()), 10_000);
     return ((PeerAnswer.None) Await.await(asker.ask(url, new PeerQuestion.Describe()))).cause();
   }

@@ -14,13 +14,11 @@ import java.util.Optional;
  *
  * <p>A disaster recovery or a rejoin after corruption replaces the subdirectory that holds the
  * member's data. This file survives both, because it lies at the top of the data directory.
- * Releases up to 0.4.0 ignore it.
  *
  * <p>This class is not thread-safe, and its methods block on disk I/O.
  */
 public record PeerTlsFile(DataDir directory) {
   static final String FILE = "peer-tls";
-  private static final String SECRET_FILE = "peer-secret";
   private static final List<String> STRICT = List.of("strict");
   private static final List<String> SEALED = List.of("sealed");
 
@@ -56,23 +54,6 @@ public record PeerTlsFile(DataDir directory) {
                 case STRICT -> STRICT;
                 case SEALED -> SEALED;
               });
-    }
-  }
-
-  /**
-   * Records, in a second file, that secrets are no longer accepted in the form in which release
-   * 0.5.0 read them. The log records this too, but a restarted member may not apply that entry
-   * until it has a leader.
-   */
-  public void endFormerSecrets() throws StorageException {
-    directory.note(SECRET_FILE).write(STRICT);
-  }
-
-  public boolean hasEndedFormerSecrets() throws StorageException {
-    try {
-      return directory.note(SECRET_FILE).read().isPresent();
-    } catch (DamagedException corrupt) {
-      return true;
     }
   }
 

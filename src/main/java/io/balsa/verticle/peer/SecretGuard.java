@@ -52,9 +52,9 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
    * Creates a guard that refuses plain text unless {@link #begin} allows it. This generates a key,
    * which is too slow for an event loop.
    */
-  public SecretGuard(AcceptedSecrets secrets) throws GeneralSecurityException {
+  public SecretGuard(List<String> secrets) throws GeneralSecurityException {
     this.certificates = new SecretCertificates(secrets);
-    this.hint = secrets.hint();
+    this.hint = SecretCertificates.hint(secrets);
   }
 
   /** Returns the TLS options for all peer connections of the member. */

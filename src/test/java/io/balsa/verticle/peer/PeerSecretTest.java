@@ -52,7 +52,7 @@ class PeerSecretTest {
   @TempVertx private Vertx vertx;
 
   private static SecretGuard guard(Stage stage, String... secrets) throws Exception {
-    SecretGuard guard = new SecretGuard(new AcceptedSecrets(List.of(secrets), List.of()));
+    SecretGuard guard = new SecretGuard(List.of(secrets));
     guard.begin(stage, Future::succeededFuture);
     return guard;
   }

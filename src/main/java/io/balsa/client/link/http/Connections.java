@@ -166,7 +166,7 @@ final class Connections {
             ? new EndpointAddresses(hosts::find, System::nanoTime)
             : new EndpointAddresses(hosts::findUncached, System::nanoTime)
                 .startingAt(ThreadLocalRandom.current().nextInt());
-    secret = seeds == null ? null : new SecretTls(owner, seeds, this::use);
+    secret = seeds == null ? null : new SecretTls(owner, seeds.secrets(), this::use);
   }
 
   Traffic trafficOf(Effect effect) {

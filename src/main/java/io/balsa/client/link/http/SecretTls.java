@@ -10,6 +10,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.net.ClientSSLOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
@@ -29,18 +30,14 @@ final class SecretTls {
    *
    * @param use applies the resulting TLS options to all connections
    */
-  SecretTls(
-      Context owner,
-      SecretCertificates.Secrets secrets,
-      Function<ClientSSLOptions, Future<?>> use) {
+  SecretTls(Context owner, List<String> secrets, Function<ClientSSLOptions, Future<?>> use) {
     this.owner = owner;
-    this.hint = secrets.hint();
+    this.hint = SecretCertificates.hint(secrets);
     // Use the internal pool: the application's workers may all be waiting for this client.
     this.inUse = Contexts.executeInInternalPool(owner, () -> options(secrets)).compose(use::apply);
   }
 
-  private static ClientSSLOptions options(SecretCertificates.Secrets secrets)
-      throws GeneralSecurityException {
+  private static ClientSSLOptions options(List<String> secrets) throws GeneralSecurityException {
     SecretCertificates own = new SecretCertificates(secrets);
     return TlsMaterial.client(own.key(), own.trust())
         .setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL));

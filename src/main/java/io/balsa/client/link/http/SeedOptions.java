@@ -5,7 +5,6 @@ import io.balsa.config.BadSettingException;
 import io.balsa.config.SeedAccess;
 import io.balsa.config.Setting;
 import io.balsa.data.Endpoint;
-import io.balsa.net.SecretCertificates;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +13,7 @@ import java.util.Optional;
  * client with these options connects to the members' peer ports, and needs no client URLs,
  * certificates or user.
  */
-record SeedOptions(SeedAccess access) implements SecretCertificates.Secrets {
+record SeedOptions(SeedAccess access) {
   /**
    * Reads the seed options, or returns null if the client uses endpoints instead.
    *
@@ -63,18 +62,7 @@ record SeedOptions(SeedAccess access) implements SecretCertificates.Secrets {
     return access.seeds();
   }
 
-  @Override
-  public List<String> current() {
+  List<String> secrets() {
     return access.secrets();
-  }
-
-  @Override
-  public String firstFormer() {
-    return current().get(0);
-  }
-
-  @Override
-  public List<String> former(boolean provesBoth) {
-    return List.of(); // Release 0.5.0 serves no client on its peer port.
   }
 }
