@@ -117,29 +117,36 @@ public final class Collector {
    */
   public void callFrom(
       CallOrigin origin, Request request, long timeoutMillis, Executor on, Handler<Reply> handler) {
-    ask(request, timeoutMillis, replica.usual(), origin, on, handler);
+    ask(request, timeoutMillis, replica.usual(), /* client= */ 0, origin, on, handler);
   }
 
   /**
    * Asks the replica.
    *
    * @param timeoutMillis for the replica, and again for the turn of a long answer
+   * @param client a number for each of the clients that take turns to write
    * @param on runs the handler
    */
   public void call(
-      Request request, long timeoutMillis, Credentials by, Executor on, Handler<Reply> handler) {
-    ask(request, timeoutMillis, by, null, on, handler);
+      Request request,
+      long timeoutMillis,
+      Credentials by,
+      long client,
+      Executor on,
+      Handler<Reply> handler) {
+    ask(request, timeoutMillis, by, client, null, on, handler);
   }
 
   private void ask(
       Request request,
       long timeoutMillis,
       Credentials by,
+      long client,
       CallOrigin origin,
       Executor on,
       Handler<Reply> handler) {
     replica
-        .call(inParts(request), timeoutMillis, by, 0, origin)
+        .call(inParts(request), timeoutMillis, by, client, origin)
         .onSuccess(
             reply -> {
               if (reply instanceof Reply.AnswerOpened opened) {

@@ -23,6 +23,7 @@ public final class ApiMemoryUsage {
   }
 
   private final List<Supplier<ReservedBytes>> accounts = new CopyOnWriteArrayList<>();
+  private final AtomicLong openWatches = new AtomicLong();
   private final AtomicLong collected = new AtomicLong();
 
   /** Registers the supplier of one API's usage. The supplier may be called on any thread. */
@@ -30,11 +31,19 @@ public final class ApiMemoryUsage {
     accounts.add(account);
   }
 
+  /**
+   * Returns the count of the bytes that open watches take. All APIs add to this count, and so share
+   * one limit. Their suppliers must not report these bytes again.
+   */
+  public AtomicLong openWatchBytes() {
+    return openWatches;
+  }
+
   /** Returns the total usage of all registered APIs. */
   public ReservedBytes total() {
     return accounts.stream()
         .map(Supplier::get)
-        .reduce(new ReservedBytes(0, 0, 0, 0), ReservedBytes::plus);
+        .reduce(new ReservedBytes(0, 0, 0, openWatches.get()), ReservedBytes::plus);
   }
 
   /**

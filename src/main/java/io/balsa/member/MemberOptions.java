@@ -114,6 +114,7 @@ record MemberOptions(MemberConfig config, Identity identity, ApiMemoryUsage apiM
             standard.watchesMax(),
             standard.stallMillis(),
             standard.drainMillis())
+        .withWatchBytes(config.budget().watchBytes() / 2)
         .withSignedTokens(config.signedTokens().orElse(null));
   }
 
@@ -137,7 +138,8 @@ record MemberOptions(MemberConfig config, Identity identity, ApiMemoryUsage apiM
                 budget.answerBytes() / 2,
                 budget.watchBytes() / 2,
                 budget.connectionBytes(),
-                instances);
+                instances,
+                apiMemoryUsage.openWatchBytes());
     apiMemoryUsage.add(options.memory()::reservedBytes);
     return options;
   }

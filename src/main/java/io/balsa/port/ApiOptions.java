@@ -6,6 +6,7 @@ import io.balsa.mvcc.auth.Credentials;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -255,9 +256,31 @@ public record ApiOptions(
    */
   public ApiOptions within(
       long requestBytes, long answerBytes, long watchBytes, long connectionBytes, int loops) {
+    return within(requestBytes, answerBytes, watchBytes, connectionBytes, loops, new AtomicLong());
+  }
+
+  /**
+   * Sets the shares of a port whose member has further APIs.
+   *
+   * @param openWatchBytes counts the open watches of all APIs
+   */
+  public ApiOptions within(
+      long requestBytes,
+      long answerBytes,
+      long watchBytes,
+      long connectionBytes,
+      int loops,
+      AtomicLong openWatchBytes) {
     long bodyBytes = 2L * request.maxBytes; // A transaction in base64.
     PortMemory shares =
-        new PortMemory(requestBytes, answerBytes, watchBytes, connectionBytes, loops, bodyBytes);
+        new PortMemory(
+            requestBytes,
+            answerBytes,
+            watchBytes,
+            connectionBytes,
+            loops,
+            bodyBytes,
+            openWatchBytes);
     return new ApiOptions(
         listen,
         tls,

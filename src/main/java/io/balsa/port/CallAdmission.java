@@ -7,6 +7,7 @@ import io.balsa.data.Text;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Admits or refuses the requests, request bytes and watches of one event loop. Calls are counted
@@ -33,9 +34,19 @@ public final class CallAdmission {
   private int refusals; // Within a second from then.
   private boolean isStopping;
 
-  /** For an API without connections, whose requests may take so many bytes of their own. */
-  public CallAdmission(int requestsMax, long bytesMax, int watchesMax) {
-    this(requestsMax, watchesMax, new PortMemory(bytesMax, 0, Long.MAX_VALUE, 1, bytesMax));
+  /**
+   * Creates the admission for an API without connections.
+   *
+   * @param bytesMax the memory for this API's requests
+   * @param watchBytes the memory for the watches of all APIs
+   * @param openWatchBytes see {@link ApiMemoryUsage#openWatchBytes}
+   */
+  public CallAdmission(
+      int requestsMax, long bytesMax, int watchesMax, long watchBytes, AtomicLong openWatchBytes) {
+    this(
+        requestsMax,
+        watchesMax,
+        new PortMemory(bytesMax, 0, watchBytes, Long.MAX_VALUE, 1, bytesMax, openWatchBytes));
   }
 
   /** For one of the event loops that share the memory. */
@@ -158,6 +169,19 @@ public final class CallAdmission {
     }
     take(memory.watches, bytes);
     watches += isFurther ? 1 : 0;
+  }
+
+  /**
+   * Counts bytes that an open watch can do without, until {@link #leaveWatch leaveWatch(false,
+   * bytes)}. Call this method only while {@link #hasSpareForWatches} is true.
+   */
+  public void holdSpareForWatch(long bytes) {
+    memory.watches.used.addAndGet(bytes);
+  }
+
+  /** Returns whether half of the memory for watches is still free for new watches. */
+  public boolean hasSpareForWatches() {
+    return memory.watches.used.get() < memory.watches.max / 2;
   }
 
   /** A long call has ended. */

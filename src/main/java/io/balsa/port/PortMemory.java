@@ -19,9 +19,14 @@ public final class PortMemory {
   static final class Share {
     final String users; // For refusals.
     final long max;
-    final AtomicLong used = new AtomicLong();
+    final AtomicLong used;
 
     Share(String users, long max) {
+      this(users, max, new AtomicLong());
+    }
+
+    Share(String users, long max, AtomicLong used) {
+      this.used = used;
       this.users = users;
       this.max = max;
     }
@@ -66,11 +71,19 @@ public final class PortMemory {
   /** Without a limit on connections. */
   PortMemory(
       long requestBytes, long answerBytes, long watchBytes, int loops, long largestBodyBytes) {
-    this(requestBytes, answerBytes, watchBytes, Long.MAX_VALUE, loops, largestBodyBytes);
+    this(
+        requestBytes,
+        answerBytes,
+        watchBytes,
+        Long.MAX_VALUE,
+        loops,
+        largestBodyBytes,
+        new AtomicLong());
   }
 
   /**
    * @param largestBodyBytes has room however small the share is
+   * @param openWatchBytes see {@link ApiMemoryUsage#openWatchBytes}
    */
   PortMemory(
       long requestBytes,
@@ -78,14 +91,15 @@ public final class PortMemory {
       long watchBytes,
       long connectionBytes,
       int loops,
-      long largestBodyBytes) {
+      long largestBodyBytes,
+      AtomicLong openWatchBytes) {
     this.loops = loops;
     this.connections = new ConnectionMemory(connectionBytes);
     this.refusals = new Share("refusals", requestBytes / 8);
     this.calls = new Share("requests", Math.max(requestBytes - refusals.max, largestBodyBytes));
     this.slow = new Share("slow clients", Math.max(calls.max / 2, largestBodyBytes));
     this.streams = new Share("streams", requestBytes);
-    this.watches = new Share("watches", watchBytes - watchBytes / 8);
+    this.watches = new Share("watches", watchBytes - watchBytes / 8, openWatchBytes);
     this.answerBytesMax = Math.min(slow.max, answerBytes / loops);
     this.watchBytes = watchBytes;
   }
@@ -100,7 +114,9 @@ public final class PortMemory {
     pools.add(pool);
   }
 
-  /** What is booked now. The stream of a request in flight counts once. */
+  /**
+   * What is booked now, without the open watches. The stream of a request in flight counts once.
+   */
   public ApiMemoryUsage.ReservedBytes reservedBytes() {
     long inFlight = admissions.stream().mapToLong(CallAdmission::requests).sum();
     long otherStreams = Math.max(0, streams.used.get() - inFlight * OpenStreams.STREAM_BYTES);
@@ -108,7 +124,7 @@ public final class PortMemory {
         connections.usedBytes(),
         calls.used.get() + otherStreams + refusals.used.get(),
         pools.stream().mapToLong(ResponsePool::answerBytes).sum(),
-        watches.used.get() + pools.stream().mapToLong(ResponsePool::streamingBytes).sum());
+        pools.stream().mapToLong(ResponsePool::streamingBytes).sum());
   }
 
   /** What the streaming responses of one event loop may buffer: what open watches leave. */

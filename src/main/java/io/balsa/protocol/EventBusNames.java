@@ -23,6 +23,9 @@ public final class EventBusNames {
   /** The header that says how long a request waits, in milliseconds. */
   public static final String TIMEOUT_MS = "timeoutMs";
 
+  /** The header that names the sender, so that the member can serve the senders fairly. */
+  public static final String CLIENT = "client";
+
   /** The header that holds the token of a user. */
   public static final String TOKEN = "token";
 

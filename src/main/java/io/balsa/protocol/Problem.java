@@ -3,6 +3,7 @@ package io.balsa.protocol;
 import io.balsa.data.Checks;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.command.WatchEvent;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
@@ -35,6 +36,11 @@ public record Problem(
   /** The replica's refusal. */
   public static Problem of(Reply.Refused refused) {
     return of(refused.refusal(), refused.unknown(), refused.detail(), refused.code());
+  }
+
+  /** Describes why a watch was refused or has ended. */
+  public static Problem of(WatchEvent.Ended end) {
+    return end.refusal() == null ? unavailable(end.reason()) : of(end.refusal(), end.reason());
   }
 
   /** A refusal after which certainly nothing has happened. */

@@ -117,13 +117,16 @@ final class EmbeddedLink implements Link {
       if (!(event instanceof WatchEvent.Ended ended)) {
         opened.tryComplete(this);
         LocalResults.deliver(event, sink);
-      } else if (ended.refusal() != null) {
-        RefusedException why = Fault.of(Problem.of(ended.refusal(), ended.reason())).asRefused();
-        if (!opened.tryFail(why)) {
-          sink.denied(why);
-        }
-      } else if (!opened.tryFail(Fault.unavailable(ended.reason()).asRefused())) {
+        return;
+      }
+      RefusedException why = Fault.of(Problem.of(ended)).asRefused();
+      if (opened.tryFail(why)) {
+        return;
+      }
+      if (ended.isRetriable()) {
         sink.ended(ended.reason());
+      } else {
+        sink.denied(why);
       }
     }
 

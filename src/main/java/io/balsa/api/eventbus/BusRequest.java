@@ -1,24 +1,20 @@
 package io.balsa.api.eventbus;
 
+import io.balsa.protocol.BusBodies;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.eventbus.Message;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A request on the event bus: its headers, its body, and the way to fail it. */
 record BusRequest(Message<Object> message) {
   private static final Logger LOG = LoggerFactory.getLogger(BusRequest.class);
-  private static final int DEPTH_MAX = 200;
-  private static final int SCALAR_BYTES = 8;
   private static final int MESSAGE_BYTES = 1 << 10;
 
   /** The name of the operation. */
@@ -40,6 +36,15 @@ record BusRequest(Message<Object> message) {
     return text == null
         ? most
         : Math.min(most, Fields.wholeNumber("header timeoutMs", text, 1, Long.MAX_VALUE));
+  }
+
+  /**
+   * Returns a number for the sender, or 0 if the sender does not name itself. Two names with the
+   * same hash only share their turns.
+   */
+  long client() {
+    String name = header(EventBusNames.CLIENT);
+    return name == null ? 0 : Integer.toUnsignedLong(name.hashCode()) + 1;
   }
 
   /** The token of a user; null for none. */
@@ -74,24 +79,7 @@ record BusRequest(Message<Object> message) {
    * @throws ProblemException if the body is nested deeper than one over HTTP may be
    */
   long heapBytes() {
-    return MESSAGE_BYTES + 2 * bytes(message.body(), 0);
-  }
-
-  private static long bytes(Object value, int depth) {
-    if (depth > DEPTH_MAX) {
-      throw ProblemException.invalid("body: nested deeper than " + DEPTH_MAX);
-    }
-    if (value instanceof String text) {
-      return text.length();
-    }
-    if (value == null || value instanceof Number || value instanceof Boolean) {
-      return SCALAR_BYTES; // A machine's command may be a long array of them.
-    }
-    Object plain = value instanceof JsonObject json ? json.getMap() : value;
-    plain = plain instanceof JsonArray json ? json.getList() : plain;
-    Collection<?> inner = plain instanceof Map<?, ?> map ? map.values() : List.of();
-    inner = plain instanceof List<?> list ? list : inner;
-    return inner.stream().mapToLong(each -> bytes(each, depth + 1)).sum();
+    return MESSAGE_BYTES + 2 * BusBodies.bytes(message.body());
   }
 
   /** Tells the requester why nothing was done, or that the outcome is unknown. */

@@ -55,7 +55,12 @@ public final class EventBusApi {
                 : Collector.Limit.inProcess(),
             apiMemoryUsage);
     CallAdmission admission =
-        new CallAdmission(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
+        new CallAdmission(
+            options.requestsMax(),
+            options.heldBytesMax(),
+            options.watchesMax(),
+            options.watchBytes(),
+            apiMemoryUsage.openWatchBytes());
     apiMemoryUsage.add(admission::reservedBytes);
     kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();

@@ -10,9 +10,10 @@ import io.balsa.port.SignedTokens;
  * @param clustered whether every node of a clustered event bus is served, or only this Vert.x
  * @param requestBytesMax the longest value, and the most bytes of all values of a transaction
  * @param requestTimeoutMillis how long a request waits at most
- * @param requestsMax requests in flight, watches aside; more are refused at once
+ * @param requestsMax requests in flight, watches aside; one client may have half of them
  * @param heldBytesMax the heap of requests in flight; more are refused at once
  * @param watchesMax watches that are open, or whose last events are not answered; more are refused
+ * @param watchBytes the memory that these watches share with those of the client port
  * @param windowMessages events of one watch that may be unanswered: far fewer than the 1,000 that a
  *     paused consumer holds before it drops some
  * @param stallMillis after which a watch is cut off of whose events none was answered; a watch with
@@ -27,6 +28,7 @@ public record EventBusOptions(
     int requestsMax,
     long heldBytesMax,
     int watchesMax,
+    long watchBytes,
     int windowMessages,
     long stallMillis,
     long drainMillis,
@@ -49,9 +51,10 @@ public record EventBusOptions(
         clustered,
         requestBytesMax,
         requestTimeoutMillis,
-        4_096,
+        8_192,
         Math.max(64L << 20, requestBytesMax * 2L),
-        1_000,
+        100_000,
+        64L << 20,
         32,
         10_000,
         5_000,
@@ -68,6 +71,23 @@ public record EventBusOptions(
         requestsMax,
         heldBytesMax,
         watchesMax,
+        watchBytes,
+        windowMessages,
+        stallMillis,
+        drainMillis,
+        signedTokens);
+  }
+
+  /** Returns these options with another share of the memory budget for watches. */
+  public EventBusOptions withWatchBytes(long bytes) {
+    return new EventBusOptions(
+        clustered,
+        requestBytesMax,
+        requestTimeoutMillis,
+        requestsMax,
+        heldBytesMax,
+        watchesMax,
+        bytes,
         windowMessages,
         stallMillis,
         drainMillis,
@@ -83,6 +103,7 @@ public record EventBusOptions(
         requestsMax,
         heldBytesMax,
         watchesMax,
+        watchBytes,
         windowMessages,
         stallMillis,
         drainMillis,

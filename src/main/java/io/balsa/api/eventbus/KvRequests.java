@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -30,6 +31,8 @@ final class KvRequests {
   private final Requests.Limits limits;
   // In flight, with the bytes that each holds, in the order in which they came.
   private final Map<BusRequest, Long> open = new LinkedHashMap<>();
+  // The number of requests in flight for each client that has any, without lock waits.
+  private final Map<Long, Integer> requestsOfClient = new HashMap<>();
   private final Promise<Void> idle = Promise.promise();
   private boolean stopping;
 
@@ -59,7 +62,9 @@ final class KvRequests {
     if (request.isLockWait()) { // It leaves the places of requests to those that end soon.
       admission.enterWatch(true, bytes);
     } else {
-      admission.enterRequest(0, bytes); // All senders have the limit together.
+      long client = request.client();
+      admission.enterRequest(requestsOfClient.getOrDefault(client, 0), bytes);
+      requestsOfClient.merge(client, 1, Integer::sum);
     }
     open.put(request, bytes);
   }
@@ -74,6 +79,7 @@ final class KvRequests {
       admission.leaveWatch(true, bytes);
     } else {
       admission.leaveRequest(bytes);
+      requestsOfClient.compute(request.client(), (client, count) -> count == 1 ? null : count - 1);
     }
     if (stopping && open.isEmpty()) {
       idle.tryComplete();
@@ -117,6 +123,7 @@ final class KvRequests {
         asked.request(),
         timeoutMillis,
         options.credentials(request.token()),
+        request.client(),
         Runnable::run,
         reply -> {
           if (leave(request)) {

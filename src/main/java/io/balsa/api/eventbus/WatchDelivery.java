@@ -2,6 +2,7 @@ package io.balsa.api.eventbus;
 
 import io.balsa.bus.WatchHandle;
 import io.balsa.mvcc.command.WatchEvent;
+import io.balsa.port.CallAdmission;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.WatchPump;
 import io.balsa.protocol.EventBusNames;
@@ -27,6 +28,9 @@ import java.util.function.BiFunction;
  * acknowledges the event.
  */
 final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
+  // An event in flight takes this much beside its changes, which the replica counts.
+  private static final long EVENT_BYTES = 2 << 10;
+
   /** An event that was sent; its content is not held any more. */
   private static final class Sent {
     final long next; // The first revision that it does not cover; 0 if it covers none.
@@ -53,6 +57,7 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   private final WatchPump pump = new WatchPump(this);
   private final Vertx vertx;
   private final EventBusOptions options;
+  private final CallAdmission admission;
   private final String address;
   private final BiFunction<Long, Handler<WatchEvent>, WatchHandle> source;
   private final Deque<Sent> unanswered = new ArrayDeque<>(); // The first is not answered.
@@ -69,12 +74,14 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   WatchDelivery(
       Vertx vertx,
       EventBusOptions options,
+      CallAdmission admission,
       String address,
       long from,
       BiFunction<Long, Handler<WatchEvent>, WatchHandle> source) {
     super(from);
     this.vertx = vertx;
     this.options = options;
+    this.admission = admission;
     this.address = address;
     this.source = source;
     this.next = from;
@@ -89,9 +96,11 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
     return source.apply(revision, handler);
   }
 
+  /** While memory is short, a watch sends one event at a time. */
   @Override
   public boolean hasRoomFor(long bytes) {
-    return unanswered.size() < options.windowMessages();
+    return unanswered.isEmpty()
+        || (unanswered.size() < options.windowMessages() && admission.hasSpareForWatches());
   }
 
   /** At once: a collected revision is encoded before the next one is collected. */
@@ -121,10 +130,7 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   }
 
   private void ended(WatchEvent.Ended end) {
-    Problem problem =
-        end.isRetriable()
-            ? Problem.unavailable(end.reason())
-            : Problem.of(end.refusal(), end.reason());
+    Problem problem = Problem.of(end);
     if (opened.tryFail(new ProblemException(problem))) {
       close();
     } else if (end.isRetriable()) {
@@ -159,6 +165,8 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
     if (unanswered.isEmpty()) {
       heardNanos = sentNanos;
     }
+    long spareBytes = unanswered.isEmpty() ? 0 : EVENT_BYTES;
+    admission.holdSpareForWatch(spareBytes);
     unanswered.addLast(sent);
     requests++;
     vertx
@@ -167,6 +175,7 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
         .onComplete(
             done -> {
               requests--;
+              admission.leaveWatch(false, spareBytes);
               if (done.succeeded()) {
                 answered(sent);
               } else if (done.cause() instanceof ReplyException reply

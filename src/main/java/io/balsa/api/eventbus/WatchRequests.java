@@ -21,6 +21,8 @@ import java.util.Map;
 /** Opens and closes watches, and looks after those that are open. */
 final class WatchRequests {
   private static final int TICKS_PER_STALL = 10;
+  // A watch takes this much with one event in flight, in addition to its request.
+  private static final long WATCH_BYTES = 2 << 10;
 
   private final Vertx vertx;
   private final EventBusOptions options;
@@ -76,11 +78,13 @@ final class WatchRequests {
     if (stopping) {
       throw new ProblemException(Problem.stopping(false));
     }
-    admission.enterLongCall(0);
+    long bytes = WATCH_BYTES + request.heapBytes();
+    admission.enterWatch(true, bytes);
     WatchDelivery delivery =
         new WatchDelivery(
             vertx,
             options,
+            admission,
             address,
             from,
             (revision, handler) ->
@@ -92,7 +96,7 @@ final class WatchRequests {
         .onSuccess(none -> request.message().reply(names))
         .onFailure(refusal -> request.fail(((ProblemException) refusal).problem()));
     delivery.ended.future().onSuccess(none -> open.remove(delivery.id));
-    delivery.freed.future().onSuccess(none -> admission.leaveLongCall(0));
+    delivery.freed.future().onSuccess(none -> admission.leaveWatch(true, bytes));
     open.put(delivery.id, delivery);
     timer.schedule();
     delivery.begin();

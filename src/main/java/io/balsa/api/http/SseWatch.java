@@ -222,8 +222,8 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
       event("compacted", json -> json.number("compactRevision", compacted.compactRevision()));
     } else if (event instanceof WatchEvent.Slow slow) {
       event("slow", json -> json.number("resumeFrom", slow.resumeFrom()));
-    } else if (event instanceof WatchEvent.Ended ended && ended.refusal() != null) {
-      Problem problem = Problem.of(ended.refusal(), ended.reason());
+    } else if (event instanceof WatchEvent.Ended ended && !ended.isRetriable()) {
+      Problem problem = Problem.of(ended);
       event(
           "denied",
           json -> {
@@ -232,7 +232,13 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
             json.text("detail", problem.detail());
           });
     } else {
-      event("ended", json -> json.text("reason", ((WatchEvent.Ended) event).reason()));
+      Problem problem = Problem.of((WatchEvent.Ended) event);
+      event(
+          "ended",
+          json -> {
+            json.text("reason", problem.detail());
+            json.text("kind", problem.kind());
+          });
     }
   }
 

@@ -182,7 +182,21 @@ public abstract class FailoverLink<C> extends RemoteLink {
         Deadline.NEVER,
         this::preferred,
         () -> true,
-        (endpoint, limitMillis) -> attempts.started(starter.start(endpoint, limitMillis)));
+        (endpoint, limitMillis) -> {
+          ConnectedAttempt<OpenWatch, C> attempt = starter.start(endpoint, limitMillis);
+          attempt.outcome().onFailure(cause -> leaveIfFull(endpoint, (FaultException) cause));
+          return attempts.started(attempt);
+        });
+  }
+
+  /**
+   * Fails over after a refused watch, because another member may have room. The connection stays,
+   * or the client's open watches would lose their places too.
+   */
+  private void leaveIfFull(Endpoint endpoint, FaultException failure) {
+    if (failure.fault().isOverload()) {
+      leave(endpoint);
+    }
   }
 
   /**

@@ -148,15 +148,6 @@ public record Fault(
             + " embedded member");
   }
 
-  /** Returns the refusal for a status request to a member whose event bus API lacks it. */
-  public static Fault statusNotOnEventBus() {
-    return refused(
-        FORBIDDEN,
-        ErrorKinds.NOT_ON_EVENT_BUS,
-        "the member does not report its status on the event bus: upgrade it to 0.9.0 or later, or"
-            + " use BalsaClient.create");
-  }
-
   /** This member cannot serve a watch now; another may. */
   public static Fault unavailable(String detail) {
     return of(Problem.unavailable(detail));

@@ -15,7 +15,8 @@ public sealed interface WatchEvent {
 
   /** Whether it ends the watch for a reason that another member may not have. */
   default boolean isRetriable() {
-    return this instanceof Ended ended && ended.refusal() == null;
+    return this instanceof Ended ended
+        && (ended.refusal() == null || ended.refusal() == Refusal.TOO_MANY_REQUESTS);
   }
 
   /** An event that costs credit. */
@@ -107,12 +108,13 @@ public sealed interface WatchEvent {
   record Slow(long watch, long resumeFrom) implements WatchEvent {}
 
   /**
-   * The member stops or cannot serve the watch; ends the watch. The client resumes elsewhere.
+   * Ends a watch that the member refuses or can no longer serve. If the event {@linkplain
+   * #isRetriable is retriable}, the client resumes at another member.
    *
-   * @param refusal why it must not be there, where the member would refuse it again; else null
+   * @param refusal the error's code, or null if the member is unavailable, as during a stop
    */
   record Ended(long watch, String reason, Refusal refusal) implements WatchEvent {
-    /** For a reason that another member may not have. */
+    /** Creates the event for a member that is unavailable. */
     public Ended(long watch, String reason) {
       this(watch, reason, null);
     }

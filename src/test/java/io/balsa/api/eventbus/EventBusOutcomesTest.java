@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class EventBusOutcomesTest {
   private RawBus bus;
   private volatile Reply reply; // Null for none.
   private final Queue<Runnable> unanswered = new ConcurrentLinkedQueue<>();
+  private final List<Long> clients = new CopyOnWriteArrayList<>();
   private volatile long timeoutMillis;
   private String api;
 
@@ -69,6 +71,7 @@ class EventBusOutcomesTest {
   private void answer(String address, Call call) {
     if (call.request() instanceof Request.Write) {
       timeoutMillis = call.timeoutMillis();
+      clients.add(call.client());
       if (reply != null) {
         send(address, call, reply);
       } else {
@@ -133,10 +136,40 @@ class EventBusOutcomesTest {
     assertRefusedAfter(10, PUT, "10 requests are in flight, the limit is 10");
   }
 
+  @Test
+  void theReplicaCanTellSendersApartByTheirNames() throws Exception {
+    reply = DONE;
+    for (String name : List.of("a", "b", "a")) {
+      bus.kv("put", PUT, "client", name);
+    }
+    bus.kv("put", PUT);
+
+    assertThat(clients.get(0)).isEqualTo(clients.get(2));
+    assertThat(clients.subList(1, 4)).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void oneSenderLeavesRoomForOthers() throws Exception {
+    for (int round = 0; round < 2; round++) {
+      List<Future<JsonObject>> taken = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        taken.add(bus.request("balsa.kv", "put", PUT, "client", "bulk"));
+      }
+
+      assertThat(bus.refused("put", PUT, "client", "bulk").code()).isEqualTo(429);
+      taken.add(bus.request("balsa.kv", "put", PUT, "client", "light"));
+
+      until("requests at the replica", () -> unanswered.size() == 6);
+      unanswered.forEach(Runnable::run);
+      unanswered.clear();
+      await(Future.all(taken));
+    }
+  }
+
   private void assertRefusedAfter(int taken, JsonObject put, String detail) throws Exception {
     List<Future<JsonObject>> asked = new ArrayList<>();
     for (int i = 0; i < taken; i++) {
-      asked.add(bus.request("balsa.kv", "put", put));
+      asked.add(bus.request("balsa.kv", "put", put, "client", "client" + i));
     }
     assertThat(bus.refused("put", put))
         .isEqualTo(new Failure(429, "too-many-requests", detail, "refused"));

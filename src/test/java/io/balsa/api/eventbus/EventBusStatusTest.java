@@ -4,8 +4,6 @@ import static io.balsa.api.eventbus.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.RawBus.Failure;
-import io.balsa.client.BalsaClient;
-import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
@@ -81,20 +79,6 @@ class EventBusStatusTest {
         .containsExactly(503, "no-leader", "refused");
     JsonObject near = key.copy().put("consistency", "serializable");
     assertThat(bus.kv("get", near).getJsonObject("item").getString("value")).isEqualTo("v5");
-  }
-
-  @Test
-  void aMemberOfAnEarlierReleaseStillRefusesTheStatusAsNotOnTheEventBus() {
-    JsonObject refusal =
-        new JsonObject()
-            .put("kind", "invalid")
-            .put("detail", "header op: found 'status', expected one of put, get")
-            .put("outcome", "refused");
-    vertx.eventBus().consumer("balsa.kv", request -> request.fail(400, refusal.encode()));
-
-    assertThat(Await.failure(BalsaClient.onEventBus(vertx, 7_000).admin().status()))
-        .extracting("kind")
-        .isEqualTo("not-on-event-bus");
   }
 
   /** The leader on whom all running members agree, another one than before. */

@@ -2,6 +2,7 @@ package io.balsa.api.eventbus;
 
 import static io.balsa.api.eventbus.RawBus.failure;
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.RawBus.Failure;
@@ -22,7 +23,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,12 +37,15 @@ import org.junit.jupiter.api.io.TempDir;
 class EventBusWatchTest {
   private static final int WINDOW_MESSAGES = 32;
   private static final long STALL_MILLIS = 1_000;
+  private static final EventBusOptions DEFAULTS =
+      EventBusOptions.of(false, TestMember.SMALL_REQUEST_BYTES_MAX, 7_000);
 
   @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
   private static TestMember member;
 
   private final RawBus bus = new RawBus(vertx);
+  private final ApiMemoryUsage memory = new ApiMemoryUsage();
   private String api;
 
   @BeforeAll
@@ -49,14 +55,15 @@ class EventBusWatchTest {
 
   @BeforeEach
   void start() throws Exception {
-    EventBusOptions options =
-        EventBusOptions.of(false, TestMember.SMALL_REQUEST_BYTES_MAX, 7_000)
-            .withLimits(10_000, 64 << 20, 3, STALL_MILLIS, 5_000);
+    deploy(DEFAULTS.withLimits(10_000, 64 << 20, 3, STALL_MILLIS, 5_000));
+  }
+
+  private void deploy(EventBusOptions options) throws Exception {
     api =
         await(
             vertx.deployVerticle(
                 new EventBusApiVerticle(
-                    new EventBusApi(vertx, options, member.addresses(), new ApiMemoryUsage()))));
+                    new EventBusApi(vertx, options, member.addresses(), memory))));
   }
 
   @AfterEach
@@ -221,6 +228,49 @@ class EventBusWatchTest {
     assertThat(failure(bus.request("balsa.watch", "open", wanted)))
         .isEqualTo(
             new Failure(429, "too-many-requests", "3 watches are open, the limit is 3", "refused"));
+  }
+
+  @Test
+  void thousandsOfWatchesAreServedAndGiveTheirMemoryBack() throws Exception {
+    stop();
+    deploy(DEFAULTS);
+    AtomicInteger changes = new AtomicInteger();
+    vertx
+        .eventBus()
+        .localConsumer(
+            "many",
+            event -> {
+              changes.addAndGet(event.headers().get("event").equals("change") ? 1 : 0);
+              event.reply(null);
+            });
+    JsonObject wanted = JsonObject.of("address", "many", "key", "many");
+
+    await(
+        Future.all(
+            Stream.generate(() -> bus.request("balsa.watch", "open", wanted))
+                .limit(2_000)
+                .toList()));
+    await(put("many", "v"));
+
+    until("each watch has the change", () -> changes.get() == 2_000);
+    assertThat(memory.total().watches()).isGreaterThan(4_000_000);
+    stop();
+    until("the memory is free", () -> memory.total().watches() == 0);
+  }
+
+  @Test
+  void watchesOfOtherApisTakeFromTheSameMemory() throws Exception {
+    stop();
+    deploy(DEFAULTS.withWatchBytes(80_000));
+    memory.openWatchBytes().addAndGet(65_000);
+    RawWatch watch = RawWatch.open(bus, JsonObject.of("prefix", "shared/"));
+
+    Failure refusal = failure(bus.request("balsa.watch", "open", JsonObject.of("address", "a")));
+
+    assertThat(refusal.code()).isEqualTo(429);
+    assertThat(refusal.detail()).contains("raise the member's memory budget");
+    puts("shared/", 50, "v");
+    assertThat(watch.revisions(50)).as("the open watch is still served").isSorted();
   }
 
   @Test

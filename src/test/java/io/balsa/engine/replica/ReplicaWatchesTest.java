@@ -3,8 +3,10 @@ package io.balsa.engine.replica;
 import static io.balsa.engine.replica.SoloReplica.CLIENT;
 import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Call;
@@ -234,8 +236,8 @@ class ReplicaWatchesTest {
     solo.ask(open(3, 0, PLENTY));
 
     assertThat(solo.takeEvents(WatchEvent.Ended.class))
-        .extracting(WatchEvent.Ended::watch)
-        .containsExactly(1L, 3L);
+        .extracting(WatchEvent.Ended::watch, WatchEvent.Ended::refusal)
+        .containsExactly(tuple(1L, null), tuple(3L, Refusal.TOO_MANY_REQUESTS));
   }
 
   @Test

@@ -107,7 +107,7 @@ public final class Observation implements StreamMethod.Session {
         } else if (keys.isSingle()) {
           send(last.item(), changed.revision());
         }
-      } else if (event instanceof WatchEvent.Ended ended && ended.refusal() != null) {
+      } else if (event instanceof WatchEvent.Ended ended && !ended.isRetriable()) {
         end(new Reply.Refused(ended.refusal(), false, ended.reason()));
       } else if (event instanceof WatchEvent.Ended ended) {
         throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());

@@ -121,8 +121,12 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
 
   private Future<JsonObject> requestWatch(long limitMillis) {
     JsonObject body = options.toJson().put("address", address);
-    return new BusAttempt(vertx, EventBusNames.WATCH, "open", body, null, limitMillis, isLocalOnly)
+    return new BusAttempt(vertx, EventBusNames.WATCH, "open", body, delivery(), limitMillis)
         .outcome();
+  }
+
+  private DeliveryOptions delivery() {
+    return new DeliveryOptions().setLocalOnly(isLocalOnly);
   }
 
   @Override
@@ -261,7 +265,7 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
         .send(
             control,
             new JsonObject().put(EventBusNames.WATCH_ID, id),
-            new DeliveryOptions().setLocalOnly(isLocalOnly).addHeader(EventBusNames.OP, "close"));
+            delivery().addHeader(EventBusNames.OP, "close"));
   }
 
   private void check() {
@@ -280,15 +284,12 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
     isPinging = true;
     long before = heardNanos;
     long limitMillis = (ClientLimits.MISSED_SIGNS_MAX - 1) * aliveMillis;
-    new BusAttempt(vertx, control, "ping", new JsonObject(), null, limitMillis, isLocalOnly)
+    new BusAttempt(vertx, control, "ping", new JsonObject(), delivery(), limitMillis)
         .outcome()
         .onComplete(
             answer -> {
               isPinging = false;
-              // A member of an earlier release refuses the ping, which is a sign of life as well.
-              if (answer.cause() instanceof FaultException failure
-                  && failure.fault().certainty() != Fault.Certainty.REFUSED
-                  && heardNanos == before) {
+              if (answer.failed() && heardNanos == before) {
                 lost(
                     "the member does not respond: nothing was received for "
                         + millisSince(before)

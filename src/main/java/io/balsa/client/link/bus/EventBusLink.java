@@ -10,13 +10,17 @@ import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.RemoteLink;
 import io.balsa.client.link.RepeatedCall;
 import io.balsa.client.link.WatchAttempts;
+import io.balsa.protocol.BusBodies;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.JsonField;
+import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -26,10 +30,11 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class EventBusLink extends RemoteLink {
   // Nobody knows how many members listen: a silent one is given up in time to ask another.
   private static final int MEMBERS = 2;
-  // As many in flight as a member takes.
+  // A member takes this many requests in flight from one client.
   private static final ClientLimits LIMITS = ClientLimits.DEFAULT.withRequests(4_096, 65_536);
 
   private final Vertx vertx;
+  private final String clientName = UUID.randomUUID().toString();
   private final Set<BusWatch> watches = ConcurrentHashMap.newKeySet();
 
   /**
@@ -48,19 +53,33 @@ public final class EventBusLink extends RemoteLink {
     if (kind.busName() == null) {
       return Future.failedFuture(Fault.notOnEventBus().asRefused());
     }
-    JsonObject body = JsonField.encoded(call.remote().document().get());
+    JsonObject document = call.remote().document().get();
+    long bytes;
+    try {
+      bytes = BusBodies.bytes(document);
+    } catch (ProblemException e) {
+      return Future.failedFuture(Fault.of(e.problem()).asRefused());
+    }
+    JsonObject body = JsonField.encoded(document);
     return repeat(
             call.effect(),
             call.machine(),
-            /* bytes= */ 0,
+            bytes,
             call.deadline(),
             MEMBERS,
             false,
             RepeatedCall.Gate.OPEN,
             limitMillis ->
                 new BusAttempt(
-                    vertx, EventBusNames.KV, kind.busName(), body, call.once(), limitMillis))
+                    vertx, EventBusNames.KV, kind.busName(), body, headers(call), limitMillis))
         .map(call.remote().result());
+  }
+
+  private DeliveryOptions headers(LinkCall<?> call) {
+    DeliveryOptions options = new DeliveryOptions().addHeader(EventBusNames.CLIENT, clientName);
+    return call.once() == null
+        ? options
+        : options.addHeader(EventBusNames.IDEMPOTENCY_KEY, call.once().toString());
   }
 
   @Override

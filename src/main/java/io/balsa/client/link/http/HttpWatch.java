@@ -6,6 +6,7 @@ import io.balsa.client.link.ClientLimits;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.client.link.Link;
+import io.balsa.protocol.Problem;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -219,7 +220,9 @@ final class HttpWatch implements Link.OpenWatch {
       }
       case "ended" -> {
         String reason = data.getString("reason");
-        return opened ? () -> endWith(reason) : () -> endWith(Fault.unavailable(reason));
+        boolean isFull = ErrorKinds.TOO_MANY_REQUESTS.equals(data.getString("kind"));
+        Problem problem = isFull ? Problem.tooManyRequests(reason) : Problem.unavailable(reason);
+        return opened ? () -> endWith(reason) : () -> endWith(Fault.of(problem));
       }
       case "alive" -> {
         long intervalMillis = data.getLong("intervalMs");

@@ -325,9 +325,10 @@ public final class LocalLink implements Link {
     }
 
     private void ended(WatchEvent.Ended ended) {
-      if (ended.refusal() != null) {
-        deny(Fault.of(Problem.of(ended.refusal(), ended.reason())));
-      } else if (!opened.tryFail(Fault.unavailable(ended.reason()).asRefused())) {
+      Fault fault = Fault.of(Problem.of(ended));
+      if (!ended.isRetriable()) {
+        deny(fault);
+      } else if (!opened.tryFail(fault.asRefused())) {
         sink.ended(ended.reason());
       }
     }

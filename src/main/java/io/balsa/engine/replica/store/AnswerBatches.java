@@ -31,6 +31,10 @@ public final class AnswerBatches implements ReplicaPart {
           Refusal.TIMEOUT,
           Refusal.STOPPING);
 
+  // A watch reports all of these refusals as an unavailable member.
+  private static final Set<Refusal> OUTAGES =
+      EnumSet.of(Refusal.DIVERGED, Refusal.NO_LEADER, Refusal.TIMEOUT, Refusal.STOPPING);
+
   private final Map<String, Batch> batches = new LinkedHashMap<>();
   private long failures;
 
@@ -44,10 +48,8 @@ public final class AnswerBatches implements ReplicaPart {
   /** Refuses a request; a client that opens a watch learns it as the end of that watch. */
   public void refuse(ClientRequest asked, Reply.Refused refused) {
     if (asked.request() instanceof Request.WatchOpen open) {
-      boolean isFinal = refused.refusal() == Refusal.TOKEN_INVALID;
-      event(
-          asked.caller().address(),
-          new WatchEvent.Ended(open.watch(), refused.detail(), isFinal ? refused.refusal() : null));
+      Refusal code = OUTAGES.contains(refused.refusal()) ? null : refused.refusal();
+      event(asked.caller().address(), new WatchEvent.Ended(open.watch(), refused.detail(), code));
     } else {
       answer(asked.caller(), refused);
     }

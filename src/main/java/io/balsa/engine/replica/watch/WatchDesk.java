@@ -147,12 +147,15 @@ public final class WatchDesk implements ReplicaPart {
       String address, Request.WatchOpen wanted, Credentials by, long nowNanos, long revision) {
     long number = wanted.watch();
     String refusal = null;
+    Refusal code = null;
     watches.setTime(nowNanos);
     if (wanted.needsLeader() && contact.isCutOff()) {
       refusal = contact.reason();
     } else if (watches.size() >= watchesMax) {
+      code = Refusal.TOO_MANY_REQUESTS;
       refusal = "too many watches: the member has " + watchesMax + " open";
     } else if (!watches.hasRoomFor(wanted.keys())) {
+      code = Refusal.TOO_MANY_REQUESTS;
       refusal =
           Text.format(
               "too many watches: %d are open and fill the %d bytes for them; close some, or raise the member's memory budget",
@@ -171,7 +174,7 @@ public final class WatchDesk implements ReplicaPart {
       refusal = "watch " + number + " is open already";
     }
     if (refusal != null) {
-      answers.event(address, new WatchEvent.Ended(number, refusal));
+      answers.event(address, new WatchEvent.Ended(number, refusal, code));
     } else {
       Name name = new Name(address, number);
       if (wanted.needsLeader()) {

@@ -138,6 +138,18 @@ class HttpWatchTest {
   }
 
   @Test
+  void looksForRoomAtAnotherMemberAndOtherwiseFailsAsOverload() {
+    String refusal = "event: ended\ndata: {\"reason\":\"full\",\"kind\":\"too-many-requests\"}\n\n";
+    TestServer full = server(request -> stream(request).end(refusal));
+
+    await(watch(link(full.url(), silentAfterProgress().url()), new WatchOptions()));
+
+    HttpLink toFull = new HttpLink(vertx, options(full.url()).setRequestTimeoutMillis(1_000));
+    open.add(0, () -> await(toFull.close()));
+    assertThat(failure(watch(toFull, new WatchOptions())).status()).isEqualTo(429);
+  }
+
+  @Test
   void goesOnAtAnotherMemberThoughTheLeaderIsStopped() {
     List<TestMember> members =
         TestMember.start(vertx, TestMember.cluster(3, dir, TestMember::options));
