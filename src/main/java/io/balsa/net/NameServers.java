@@ -9,72 +9,39 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
+import io.netty.resolver.dns.DnsServerAddressStreamProvider;
 import io.netty.resolver.dns.NoopAuthoritativeDnsServerCache;
 import io.netty.resolver.dns.NoopDnsCache;
 import io.netty.resolver.dns.NoopDnsCnameCache;
-import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
-import io.netty.util.NetUtil;
+import io.netty.resolver.dns.UnixResolverDnsServerAddressStreamProvider;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resolves host names by directly querying the DNS servers listed in resolv.conf(5), with that
- * file's search domains. Nothing is cached, so a changed DNS record is seen at once.
- *
- * @param ndots a name with at least this many dots is first tried without a search domain
+ * Resolves host names by querying DNS servers directly. Nothing is cached, so a changed DNS record
+ * is seen at once. Netty applies the search domains of {@code /etc/resolv.conf}.
  */
-record NameServers(List<InetSocketAddress> servers, List<String> domains, int ndots) {
-  private static final int PORT = 53;
+record NameServers(DnsServerAddressStreamProvider servers) {
   private static final long QUERY_MILLIS = 2_000; // After this, the next server is queried.
   private static final int QUERIES_MAX = 16; // The limit for one name, including its aliases.
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * Parses a resolv.conf, skipping unknown entries. If it has several search lists, the last wins.
+   * Returns the servers that a resolv.conf(5) lists, if any. Netty's default would not do: without
+   * that file, it sends the names to Google's public servers.
    */
-  static NameServers parse(List<String> lines) {
-    List<InetSocketAddress> servers = new ArrayList<>();
-    List<String> domains = List.of();
-    int ndots = 1;
-    for (String line : lines) {
-      List<String> words = List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+", -1));
-      for (String word : words.subList(1, words.size())) {
-        switch (words.get(0)) {
-          case "nameserver" -> {
-            InetAddress address = NetUtil.createInetAddressFromIpAddressString(word);
-            if (address != null) {
-              servers.add(new InetSocketAddress(address, PORT));
-            }
-          }
-          case "search", "domain" -> domains = words.subList(1, words.size());
-          case "options" -> {
-            if (word.matches("ndots:[0-9]{1,9}")) {
-              ndots = Integer.parseInt(word.substring("ndots:".length()));
-            }
-          }
-          default -> {}
-        }
-      }
+  static Optional<NameServers> listedIn(Path resolvConf) {
+    try {
+      return Optional.of(
+          new NameServers(new UnixResolverDnsServerAddressStreamProvider(resolvConf.toFile())));
+    } catch (IOException | IllegalArgumentException unreadableOrWithoutServers) {
+      return Optional.empty();
     }
-    return new NameServers(List.copyOf(servers), domains, ndots);
-  }
-
-  /** Returns the fully qualified names to try for a host, in order. */
-  List<String> candidates(String host) {
-    if (host.endsWith(".")) {
-      return List.of(host);
-    }
-    List<String> names = new ArrayList<>();
-    for (String domain : domains) {
-      names.add((host + "." + domain + ".").replaceFirst("\\.+$", "."));
-    }
-    long dots = host.chars().filter(each -> each == '.').count();
-    names.add(dots >= ndots ? 0 : names.size(), host + ".");
-    return names.stream().distinct().toList();
   }
 
   /**
@@ -83,26 +50,14 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
    * behind.
    */
   List<InetAddress> addresses(String host, boolean withIpv6) {
-    if (servers.isEmpty()) {
-      return List.of();
-    }
     ManualIoEventLoop loop =
         new ManualIoEventLoop(Thread.currentThread(), NioIoHandler.newFactory());
     try (DnsNameResolver resolver = resolver(loop, withIpv6)) {
-      for (String name : candidates(host)) {
-        Future<List<InetAddress>> found = resolver.resolveAll(name);
-        while (!found.isDone() && !Thread.currentThread().isInterrupted()) {
-          loop.run(TURN_NANOS);
-        }
-        if (found.isSuccess()) {
-          return found.getNow();
-        }
-        // Stop if this query got no response, because the next name might belong to another host.
-        if (!found.isDone() || DnsNameResolver.isTransportOrTimeoutError(found.cause())) {
-          break;
-        }
+      Future<List<InetAddress>> found = resolver.resolveAll(host);
+      while (!found.isDone() && !Thread.currentThread().isInterrupted()) {
+        loop.run(TURN_NANOS);
       }
-      return List.of();
+      return found.isSuccess() ? found.getNow() : List.of();
     } finally {
       Future<?> ended = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       while (!ended.isDone()) {
@@ -115,8 +70,7 @@ record NameServers(List<InetSocketAddress> servers, List<String> domains, int nd
     return new DnsNameResolverBuilder(loop)
         .datagramChannelFactory(() -> unpooled(new NioDatagramChannel()))
         .socketChannelFactory(() -> unpooled(new NioSocketChannel())) // TCP, for long responses.
-        .nameServerProvider(new SequentialDnsServerAddressStreamProvider(servers))
-        .searchDomains(List.of())
+        .nameServerProvider(servers)
         .hostsFileEntriesResolver((host, types) -> null)
         .resolveCache(NoopDnsCache.INSTANCE)
         .cnameCache(NoopDnsCnameCache.INSTANCE)

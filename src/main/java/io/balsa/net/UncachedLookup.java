@@ -1,6 +1,7 @@
 package io.balsa.net;
 
 import io.netty.channel.ChannelException;
+import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -8,12 +9,12 @@ import java.net.InetAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -72,28 +73,24 @@ public final class UncachedLookup {
    * a part of the DNS configuration, and where Netty's resolver logs a warning as soon as it is
    * built.
    */
-  static NameServers nameServers(String osName, Path resolvConf) {
-    if (osName.startsWith("Mac")) {
-      return NameServers.parse(List.of());
-    }
-    List<String> lines = new ArrayList<>(linesIfAny(resolvConf));
-    lines.add("search " + System.getenv().getOrDefault("LOCALDOMAIN", ""));
-    lines.add("options " + System.getenv().getOrDefault("RES_OPTIONS", ""));
-    return NameServers.parse(lines);
+  static Optional<NameServers> nameServers(String osName, Path resolvConf) {
+    return osName.startsWith("Mac") ? Optional.empty() : NameServers.listedIn(resolvConf);
   }
 
   /**
    * Looks a host up in the hosts file, and then in DNS. The result has only addresses that this JVM
    * can use, and may be empty.
    */
-  static List<InetAddress> direct(String host, Path hostsFile, NameServers servers) {
+  static List<InetAddress> direct(String host, Path hostsFile, Optional<NameServers> servers) {
     boolean withIpv6 = hasIpv6();
     List<InetAddress> listed =
-        listed(linesIfAny(hostsFile), host).stream()
+        listed(hostsFile, host).stream()
             .filter(each -> withIpv6 || each instanceof Inet4Address)
             .toList();
     try {
-      return listed.isEmpty() ? servers.addresses(host, withIpv6) : listed;
+      return listed.isEmpty() && servers.isPresent()
+          ? servers.get().addresses(host, withIpv6)
+          : listed;
     } catch (ChannelException | IllegalStateException e) { // No socket or selector can be opened.
       return List.of();
     }
@@ -141,39 +138,20 @@ public final class UncachedLookup {
   }
 
   static List<InetAddress> inHostsFile(Path file, String host) throws UnknownHostException {
-    List<InetAddress> found;
-    try {
-      found = listed(Files.readAllLines(file), host);
-    } catch (IOException e) {
-      throw new UnknownHostException(host + ": cannot read " + file + ": " + e);
-    }
+    List<InetAddress> found = listed(file, host);
     if (found.isEmpty()) {
-      throw new UnknownHostException(host + ": not in " + file);
+      throw new UnknownHostException(
+          host + (Files.isReadable(file) ? ": not in " : ": cannot read ") + file);
     }
     return found;
   }
 
-  private static List<InetAddress> listed(List<String> hostsLines, String host) {
-    List<InetAddress> found = new ArrayList<>();
-    for (String line : hostsLines) {
-      String[] words = line.replaceFirst("#.*", "").strip().split("\\s+", -1);
-      InetAddress address = NetUtil.createInetAddressFromIpAddressString(words[0]);
-      if (address != null && Stream.of(words).skip(1).anyMatch(host::equalsIgnoreCase)) {
-        found.add(address);
-      }
-    }
-    return found;
-  }
-
-  /**
-   * Reads a file, or returns no lines if it is missing, as on Windows. ISO 8859-1 tolerates
-   * comments in any encoding.
-   */
-  private static List<String> linesIfAny(Path file) {
-    try {
-      return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      return List.of();
-    }
+  /** Returns a host's addresses in a hosts file, IPv4 first. An unreadable file lists none. */
+  private static List<InetAddress> listed(Path hostsFile, String host) {
+    HostsFileEntriesProvider entries =
+        HostsFileEntriesProvider.parser().parseSilently(hostsFile.toFile());
+    return Stream.of(entries.ipv4Entries(), entries.ipv6Entries())
+        .flatMap(byName -> byName.getOrDefault(host.toLowerCase(Locale.ROOT), List.of()).stream())
+        .toList();
   }
 }

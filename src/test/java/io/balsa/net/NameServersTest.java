@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
+import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,8 +39,8 @@ class NameServersTest {
     server.close();
   }
 
-  private NameServers servers(String... domains) {
-    return new NameServers(List.of(server.address()), List.of(domains), 1);
+  private NameServers servers() {
+    return new NameServers(new SequentialDnsServerAddressStreamProvider(server.address()));
   }
 
   private static List<String> texts(List<InetAddress> addresses) {
@@ -46,47 +48,26 @@ class NameServersTest {
   }
 
   @Test
-  void readsServersSearchDomainsAndDots() {
-    NameServers parsed =
-        NameServers.parse(
-            List.of(
-                "# nameserver 127.0.0.9",
-                "nameserver 127.0.0.2 ; the first",
-                "nameserver\t::1",
-                "nameserver nonsense",
-                "",
-                "domain old.test",
-                "search a.test b.test.",
-                "search ",
-                "options edns0 ndots:5 ndots:many"));
+  void asksNobodyUnlessTheFileListsAServer() throws IOException {
+    Path file = directory.resolve("resolv.conf");
+    assertThat(NameServers.listedIn(file)).isEmpty();
 
-    assertThat(parsed.servers())
-        .map(each -> UncachedLookup.text(each.getAddress()) + " " + each.getPort())
-        .containsExactly("127.0.0.2 53", "::1 53");
-    assertThat(parsed.domains()).containsExactly("a.test", "b.test.");
-    assertThat(parsed.ndots()).isEqualTo(5);
+    Files.writeString(file, "# nameserver 127.0.0.9\nsearch a.test\n");
+    assertThat(NameServers.listedIn(file)).isEmpty();
+
+    Files.writeString(file, "domain a.test\nnameserver 127.0.0.2\n");
+    assertThat(
+            NameServers.listedIn(file).orElseThrow().servers().nameServerAddressStream("n1").next())
+        .isEqualTo(new InetSocketAddress("127.0.0.2", 53));
   }
 
   @Test
-  void triesANameWithFewDotsInTheSearchDomainsFirst() {
-    List<String> domains = List.of("a.test", "b.test.");
-
-    assertThat(new NameServers(List.of(), domains, 1).candidates("n1"))
-        .containsExactly("n1.a.test.", "n1.b.test.", "n1.");
-    assertThat(new NameServers(List.of(), domains, 1).candidates("n1.x"))
-        .containsExactly("n1.x.", "n1.x.a.test.", "n1.x.b.test.");
-    assertThat(new NameServers(List.of(), List.of(".", "a.test"), 0).candidates("n1"))
-        .containsExactly("n1.", "n1.a.test.");
-    assertThat(new NameServers(List.of(), domains, 5).candidates("n1.")).containsExactly("n1.");
-  }
-
-  @Test
-  void seesEachChangeOfAShortNameAtOnce() {
-    NameServers servers = servers("a.test", "b.test");
+  void seesEachChangeAtOnce() {
+    NameServers servers = servers();
     assertThat(servers.addresses("n1", true)).isEmpty();
 
     for (int i = 1; i <= 100; i++) {
-      server.records.put("n1.b.test.", List.of("127.0.1." + i));
+      server.records.put("n1.", List.of("127.0.1." + i));
 
       assertThat(texts(servers.addresses("n1", true))).containsExactly("127.0.1." + i);
     }
@@ -114,20 +95,12 @@ class NameServersTest {
     server.records.put("app.", List.of("127.0.1.1"));
     try (TestNameServer silent = new TestNameServer(vertx, Ports.free())) {
       silent.ignored.add("app.");
-      List<InetSocketAddress> both = List.of(silent.address(), server.address());
+      NameServers both =
+          new NameServers(
+              new SequentialDnsServerAddressStreamProvider(silent.address(), server.address()));
 
-      assertThat(texts(new NameServers(both, List.of(), 1).addresses("app", false)))
-          .containsExactly("127.0.1.1");
+      assertThat(texts(both.addresses("app", false))).containsExactly("127.0.1.1");
     }
-  }
-
-  @Test
-  @Tag("extended")
-  void takesNoHostOfTheNextDomainWhileOneDomainIsSilent() {
-    server.ignored.add("app.a.test.");
-    server.records.put("app.b.test.", List.of("127.0.1.1"));
-
-    assertThat(servers("a.test", "b.test").addresses("app", false)).isEmpty();
   }
 
   @Test
@@ -145,11 +118,13 @@ class NameServersTest {
   void theHostsFileComesFirst() throws IOException {
     Path hosts = directory.resolve("hosts");
     server.records.put("n1.", List.of("127.0.1.1"));
-    assertThat(texts(UncachedLookup.direct("n1", hosts, servers()))).containsExactly("127.0.1.1");
+    assertThat(texts(UncachedLookup.direct("n1", hosts, Optional.of(servers()))))
+        .containsExactly("127.0.1.1");
 
     Files.writeString(hosts, "127.0.1.2 other N1\n");
 
-    assertThat(texts(UncachedLookup.direct("n1", hosts, servers()))).containsExactly("127.0.1.2");
+    assertThat(texts(UncachedLookup.direct("n1", hosts, Optional.of(servers()))))
+        .containsExactly("127.0.1.2");
   }
 
   /** Runs in its own Linux namespaces, where the test's files replace the system's files. */
@@ -157,7 +132,8 @@ class NameServersTest {
   @Tag("extended")
   void aJvmThatCachesForEverFollowsDnsAndTheHostsFile() throws IOException {
     Subprocess.assumeInstalled("unshare", "ip");
-    Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\nsearch a.test\n");
+    Files.writeString(
+        directory.resolve("resolv.conf"), "nameserver 127.0.0.1\nsearch . b.test. a.test\n");
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
     List<String> isolated =
         List.of(
@@ -177,6 +153,7 @@ class NameServersTest {
 
     assertThat(Subprocess.run(java).ok())
         .contains("found [127.0.1.1, 127.0.1.2, 127.0.1.3, 127.0.1.4, 127.0.2.1, 127.0.2.2]")
+        .contains("while the first domain is silent: []")
         .contains("the JVM still has 127.0.1.1");
   }
 
@@ -198,6 +175,11 @@ class NameServersTest {
           found.append(", ").append(lookUp());
         }
         System.out.println("found [" + found + "]");
+        // The host in the next domain may be another host.
+        server.ignored.add("n2.b.test.");
+        server.records.put("n2.a.test.", List.of("127.0.3.1"));
+        NameServers servers = NameServers.listedIn(Path.of("/etc/resolv.conf")).orElseThrow();
+        System.out.println("while the first domain is silent: " + servers.addresses("n2", false));
         System.out.println(
             "the JVM still has " + InetAddress.getAllByName("n1")[0].getHostAddress());
       } finally {

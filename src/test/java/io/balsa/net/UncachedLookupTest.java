@@ -37,7 +37,7 @@ class UncachedLookupTest {
   void leavesDnsToTheSystemOnMacOs(@TempDir Path etc) throws Exception {
     Path file = Files.writeString(etc.resolve("resolv.conf"), "nameserver 127.0.0.1");
 
-    assertThat(UncachedLookup.nameServers("Linux", file).servers()).hasSize(1);
-    assertThat(UncachedLookup.nameServers("Mac OS X", file).servers()).isEmpty();
+    assertThat(UncachedLookup.nameServers("Linux", file)).isPresent();
+    assertThat(UncachedLookup.nameServers("Mac OS X", file)).isEmpty();
   }
 }
