@@ -2,13 +2,12 @@ package io.balsa.jdk;
 
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Scheduler;
 import io.balsa.transaction.SpringTransaction;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Queues for a lock or a leadership, and queues again if its place is lost, as after a pause. */
@@ -45,22 +44,12 @@ final class Contender<T extends Hold> {
   }
 
   private Future<T> attemptIn(SpringTransaction transaction, long ttlSeconds, Future<?> abandoned) {
-    Scheduler scheduler = loop.scheduler();
     long millis =
         TimeUnit.SECONDS.toMillis(ttlSeconds + TRANSACTION_WAIT_SECONDS)
-            - scheduler.random().nextLong(JITTER_MILLIS);
-    Promise<Void> giveUp = Promise.promise();
-    abandoned.onComplete(none -> giveUp.tryComplete());
-    Scheduler.Pending timer =
-        scheduler.after(
-            millis,
-            () -> {
-              if (!transaction.hasEnded()) { // An asynchronous call can outlive it.
-                giveUp.tryComplete();
-              }
-            });
-    return attempt(giveUp.future())
-        .andThen(done -> timer.cancel())
+            - loop.scheduler().random().nextLong(JITTER_MILLIS);
+    // An asynchronous call can outlive its transaction.
+    BooleanSupplier isOpen = () -> !transaction.hasEnded();
+    return loop.within(TimeUnit.MILLISECONDS.toNanos(millis), isOpen, abandoned, this::attempt)
         .recover(
             failure ->
                 Future.failedFuture(

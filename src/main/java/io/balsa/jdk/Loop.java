@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -241,13 +242,28 @@ final class Loop {
    * @param work gets a future that completes after the waiting time, or when it is abandoned
    */
   <T> Future<T> within(long waitNanos, Future<?> abandoned, Function<Future<?>, Future<T>> work) {
+    return within(waitNanos, () -> true, abandoned, work);
+  }
+
+  /** Runs work that waits, and ignores the end of the waiting time unless it still applies. */
+  <T> Future<T> within(
+      long waitNanos,
+      BooleanSupplier applies,
+      Future<?> abandoned,
+      Function<Future<?>, Future<T>> work) {
     Promise<Void> giveUp = Promise.promise();
     abandoned.onComplete(none -> giveUp.tryComplete());
+    Runnable timeIsOver =
+        () -> {
+          if (applies.getAsBoolean()) {
+            giveUp.tryComplete();
+          }
+        };
     if (waitNanos <= 0) {
-      giveUp.tryComplete();
+      timeIsOver.run();
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, waitNanos)) + 1;
-    Scheduler.Pending timer = scheduler().after(millis, giveUp::tryComplete);
+    Scheduler.Pending timer = scheduler().after(millis, timeIsOver);
     return work.apply(giveUp.future()).andThen(done -> timer.cancel());
   }
 
