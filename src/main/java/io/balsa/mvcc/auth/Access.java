@@ -185,17 +185,13 @@ public record Access(Auth auth, Store store) {
     return checkKeys(by, lease, Type.READ);
   }
 
+  /** Takes one step for each permission that covers keys of the lease, not one for each key. */
   private Refusal checkKeys(Credentials by, long lease, Type wanted) {
-    if (auth.check(by, KeyRange.ALL, wanted) == null) {
-      return null; // However many keys the lease has.
+    Refusal refusal = auth.check(by, KeyRange.ALL, wanted);
+    if (refusal == null || store.leaseKeyFrom(lease, Bytes.EMPTY) == null) {
+      return null; // A lease without keys is open even to a caller whose token is not valid.
     }
-    for (Bytes key : store.leaseKeys(lease)) {
-      Refusal refusal = auth.check(by, KeyRange.of(key), wanted);
-      if (refusal != null) {
-        return refusal;
-      }
-    }
-    return null;
+    return refusal == Refusal.PERMISSION_DENIED && hasKeys(by, lease, wanted) ? null : refusal;
   }
 
   /**
