@@ -12,6 +12,11 @@ import java.nio.file.Path;
  * @param bytes how much stays free
  */
 public record SpaceReserve(FileSystem files, Path directory, long bytes) {
+  /** Returns whether {@code needed} more bytes may be written. */
+  public boolean hasRoomFor(long needed) throws IOException {
+    return files.usableBytes(directory) - needed >= bytes;
+  }
+
   /**
    * Returns if {@code needed} more bytes may be written.
    *

@@ -15,7 +15,7 @@ import java.util.Deque;
 /**
  * The segments that come next. A released segment is kept and written over as it is. Only when none
  * is left, a new one is filled with zeros beforehand: syncing bytes that overwrite others costs
- * about half of syncing a file that grows.
+ * about half of syncing a file that grows. See {@link GrowthPolicy} for the exception.
  *
  * <p>Safe for two threads: one that prepares, and the log's own, which waits for the step in
  * progress and does what is left when it needs the segment at once.
@@ -75,6 +75,7 @@ final class SpareSegments {
       return false;
     }
     try (StoreFile content = files.openForRead(segment)) {
+      // A segment that has grown is shorter. It must not be kept, see WRITE_BYTES.
       return content.size() == segmentBytes;
     }
   }
@@ -116,10 +117,7 @@ final class SpareSegments {
     Path path = directory.resolve(NEW);
     reserve.need(file == null ? segmentBytes : segmentBytes - filledBytes);
     if (file == null) {
-      if (files.exists(path)) {
-        files.delete(path);
-      }
-      file = files.create(path);
+      file = createEmpty(path);
       filledBytes = 0;
     }
     long end = Math.min(filledBytes + stepBytes, segmentBytes);
@@ -135,6 +133,13 @@ final class SpareSegments {
     }
   }
 
+  private StoreFile createEmpty(Path path) throws IOException {
+    if (files.exists(path)) {
+      files.delete(path);
+    }
+    return files.create(path);
+  }
+
   /** Whether the next segment can be had without using more of the disk. */
   synchronized boolean isReady() {
     return !ready.isEmpty();
@@ -148,30 +153,32 @@ final class SpareSegments {
   /**
    * Makes a spare the segment of the given name: {@code head} is forced in it first.
    *
+   * @param mayGrow whether an empty file will do if there is no spare
    * @return the file, the caller's to close
    * @throws DiskFullException if there is no room, or too many files are open
    */
-  synchronized StoreFile promote(Path name, ByteBuffer head, SpaceReserve reserve)
+  synchronized StoreFile promote(Path name, ByteBuffer head, SpaceReserve reserve, boolean mayGrow)
       throws IOException, DiskFullException {
-    if (ready.isEmpty()) {
+    if (ready.isEmpty() && (file != null || !mayGrow)) {
       fill(reserve, segmentBytes); // In one step with one sync, because appends are waiting.
     }
-    Path spare = ready.peekFirst();
+    boolean isNew = ready.isEmpty();
+    Path spare = isNew ? directory.resolve(NEW) : ready.getFirst();
     try {
       if (hasUnsyncedNames) { // Or a crash could bring an old name back with a part of its records.
         files.syncDirectory(directory);
         hasUnsyncedNames = false;
       }
-      StoreFile promoted = files.open(spare);
+      StoreFile promoted = isNew ? createEmpty(spare) : files.open(spare);
       try {
         promoted.write(head, 0);
-        promoted.force(false);
+        promoted.force(isNew);
         files.renameDurably(spare, name);
       } catch (IOException e) {
         promoted.close();
         throw e;
       }
-      ready.removeFirst();
+      ready.remove(spare);
       count();
       return promoted;
     } catch (NoDescriptorException e) {

@@ -49,6 +49,7 @@ public final class Wal implements AutoCloseable {
   private final SpaceReserve lastReserve;
   private volatile SpaceReserve reserve;
   private final SpareSegments spares;
+  private final GrowthPolicy growth;
   private final ByteBuffer buffer;
   private final WalStats stats = new WalStats();
   private final Frame.Checksums checksums = new Frame.Checksums();
@@ -67,6 +68,7 @@ public final class Wal implements AutoCloseable {
   private long forced;
   private long highestIndex;
   private int chain;
+  private boolean isGrowing; // The file is shorter than a segment, so appends need disk space.
   private volatile boolean isNextWanted;
   private volatile LogEnd logEnd; // For other threads.
   private volatile long newestSequence; // Raised before that segment gets its name.
@@ -97,6 +99,7 @@ public final class Wal implements AutoCloseable {
     this.lastReserve = new SpaceReserve(files, directory, options.reserveBytes());
     this.reserve = lastReserve;
     this.spares = new SpareSegments(files, directory, options.segmentBytes(), options.sparesMax());
+    this.growth = new GrowthPolicy(options.segmentBytes());
     this.buffer = files.reserveBuffer(bufferBytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
@@ -216,6 +219,7 @@ public final class Wal implements AutoCloseable {
       }
     }
     spares.find();
+    isGrowing = current.bytesAllocated() < options.segmentBytes();
     moveTo(current.bytesUsed());
     highestIndex = current.lastIndex();
     chain = contents.chain();
@@ -224,7 +228,6 @@ public final class Wal implements AutoCloseable {
     installed = contents.replay().installed();
     marks.addAll(contents.replay().marks());
     writeAgain(contents.provenBytes(), position);
-    writeZeros(current.bytesAllocated(), options.segmentBytes());
     file.force(true);
     forced = position;
     sealOff(Math.max(current.bytesAllocated(), options.segmentBytes()));
@@ -301,7 +304,7 @@ public final class Wal implements AutoCloseable {
       return;
     }
     // With one segment there is none that a snapshot could release.
-    makeRoom(bytesMax, false, sealed.isEmpty() ? lastReserve : reserve);
+    makeRoom(entryCount, bytesMax, false, sealed.isEmpty() ? lastReserve : reserve);
     try {
       long from = position;
       for (int i = 0; i < batches.size(); i++) {
@@ -451,7 +454,8 @@ public final class Wal implements AutoCloseable {
         last.index());
     // Values can pass for frames in a segment without salt. But release 0.1.0, which left it, can
     // have the log back until there is a snapshot that it does not read.
-    makeRoom(Frame.sizeOf(Record.Head.BYTES_MAX), isWithoutSalt() && spares.isReady(), lastReserve);
+    makeRoom(
+        0, Frame.sizeOf(Record.Head.BYTES_MAX), isWithoutSalt() && spares.isReady(), lastReserve);
     try {
       int offset = beginFrame(Record.Head.BYTES_MAX);
       Record.put(buffer, snapshot);
@@ -497,8 +501,9 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Whether it is time to {@link #prepare}: the segment being written is half full or that of an
-   * older release, and none was released that can be written over. Any thread.
+   * Whether it is time to {@link #prepare}: the segment being written is half full, should no
+   * longer grow, or is that of an older release, and none was released that can be written over.
+   * Any thread.
    */
   public boolean wantsPreparation() {
     return spares.isFilling() || (isNextWanted && !spares.isReady());
@@ -630,9 +635,9 @@ public final class Wal implements AutoCloseable {
 
   /**
    * Starts a new segment if the one being written has no room, also for the end behind it, or is to
-   * be left.
+   * be left. A segment that should no longer grow is left as soon as a spare is ready.
    */
-  private void makeRoom(long bytesWithoutEnd, boolean isLeft, SpaceReserve kept)
+  private void makeRoom(long entries, long bytesWithoutEnd, boolean isLeft, SpaceReserve kept)
       throws StorageException {
     long bytes = bytesWithoutEnd + END_BYTES;
     Checks.invariant(bytes <= APPEND_BYTES_MAX, "wal: append too large", bytes, APPEND_BYTES_MAX);
@@ -641,11 +646,17 @@ public final class Wal implements AutoCloseable {
       if (excess > 0) { // More than a segment holds: it gets one of its own, which grows.
         kept.need(excess + options.segmentBytes());
       }
-      if ((isLeft || position + bytes > options.segmentBytes()) && position > headBytes) {
+      growth.update(entries, bytes, reserve);
+      boolean stopsGrowing = isGrowing && !growth.allowsGrowth() && spares.isReady();
+      boolean isFull = position + bytes > options.segmentBytes();
+      if ((isLeft || stopsGrowing || isFull) && position > headBytes) {
         if (position > forced) {
           sync();
         }
         startSegment(kept);
+      }
+      if (isGrowing && !growth.allowsGrowth()) {
+        lastReserve.need(bytes); // A write that meets the end of the disk would be final.
       }
     } catch (IOException | RuntimeException | Error e) {
       throw fail("start segment " + WalReader.name(segment.sequence() + 1), e);
@@ -664,7 +675,8 @@ public final class Wal implements AutoCloseable {
     newestSequence = started.sequence();
     StoreFile next;
     try {
-      next = spares.promote(directory.resolve(WalReader.name(started.sequence())), buffer, kept);
+      Path name = directory.resolve(WalReader.name(started.sequence()));
+      next = spares.promote(name, buffer, kept, growth.allowsGrowth());
     } finally {
       buffer.clear();
     }
@@ -673,6 +685,7 @@ public final class Wal implements AutoCloseable {
       sealed.addLast(new Sealed(segment.sequence(), highestIndex));
     }
     file = next;
+    isGrowing = growth.allowsGrowth() && next.size() < options.segmentBytes();
     segment = started;
     chain = crc;
     headBytes = bytes;
@@ -709,7 +722,8 @@ public final class Wal implements AutoCloseable {
   private void moveTo(long end) {
     position = end;
     logEnd = new LogEnd(segment, end, chain);
-    isNextWanted = end > options.segmentBytes() / 2 || isWithoutSalt();
+    boolean endsSoon = isGrowing || end > options.segmentBytes() / 2;
+    isNextWanted = (endsSoon && !growth.allowsGrowth()) || isWithoutSalt();
   }
 
   private void sync() throws IOException {

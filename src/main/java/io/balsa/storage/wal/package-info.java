@@ -29,6 +29,10 @@
  * left when it is full. Or earlier: at the next snapshot, which 0.1.0 cannot read, if another
  * segment is ready.
  *
+ * <p><b>Length.</b> A segment has its full length from the start, unless it was begun while entries
+ * were large ({@link io.balsa.storage.wal.GrowthPolicy}). Such a file ends with its last frame. The
+ * reader treats the end of a file like zeros, so tears and rot are told apart in the same way.
+ *
  * <p><b>Old bytes.</b> Behind the last frame stands whatever was there before: zeros in a new
  * segment, frames of another one where a released segment is written over. Checksums bind each
  * frame to its segment, its position and the frame before it, so that nothing old, moved or left

@@ -26,7 +26,7 @@ class SpareSegmentsTest {
     long syncs = files.calls(Call.FORCE);
 
     try (StoreFile segment =
-        spares.promote(DIRECTORY.resolve("next"), ByteBuffer.allocate(8), reserve)) {
+        spares.promote(DIRECTORY.resolve("next"), ByteBuffer.allocate(8), reserve, false)) {
       assertThat(segment.size()).isEqualTo(6 << 20);
     }
 

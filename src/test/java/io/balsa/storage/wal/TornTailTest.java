@@ -78,8 +78,6 @@ class TornTailTest {
       assertThat(opened.recovery().tornTail().isPresent())
           .as("cut at %d", offset)
           .isEqualTo(offset >= lastFrom + 12); // Then it says what it follows.
-      assertThat(damaged.content(WalHarness.segment(1)))
-          .hasSize((int) WalHarness.OPTIONS.segmentBytes());
       assertGoesOn(damaged, opened.wal());
     }
   }
