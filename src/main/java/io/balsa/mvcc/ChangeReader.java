@@ -50,6 +50,15 @@ public final class ChangeReader {
     }
   }
 
+  /** Skips forward to a revision. The reader must be above the compact revision. */
+  public void skipTo(long later) {
+    Checks.invariant(
+        later >= revision && later <= store.revision(), "no revision to skip to", later, revision);
+    revision = later;
+    write = null;
+    chunk = chunk.covers(later) ? chunk : store.history().chunk(later);
+  }
+
   /** Another reader at the same revision. */
   public ChangeReader copy() {
     ChangeReader copy = new ChangeReader(store, chunk, revision);
@@ -65,6 +74,8 @@ public final class ChangeReader {
   /**
    * Goes to a change in constant time. Without this only the next change is reached so quickly.
    *
+   * @param position the number that the change gets, from which the following changes count on. It
+   *     may be lower than the change's own if the caller knows the address at which to stop
    * @param address as a reader of the same store and revision has told it
    */
   public void seek(int position, long address) {

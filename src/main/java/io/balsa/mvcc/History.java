@@ -145,8 +145,8 @@ final class History {
     return found == null || found.isDeletion() ? null : found;
   }
 
-  /** This version or an older one of its key, which is still above {@code revision}. */
-  private Version nearer(Version version, long revision) {
+  /** Returns this version, or an older one of its key that is still above {@code revision}. */
+  Version nearer(Version version, long revision) {
     Shortcuts.Shortcut shortcut = shortcuts.above(version.key, revision);
     if (shortcut == null || shortcut.revision() >= version.modRevision) {
       return version;

@@ -2,6 +2,7 @@ package io.balsa.mvcc.watch;
 
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.ChangeReader;
+import io.balsa.mvcc.ChangeSearch.Found;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.WatchEvent;
@@ -16,15 +17,15 @@ import java.util.Optional;
  */
 final class RevisionCursor {
   /** A change whose value was corrupt when it was read last. */
-  record Corrupt(long revision, int position) {}
+  record Corrupt(long revision, long address) {}
 
   private final Watch watch;
   private final ChangeReader reader;
   private final long revision;
   private final WatchLimits limits;
   private final Span all = new Span();
-  private final int end;
-  private int position;
+  private final Found found;
+  private int position; // Counts from the first change that was found, if one was.
   private long messageBytes;
   private boolean isMeasured;
   private int takenChanges;
@@ -36,13 +37,27 @@ final class RevisionCursor {
    * @param reader is at the revision, and stays there until the cursor is done
    * @param found where the watch's changes are; null if they may be anywhere
    */
-  RevisionCursor(Watch watch, ChangeReader reader, Span found, WatchLimits limits) {
+  RevisionCursor(Watch watch, ChangeReader reader, Found found, WatchLimits limits) {
     this.watch = watch;
     this.reader = reader;
     this.revision = reader.revision();
     this.limits = limits;
-    this.position = found == null ? 0 : found.rewind(reader);
-    this.end = found == null ? reader.size() : found.end();
+    this.found = found;
+    this.isMeasured = reader.size() == 0;
+    rewind(reader, found);
+  }
+
+  private static void rewind(ChangeReader reader, Found found) {
+    if (found != null) {
+      reader.seek(0, found.firstAddress());
+    }
+  }
+
+  /** Returns whether no change after this position can be one of the watch's. */
+  private static boolean isLast(ChangeReader reader, int position, Found found) {
+    return found == null
+        ? position == reader.size() - 1
+        : reader.address(position) == found.lastAddress();
   }
 
   long revision() {
@@ -59,7 +74,7 @@ final class RevisionCursor {
 
   /** The change that is looked at, as one whose value is corrupt. */
   Corrupt corrupt() {
-    return new Corrupt(revision, position);
+    return new Corrupt(revision, reader.address(position));
   }
 
   /**
@@ -74,7 +89,7 @@ final class RevisionCursor {
     if (isMeasured) {
       return true;
     }
-    for (; position < end && effort.isLeft(); position++) {
+    for (; !isMeasured && effort.isLeft(); position++) {
       if (isWanted(position, effort)) {
         if (suspect != null
             && suspect.equals(corrupt())
@@ -85,8 +100,8 @@ final class RevisionCursor {
         all.add(reader, position);
         messageBytes += watch.parts == null || reader.size() == 1 ? 0 : messageBytes(position);
       }
+      isMeasured = isLast(reader, position, found);
     }
-    isMeasured = position == end;
     if (isMeasured && all.changes() > 0) {
       position = all.rewind(reader);
     }
@@ -166,7 +181,7 @@ final class RevisionCursor {
         if (change.isEmpty()) {
           isWaiting = true;
           long address = reader.address(position);
-          prefetch(watch, reader, position, all.end(), effort);
+          prefetch(watch, reader, position, all.in(revision), effort);
           reader.seek(position, address);
           return false;
         }
@@ -177,9 +192,21 @@ final class RevisionCursor {
     return true;
   }
 
-  /** Has the values fetched that a watch needs between two positions of a reader's revision. */
-  static void prefetch(Watch watch, ChangeReader reader, int from, int to, PollEffort effort) {
-    for (int at = from; at < to && effort.isLeft(); at++) {
+  /**
+   * Requests the values that a watch needs of a reader's revision, which must have changes.
+   *
+   * @param found where the watch's changes are; null if they may be anywhere
+   */
+  static void prefetch(Watch watch, ChangeReader reader, Found found, PollEffort effort) {
+    rewind(reader, found);
+    prefetch(watch, reader, 0, found, effort);
+  }
+
+  private static void prefetch(
+      Watch watch, ChangeReader reader, int from, Found found, PollEffort effort) {
+    boolean isAtEnd = false;
+    for (int at = from; !isAtEnd && effort.isLeft(); at++) {
+      isAtEnd = isLast(reader, at, found);
       effort.lookedAt(reader.key(at));
       if (watch.keys.contains(reader.key(at))) {
         effort.spend(0, Span.bytes(reader, at, watch.previous));

@@ -1,6 +1,7 @@
 package io.balsa.mvcc.watch;
 
 import io.balsa.mvcc.ChangeReader;
+import io.balsa.mvcc.ChangeSearch.Found;
 
 /** Where the changes of some keys are within one revision, and their size. Holds no change. */
 final class Span {
@@ -9,6 +10,7 @@ final class Span {
   private static final long PREVIOUS_BYTES = 96;
 
   private long firstAddress;
+  private long lastAddress;
   private int first;
   private int end;
   private int changes;
@@ -17,9 +19,10 @@ final class Span {
 
   /** Adds a change behind all that were added. */
   void add(ChangeReader reader, int position) {
+    lastAddress = reader.address(position);
     if (changes++ == 0) {
       first = position;
-      firstAddress = reader.address(position);
+      firstAddress = lastAddress;
     }
     end = position + 1;
     bytes += bytes(reader, position, false);
@@ -46,6 +49,11 @@ final class Span {
   int rewind(ChangeReader reader) {
     reader.seek(first, firstAddress);
     return first;
+  }
+
+  /** Returns the addresses of the first and the last change. */
+  Found in(long revision) {
+    return new Found(revision, firstAddress, lastAddress);
   }
 
   /** The position behind the last change. */

@@ -1,5 +1,6 @@
 package io.balsa.mvcc.watch;
 
+import io.balsa.mvcc.ChangeSearch.Found;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.WatchedKeys;
 
@@ -26,9 +27,10 @@ final class Watch {
   // passed over all that is dispatched.
   long next;
   State state;
-  Span found; // Where the dispatcher found its changes in that revision; null if unknown.
+  Found found; // Where the dispatcher found its changes in that revision; null if unknown.
   RevisionCursor cursor; // Null unless it stands within that revision.
   long waitsSinceNanos; // Since when its client owes an acknowledgement.
+  long searchDebt; // Changes that it must pass before its next search; see HistoryWalk.
 
   // For the pool.
   long unacknowledgedBytes;

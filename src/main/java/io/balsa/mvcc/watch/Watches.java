@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * <p>Each watch hears of every revision that changes its keys exactly once, in order. New revisions
  * are dispatched to the watches that are up to date. A watch that is behind, has no room for its
  * changes, or wants much of a large revision reads the history on its own until it has caught up, a
- * bounded piece at each poll.
+ * bounded piece at each poll. A {@link HistoryWalk} takes it past the changes of other keys.
  *
  * <p>A watch is named by its owner, which may be any object with equality, and a number that is
  * unique for the owner.
@@ -527,20 +527,19 @@ public final class Watches {
       watch.next = Math.max(watch.next, dispatcher.revision() + 1); // Nothing to find on the way.
       settle(watch);
     } else {
-      readOn(watch, poll.part(TURN_STEPS, TURN_BYTES));
+      HistoryWalk walk = new HistoryWalk(store, watch, dispatcher.revision(), poll);
+      readOn(watch, walk, poll.part(TURN_STEPS, TURN_BYTES));
     }
   }
 
-  private void readOn(Watch watch, PollEffort turn) {
+  private void readOn(Watch watch, HistoryWalk walk, PollEffort turn) {
     RevisionCursor cursor = watch.cursor;
     keep(watch, null);
     ChangeReader reader = cursor == null ? store.changesAfter(watch.next - 1) : cursor.reader();
     try {
-      while (turn.isLeft() && (cursor != null || reader.revision() < dispatcher.revision())) {
+      while (turn.isLeft() && (cursor != null || walk.advance(reader))) {
         if (cursor == null) {
-          reader.next();
-          cursor = new RevisionCursor(watch, reader, watch.found, limits);
-          watch.found = null;
+          cursor = new RevisionCursor(watch, reader, walk.found(), limits);
         }
         if (!cursor.measure(turn, corrupt)) {
           break;
@@ -560,7 +559,7 @@ public final class Watches {
       watch.next = Math.max(watch.next, reader.revision() + 1); // Revision 1 has no changes.
       settle(watch);
     } else {
-      pause(watch, cursor, turn);
+      pause(watch, cursor, walk, turn);
     }
   }
 
@@ -578,7 +577,7 @@ public final class Watches {
   }
 
   /** Ends the turn of a watch within a revision. */
-  private void pause(Watch watch, RevisionCursor cursor, PollEffort turn) {
+  private void pause(Watch watch, RevisionCursor cursor, HistoryWalk walk, PollEffort turn) {
     watch.next = cursor.revision();
     if (watch.state == State.LAGGING || cursor.reader().size() > 1) {
       keep(watch, cursor);
@@ -587,9 +586,8 @@ public final class Watches {
       waiting = true;
       shortOfValues.add(watch);
       ChangeReader ahead = cursor.reader().copy(); // What it needs next is fetched with it.
-      while (turn.isLeft() && ahead.revision() < dispatcher.revision()) {
-        ahead.next();
-        RevisionCursor.prefetch(watch, ahead, 0, ahead.size(), turn);
+      while (turn.isLeft() && walk.advance(ahead)) {
+        RevisionCursor.prefetch(watch, ahead, walk.found(), turn);
       }
     } else if (watch.state == State.LAGGING) {
       lagging.add(watch);
@@ -638,7 +636,7 @@ public final class Watches {
       if (isLarge) {
         watch.next = revision;
         watch.waitsSinceNanos = nowNanos;
-        keep(watch, new RevisionCursor(watch, dispatcher.fork(), found, limits));
+        keep(watch, new RevisionCursor(watch, dispatcher.fork(), found.in(revision), limits));
         lag(watch);
         continue;
       }
@@ -648,7 +646,7 @@ public final class Watches {
           return false;
         }
         awaitRoom(watch, revision, bytes);
-        watch.found = found;
+        watch.found = found.in(revision);
         continue;
       }
       try {

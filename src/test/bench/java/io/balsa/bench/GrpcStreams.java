@@ -199,8 +199,7 @@ public final class GrpcStreams {
   }
 
   /** Passes on the responses of a stream, which may end only when its channel is shut down. */
-  private record Responses<T>(ManagedChannel channel, Consumer<T> consumer)
-      implements StreamObserver<T> {
+  record Responses<T>(ManagedChannel channel, Consumer<T> consumer) implements StreamObserver<T> {
     @Override
     public void onNext(T response) {
       consumer.accept(response);
@@ -220,12 +219,15 @@ public final class GrpcStreams {
   }
 
   private ManagedChannel connect() {
-    ManagedChannel channel =
-        Grpc.newChannelBuilderForAddress(
-                url.getHost(), url.getPort(), InsecureChannelCredentials.create())
-            .directExecutor()
-            .build();
+    ManagedChannel channel = connect(url);
     channels.add(channel);
     return channel;
+  }
+
+  static ManagedChannel connect(URI url) {
+    return Grpc.newChannelBuilderForAddress(
+            url.getHost(), url.getPort(), InsecureChannelCredentials.create())
+        .directExecutor()
+        .build();
   }
 }
