@@ -84,6 +84,16 @@ final class Conditions {
       span = union(span, compares.get(to++).keys());
     }
     walk = new KeyWalk(store, span, view);
+    // Where work is limited, each key counts, and all releases must refuse the same writes.
+    if (!work.isLimited() && to == from + 1 && asksForNoLease(first)) {
+      walk.needsOnlyLeased();
+    }
+  }
+
+  private static boolean asksForNoLease(Compare compare) {
+    return compare.target() == Compare.Target.LEASE
+        && compare.operator() == Compare.Operator.EQUAL
+        && compare.number() == 0;
   }
 
   /** Of a range and another that begins within it. */

@@ -8,9 +8,10 @@ import java.util.Arrays;
  * The newest version of each key in the order of keys: a B+ tree of wide nodes. The keys and their
  * versions are packed into its leaves, so that no key has an object of its own.
  *
- * <p>Each node knows how many keys below it are live and an upper bound of their mod revisions.
- * Counting a range therefore touches only its edges and what was written since the revision asked
- * for, and a watch can tell without a scan that nothing in its range has changed.
+ * <p>Each node knows how many keys below it are live, how many have a lease, and an upper bound of
+ * their mod revisions. Counting a range therefore touches only its edges and what was written since
+ * the revision asked for, and a watch can tell without a scan that nothing in its range has
+ * changed.
  */
 final class KeyTree {
   private static final int SLOTS_MAX = 64;
@@ -26,12 +27,18 @@ final class KeyTree {
     default boolean skips(long live, long newestRevision) {
       return false;
     }
+
+    /** Whether to pass over a whole node in which no key has a lease, and none is newer. */
+    default boolean skipsUnleased(long newestRevision) {
+      return false;
+    }
   }
 
   /** What is below a branch, or the root. */
   abstract static class Node {
     int size;
     long live;
+    long leased;
     long newestRevision; // Invariant: no version below is newer.
 
     /** The heap that it takes itself. */
@@ -142,9 +149,11 @@ final class KeyTree {
     @Override
     void sum() {
       live = 0;
+      leased = 0;
       newestRevision = 0;
       for (int i = 0; i < size; i++) {
         live += children[i].live;
+        leased += children[i].leased;
         newestRevision = Math.max(newestRevision, children[i].newestRevision);
       }
     }
@@ -229,19 +238,23 @@ final class KeyTree {
   /** Makes {@code version} the newest of the key that was located last. */
   void place(Version version) {
     long liveMore = version.isDeletion() ? 0 : 1;
+    long leasedMore = version.lease == 0 ? 0 : 1;
     heapBytes -= leaf.heapBytes();
     if (slot < 0) {
       slot = ~slot;
       leaf.insert(slot, version);
     } else {
       liveMore -= leaf.isLive(slot) ? 1 : 0;
+      leasedMore -= leaf.hasLease(slot) ? 1 : 0;
       leaf.set(slot, version);
     }
     heapBytes += leaf.heapBytes();
     leaf.live += liveMore;
+    leaf.leased += leasedMore;
     leaf.newestRevision = Math.max(leaf.newestRevision, version.modRevision);
     for (int level = 0; level < depth; level++) {
       path[level].live += liveMore;
+      path[level].leased += leasedMore;
       path[level].newestRevision = Math.max(path[level].newestRevision, version.modRevision);
     }
     if (leaf.isFull()) {
@@ -350,7 +363,7 @@ final class KeyTree {
 
   private static boolean visit(
       Node node, Bytes low, Bytes high, boolean backwards, Visitor visitor) {
-    if (low == null && high == null && visitor.skips(node.live, node.newestRevision)) {
+    if (low == null && high == null && skips(node, visitor)) {
       return true;
     }
     if (node instanceof Leaf leaf) {
@@ -381,6 +394,11 @@ final class KeyTree {
       }
     }
     return true;
+  }
+
+  private static boolean skips(Node node, Visitor visitor) {
+    return visitor.skips(node.live, node.newestRevision)
+        || (node.leased == 0 && visitor.skipsUnleased(node.newestRevision));
   }
 
   private static long newestRevision(Node node, Bytes low, Bytes high) {

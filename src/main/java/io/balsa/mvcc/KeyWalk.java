@@ -19,6 +19,7 @@ final class KeyWalk {
   private Bytes low;
   private Bytes high;
   private boolean isAtEnd;
+  private boolean needsOnlyLeased;
   private long count;
 
   KeyWalk(Store store, KeyRange keys, View view) {
@@ -32,6 +33,11 @@ final class KeyWalk {
     this.backwards = backwards;
     this.low = keys.key();
     this.high = KeyTree.highest(keys);
+  }
+
+  /** Lets the walk leave out keys without a lease where that saves work; its count lacks them. */
+  void needsOnlyLeased() {
+    needsOnlyLeased = true;
   }
 
   boolean isAtEnd() {
@@ -93,6 +99,11 @@ final class KeyWalk {
             boolean skips = newestRevision < view.revision() && (onlyCounts || live == 0);
             count += skips ? live : 0;
             return skips;
+          }
+
+          @Override
+          public boolean skipsUnleased(long newestRevision) {
+            return needsOnlyLeased && newestRevision < view.revision();
           }
         };
     if (backwards) {

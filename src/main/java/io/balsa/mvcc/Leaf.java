@@ -134,6 +134,10 @@ final class Leaf extends KeyTree.Node {
     return get(row(slot), LENGTH) != 0;
   }
 
+  boolean hasLease(int slot) {
+    return get(row(slot), LEASE) != 0;
+  }
+
   long modRevision(int slot) {
     return get(row(slot), MOD_REVISION);
   }
@@ -265,9 +269,11 @@ final class Leaf extends KeyTree.Node {
   @Override
   void sum() {
     live = 0;
+    leased = 0;
     newestRevision = 0;
     for (int i = 0; i < size; i++) {
       live += isLive(i) ? 1 : 0;
+      leased += hasLease(i) ? 1 : 0;
       newestRevision = Math.max(newestRevision, modRevision(i));
     }
   }

@@ -79,13 +79,14 @@ final class Selection {
     }
     if (candidates < candidatesMax && !walk.isAtEnd()) {
       walk.visit(effort, version -> consider(version) && memoryBytes <= roomBytes);
-    } else {
+    } else if (range.isCounted()) {
       walk.pass(effort);
     }
-    if (!walk.isAtEnd() || (ranking != null && !ranking.drain(effort, this::selectFirst))) {
+    boolean isWalked = walk.isAtEnd() || (!range.isCounted() && candidates >= candidatesMax);
+    if (!isWalked || (ranking != null && !ranking.drain(effort, this::selectFirst))) {
       return false;
     }
-    count = walk.count();
+    count = range.isCounted() ? walk.count() : 0;
     unread = items;
     walk = isKept ? null : newWalk();
     return true;

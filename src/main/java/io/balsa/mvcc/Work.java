@@ -5,6 +5,7 @@ import io.balsa.mvcc.command.Result.Refused;
 
 /** Counts what one operation reads against its {@link WorkLimits}. */
 final class Work {
+  private final boolean isLimited;
   private final long comparisonsMax;
   private final long valueBytesMax;
   private long comparisons;
@@ -12,8 +13,13 @@ final class Work {
 
   /** For a store with so many keys. */
   Work(WorkLimits limits, long keys) {
+    this.isLimited = !limits.equals(WorkLimits.NONE);
     this.comparisonsMax = limits.comparisons() + 2 * keys;
     this.valueBytesMax = limits.valueBytes();
+  }
+
+  boolean isLimited() {
+    return isLimited;
   }
 
   void compares(int conditions) {

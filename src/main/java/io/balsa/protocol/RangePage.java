@@ -36,12 +36,16 @@ public record RangePage(Bytes prefix, PageToken after, long revision) {
     return new RangePage(prefix, token, token.revision());
   }
 
-  /** What reads it. */
+  /**
+   * Returns the read of this page. Only the first page counts the range: the token has its count.
+   */
   public Op.Range read(long limit, boolean keysOnly) {
     KeyRange whole = KeyRange.prefix(prefix);
-    KeyRange keys =
-        after == null ? whole : new KeyRange(after.last().append(0), whole.end()); // The next key.
-    return Op.Range.of(keys, revision, limit, keysOnly);
+    if (after == null) {
+      return Op.Range.of(whole, revision, limit, keysOnly);
+    }
+    KeyRange rest = new KeyRange(after.last().append(0), whole.end());
+    return Op.Range.uncounted(rest, revision, limit, keysOnly);
   }
 
   /** The revision that all pages show. */

@@ -33,6 +33,8 @@ public sealed interface Op {
    * @param limit the number of items at most, 0 for no limit; does not touch the count
    * @param minModRevision 0 for none, as the other three bounds; all inclusive; they filter before
    *     the limit and do not touch the count
+   * @param isCounted false stops at the limit, and gives a count of 0. Only reads may omit the
+   *     count: the log has no place for this field
    */
   record Range(
       KeyRange keys,
@@ -45,8 +47,37 @@ public sealed interface Op {
       long minModRevision,
       long maxModRevision,
       long minCreateRevision,
-      long maxCreateRevision)
+      long maxCreateRevision,
+      boolean isCounted)
       implements Op {
+    /** Creates a range with the fields of etcd's request, which always counts its keys. */
+    public Range(
+        KeyRange keys,
+        long revision,
+        long limit,
+        SortOrder order,
+        SortTarget target,
+        boolean keysOnly,
+        boolean countOnly,
+        long minModRevision,
+        long maxModRevision,
+        long minCreateRevision,
+        long maxCreateRevision) {
+      this(
+          keys,
+          revision,
+          limit,
+          order,
+          target,
+          keysOnly,
+          countOnly,
+          minModRevision,
+          maxModRevision,
+          minCreateRevision,
+          maxCreateRevision,
+          true);
+    }
+
     /** Whether the items come in the order of their keys. */
     public boolean isInKeyOrder() {
       return target == SortTarget.KEY && order != SortOrder.DESCEND;
@@ -61,6 +92,23 @@ public sealed interface Op {
     public static Range of(KeyRange keys, long revision, long limit, boolean keysOnly) {
       return new Range(
           keys, revision, limit, SortOrder.NONE, SortTarget.KEY, keysOnly, false, 0, 0, 0, 0);
+    }
+
+    /** As {@link #of}, but does not count the keys, which could take a step for each. */
+    public static Range uncounted(KeyRange keys, long revision, long limit, boolean keysOnly) {
+      return new Range(
+          keys,
+          revision,
+          limit,
+          SortOrder.NONE,
+          SortTarget.KEY,
+          keysOnly,
+          false,
+          0,
+          0,
+          0,
+          0,
+          false);
     }
   }
 
