@@ -52,6 +52,7 @@
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <jmh.version>1.37</jmh.version>
     <asm.version>9.11.1</asm.version>
+    <cyclonedx.version>12.2.0</cyclonedx.version>
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
@@ -96,6 +97,7 @@
     <dependencies>
       <!-- The first import wins, so overrides must precede the Vert.x stack. -->
       <dependency>
+        <!-- For the jars that bundle Netty. An application gets the Netty that its Vert.x asks for. -->
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>4.2.22.Final</version>
@@ -131,7 +133,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- That of Vert.x is older than jetcd needs. -->
+        <!-- Only for jetcd, in tests. That of Vert.x is too old for it. -->
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>33.8.0-jre</version>
@@ -179,30 +181,27 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-server</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Vert.x's gRPC modules declare it, but none of their classes uses it. -->
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-client</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Balsa needs neither this nor vertx-codegen-json, but released programs may get them here. -->
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-web-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-codegen-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-codegen-json</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- Would run as an annotation processor in every dependent project. -->
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-codegen-processor</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <!-- Brings vertx-rx-gen and vertx-rx-java3-gen, which despite their names hold its runtime. -->
@@ -215,14 +214,17 @@
       <artifactId>rxjava</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for the server's jar: its setting event-bus=clustered. -->
       <groupId>io.vertx</groupId>
       <artifactId>vertx-hazelcast</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Declared, because dependent projects would get the older version of the stack. -->
+      <!-- For discovery=hazelcast. The server includes it; an application adds it if it needs it. -->
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
       <version>5.7.0</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- Only for the server's jar, as its exporter: members use the tracer of their Vert.x. -->
@@ -256,10 +258,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <version>${protobuf.version}</version>
@@ -277,9 +275,11 @@
       <version>2.15.0</version>
     </dependency>
     <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
-      <version>0.10.2</version>
+      <!-- For bcrypt; it needs nothing else of Spring. The version of Spring Boot 3.5, so that it
+           upgrades no application's Spring Security. -->
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+      <version>6.5.11</version>
     </dependency>
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
@@ -404,6 +404,12 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- For the gauges in io.balsa.micrometer and io.balsa.spring; their users have Micrometer. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- For io.balsa.junit5; its users have JUnit. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -522,6 +528,16 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The Java client of etcd, whose whole API is tested against Balsa. It shares Vert.x and Netty
@@ -949,6 +965,7 @@
                 <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.42.0</version><classifier>with-dependencies</classifier></artifactItem>
                 <artifactItem><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.40.0</version><outputDirectory>${project.build.directory}/lint/eclipse</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>3.41.0-eisop1</version></artifactItem>
+                <artifactItem><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>${cyclonedx.version}</version></artifactItem>
                 <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></artifactItem>
                 <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></artifactItem>
               </artifactItems>
@@ -974,12 +991,6 @@
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>1.7.36</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.17</version></artifactItem>
-                <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>1.15.12</version></artifactItem>
-                <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.15.12</version></artifactItem>
-                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>1.3.10</version></artifactItem>
-                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.3.10</version></artifactItem>
-                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-config</artifactId><version>1.3.10</version></artifactItem>
-                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.3.10</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -1422,30 +1433,49 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Lists what balsa.jar contains, with the licences that the libraries declare. -->
+        <!-- Lists the libraries that each jar bundles, with the licences that they declare. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
         <version>2.7.1</version>
+        <configuration>
+          <includedScopes>compile,runtime</includedScopes>
+          <excludedGroups>tools\.jackson\..*</excludedGroups>
+          <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+          <addOutputDirectoryAsResourceDir>false</addOutputDirectoryAsResourceDir>
+          <fileTemplate>${project.basedir}/src/main/licenses/third-party.ftl</fileTemplate>
+          <!-- Also after a change of the template. -->
+          <force>true</force>
+          <!-- Avoids a request to the repositories for each library. -->
+          <useRepositoryMissingFiles>false</useRepositoryMissingFiles>
+          <failOnMissing>true</failOnMissing>
+          <licenseMerges>
+            <licenseMerge>Apache-2.0|Apache 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+            <licenseMerge>EPL-1.0|Eclipse Public License - v 1.0</licenseMerge>
+            <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
+          </licenseMerges>
+        </configuration>
         <executions>
           <execution>
+            <id>server</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+          </execution>
+          <execution>
+            <!-- The shaded jar takes its classes from the libraries on this list. -->
+            <id>shaded</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>add-third-party</goal>
             </goals>
             <configuration>
-              <includedScopes>compile,runtime</includedScopes>
-              <excludedGroups>tools\.jackson\..*</excludedGroups>
-              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
-              <addOutputDirectoryAsResourceDir>false</addOutputDirectoryAsResourceDir>
-              <fileTemplate>${project.basedir}/src/main/licenses/third-party.ftl</fileTemplate>
-              <!-- Avoids a request to the repositories for each library. -->
-              <useRepositoryMissingFiles>false</useRepositoryMissingFiles>
-              <failOnMissing>true</failOnMissing>
-              <licenseMerges>
-                <licenseMerge>Apache-2.0|Apache 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
-                <licenseMerge>EPL-1.0|Eclipse Public License - v 1.0</licenseMerge>
-                <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
-              </licenseMerges>
+              <skipAddThirdParty>${libraries.skip}</skipAddThirdParty>
+              <thirdPartyFilename>THIRD-PARTY-shaded.txt</thirdPartyFilename>
+              <includeOptional>false</includeOptional>
+              <!-- The application's SLF4J, the libraries of the RxJava API and the command line, and
+                   annotations. OpenTelemetry is optional, but Maven forgets that when a test needs it. -->
+              <excludedArtifacts>slf4j-api|opentelemetry-.*|vertx-rx-.*|rxjava|reactive-streams|picocli|vertx-codegen-.*|jsr305|error_prone_annotations</excludedArtifacts>
             </configuration>
           </execution>
         </executions>
@@ -1645,7 +1675,8 @@
                 <javac srcdir="src/main/build/java" destdir="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" encoding="UTF-8" includeantruntime="false">
                   <compilerarg line="-proc:none -Xlint:all,-path -Werror"/>
                 </javac>
-                <java classname="io.balsa.build.Inventory" classpath="${project.build.directory}/build-classes" fork="true" failonerror="true">
+                <java classname="io.balsa.build.Inventory" classpath="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
+                  <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
                   <arg file="${project.build.directory}/balsa.cdx.json"/>
                   <arg value="${project.groupId}"/>
                   <arg value="${project.version}"/>
@@ -1720,7 +1751,7 @@
                   <arg file="${shaded.name}.jar"/>
                   <arg value="${project.version}"/>
                   <arg value="${project.build.outputTimestamp}"/>
-                  <arg file="${project.build.directory}/licenses/THIRD-PARTY.txt"/>
+                  <arg file="${project.build.directory}/licenses/THIRD-PARTY-shaded.txt"/>
                   <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
                   <arg pathref="maven.runtime.classpath"/>
                   <arg file="${project.build.directory}/${project.build.finalName}-testkit.jar"/>
@@ -1742,6 +1773,13 @@
             <groupId>org.ow2.asm</groupId>
             <artifactId>asm-commons</artifactId>
             <version>${asm.version}</version>
+          </dependency>
+          <dependency>
+            <!-- Writes the SBOMs. CycloneDX's plugin cannot: Maven skips it in an offline build, and
+                 it cannot leave out the libraries that the shaded jar lacks. -->
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-core-java</artifactId>
+            <version>${cyclonedx.version}</version>
           </dependency>
         </dependencies>
       </plugin>

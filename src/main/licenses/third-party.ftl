@@ -1,6 +1,7 @@
-<#-- The file META-INF/THIRD-PARTY.txt of balsa.jar: the build adds the list, the notices stand here.
+<#-- The file META-INF/THIRD-PARTY.txt of balsa.jar and balsa-shaded: the build adds the list, the notices stand here.
      A library whose licence is not Apache-2.0 needs a notice headed by its group.
-     io.balsa.build.Notices reduces the file to the libraries of the shaded jar. -->
+     io.balsa.build.Artifact reads the list. -->
+<#function has group><#list dependencyMap as each><#if each.key.groupId == group><#return true></#if></#list><#return false></#function>
 This jar contains the libraries below. Those under Apache-2.0 have their licence in
 META-INF/LICENSE and their notices in META-INF/NOTICE. The notices of all others follow
 the list. Where a library has two licences, this jar contains it under Apache-2.0.
@@ -10,7 +11,7 @@ ${each.key.groupId}:${each.key.artifactId}:${each.key.version} (${each.value?joi
 </#list>
 
 ================================================================================
-at.favre.lib:bcrypt, in parts (ISC)
+org.springframework.security:spring-security-crypto, in parts (ISC)
 ================================================================================
 
 Copyright (c) 2006 Damien Miller <djm@mindrot.org>
@@ -146,6 +147,7 @@ the Author.
  CONTRACT, STRICT LIABILITY, OR TORT (INCLUDING NEGLIGENCE OR OTHERWISE)
  ARISING IN ANY WAY OUT OF THE USE OF THIS SOFTWARE, EVEN IF ADVISED OF
  THE POSSIBILITY OF SUCH DAMAGE.
+<#if has("org.reactivestreams")>
 
 ================================================================================
 org.reactivestreams (MIT-0)
@@ -165,6 +167,8 @@ FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE AUTHORS OR
 COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER LIABILITY, WHETHER
 IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM, OUT OF OR IN
 CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE SOFTWARE.
+</#if>
+<#if has("org.slf4j")>
 
 ================================================================================
 org.slf4j (MIT)
@@ -191,3 +195,4 @@ NONINFRINGEMENT. IN NO EVENT SHALL THE AUTHORS OR COPYRIGHT HOLDERS BE
 LIABLE FOR ANY CLAIM, DAMAGES OR OTHER LIABILITY, WHETHER IN AN ACTION
 OF CONTRACT, TORT OR OTHERWISE,  ARISING FROM, OUT OF OR IN CONNECTION
 WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE SOFTWARE.
+</#if>

@@ -18,4 +18,4 @@
 -dontwarn io.vertx.spi.cluster.hazelcast.**
 
 # The manual allows no other version of these libraries than Balsa's own.
--dontwarn at.favre.**,org.jose4j.**,org.yaml.**,io.vertx.codegen.annotations.**
+-dontwarn org.jose4j.**,org.yaml.**,io.vertx.codegen.annotations.**

@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 
 /** The applications of {@link GuestTest}. They use nothing of the tests' libraries. */
-final class GuestPrograms {
+public final class GuestPrograms {
   private GuestPrograms() {}
 
   /** Calls the entry points that its arguments name, and prints how each one fails. */
@@ -52,6 +52,12 @@ final class GuestPrograms {
                 .blockingGet();
         case "extension" -> new BalsaExtension().resolveParameter(null, null);
         case "jdkStart" -> BalsaMember.start();
+        case "hazelcast" ->
+            BalsaMember.start(
+                new MemberSettings()
+                    .set("discovery", "hazelcast")
+                    .set("founders", "default")
+                    .set("hazelcastMembers", "127.0.0.1:1"));
         case "create" -> BalsaClient.create(vertx(), new BalsaClientOptions());
         case "onEventBus" -> BalsaClient.onEventBus(vertx(), 1_000);
         case "jdkConnect" -> BalsaStore.connect();
@@ -72,7 +78,7 @@ final class GuestPrograms {
   }
 
   /** Uses the member at a URL. */
-  static final class Client {
+  public static final class Client {
     public static void main(String[] arguments) {
       try (BalsaStore store = BalsaStore.connect(arguments[0])) {
         use(store);
@@ -145,7 +151,7 @@ final class GuestPrograms {
   }
 
   /** Runs a member with a data directory, a client URL and a peer URL, and prints its metrics. */
-  static final class Member {
+  public static final class Member {
     public static void main(String[] arguments) throws IOException {
       try (BalsaMember member = start(arguments)) {
         Client.use(member);

@@ -49,8 +49,7 @@ class GuestTest {
   private static final String MEMBER =
       CLIENT
           + "|vertx-(web|web-common|auth-common|(eventbus-)?bridge-common|grpc-.*)"
-          + "|protobuf-java(-util)?|guava|failureaccess|gson|bcrypt|bytes|jose4j|HdrHistogram|uplot"
-          + "|micrometer-.*|prometheus-metrics-(?!exposition-formats).*";
+          + "|protobuf-java(-util)?|gson|spring-security-crypto|jose4j|HdrHistogram|uplot";
   private static final String JUNIT = "|junit-jupiter-api|junit-platform-commons";
   private static final String RX = "|rxjava|reactive-streams|vertx-rx-.*";
 
@@ -76,12 +75,17 @@ class GuestTest {
   }
 
   @Test
-  void aMemberRunsWithoutOptionalLibrariesAndWithTheMetricsLibrariesOfSpringBoot3()
-      throws IOException {
-    List<Path> libraries = older("(micrometer|prometheus)-.*", libraries(MEMBER + LOGGING));
-
-    assertServes(run(classPath(libraries), Member.class, memberArguments()));
+  void aMemberRunsWithoutOptionalLibraries() {
+    assertServes(run(classPath(libraries(MEMBER + LOGGING)), Member.class, memberArguments()));
     assertThat(log).doesNotContain("SLF4J");
+  }
+
+  @Test
+  void discoveryWithoutHazelcastNamesTheDependency() {
+    assertThat(call(classPath(libraries(MEMBER + JUNIT)), "hazelcast"))
+        .singleElement()
+        .asString()
+        .contains("add the dependency com.hazelcast:hazelcast");
   }
 
   @ParameterizedTest
@@ -128,13 +132,7 @@ class GuestTest {
     run(options, GuestPrograms.FirstUse.class, memberArguments());
 
     List<String> loaded = Files.readAllLines(directory.resolve("classes.log"));
-    String[] ofHttp = {
-      "io.balsa.api.http.",
-      "io.vertx.ext.web.",
-      "io.micrometer.",
-      "io.prometheus.",
-      "com.fasterxml."
-    };
+    String[] ofHttp = {"io.balsa.api.http.", "io.vertx.ext.web.", "com.fasterxml."};
     String[] ofEtcd = {"io.balsa.api.etcd."};
     String[] ofNeither = {
       "com.google.gson.", "io.balsa.client.link.http.", "org.jose4j.jwt.", "sun.security.ssl."
@@ -271,7 +269,7 @@ class GuestTest {
     // An empty automatic module, patched with the classes, stands for the jar.
     Path balsa = directory.resolve("io.balsa.jar");
     new JarOutputStream(Files.newOutputStream(balsa), new Manifest()).close();
-    List<Path> libraries = libraries(MEMBER + LOGGING + "|vertx-codegen-.*|jspecify");
+    List<Path> libraries = libraries(MEMBER + LOGGING + "|vertx-codegen-api");
     List<String> options = new ArrayList<>();
     options.add("--module-path=" + joined(Stream.concat(Stream.of(balsa), libraries.stream())));
     options.add("--patch-module=io.balsa=" + joined(classes()));
@@ -372,10 +370,8 @@ class GuestTest {
     assertThat(printed)
         .contains(
             "read welcome",
-            // Names that older Prometheus clients reject for a gauge.
             "# TYPE balsa_info gauge",
             "# TYPE etcd_server_proposals_committed_total gauge",
-            // From Micrometer.
             "balsa_store_quota_bytes 2.147483648E9",
             "# TYPE balsa_http_requests_seconds histogram",
             "# TYPE etcd_network_client_grpc_sent_bytes_total counter")

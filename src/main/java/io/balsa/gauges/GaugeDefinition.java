@@ -2,7 +2,7 @@ package io.balsa.gauges;
 
 import java.util.Map;
 
-/** Identifies and describes one gauge, independently of a metrics library. */
+/** Identifies and describes one gauge. */
 public record GaugeDefinition(String name, String description, Map<String, String> tags) {
   /** Creates a definition with an immutable copy of the tags. */
   public GaugeDefinition {

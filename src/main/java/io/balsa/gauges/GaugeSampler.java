@@ -1,5 +1,7 @@
 package io.balsa.gauges;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,8 +43,8 @@ public final class GaugeSampler implements AutoCloseable {
   private final LongSupplier nanos;
   private final ScheduledExecutorService executor;
   private volatile Current current; // Null unless the last sample succeeded.
-  // The remaining fields are guarded by this. Each registry has an action to remove each gauge.
-  private final Map<GaugeRegistry, Map<GaugeDefinition, Runnable>> registries = new HashMap<>();
+  // The remaining fields are guarded by this. Each registry has its own meter for each gauge.
+  private final Map<MeterRegistry, Map<GaugeDefinition, Gauge>> registries = new HashMap<>();
   private Set<GaugeDefinition> gauges;
   private boolean isStarted;
 
@@ -60,15 +62,15 @@ public final class GaugeSampler implements AutoCloseable {
   }
 
   /** Adds the gauges to a registry, and keeps them there in step with the samples. */
-  public synchronized void register(GaugeRegistry registry) {
+  public synchronized void register(MeterRegistry registry) {
     update(registry, registries.computeIfAbsent(registry, absent -> new HashMap<>()));
   }
 
   /** Removes the gauges from a registry, if they are registered there. */
-  public synchronized void unregister(GaugeRegistry registry) {
-    Map<GaugeDefinition, Runnable> removals = registries.remove(registry);
-    if (removals != null) {
-      removals.values().forEach(Runnable::run);
+  public synchronized void unregister(MeterRegistry registry) {
+    Map<GaugeDefinition, Gauge> meters = registries.remove(registry);
+    if (meters != null) {
+      meters.values().forEach(registry::remove);
     }
   }
 
@@ -108,15 +110,21 @@ public final class GaugeSampler implements AutoCloseable {
     }
   }
 
-  private void update(GaugeRegistry registry, Map<GaugeDefinition, Runnable> removals) {
-    for (GaugeDefinition gauge : List.copyOf(removals.keySet())) {
+  private void update(MeterRegistry registry, Map<GaugeDefinition, Gauge> meters) {
+    for (GaugeDefinition gauge : List.copyOf(meters.keySet())) {
       if (!gauges.contains(gauge)) {
-        removals.remove(gauge).run();
+        registry.remove(meters.remove(gauge));
       }
     }
     for (GaugeDefinition gauge : gauges) {
-      removals.computeIfAbsent(gauge, absent -> registry.add(gauge, () -> value(gauge)));
+      meters.computeIfAbsent(gauge, absent -> add(registry, gauge));
     }
+  }
+
+  private Gauge add(MeterRegistry registry, GaugeDefinition gauge) {
+    var builder = Gauge.builder(gauge.name(), () -> value(gauge)).description(gauge.description());
+    gauge.tags().forEach(builder::tag);
+    return builder.register(registry);
   }
 
   private double value(GaugeDefinition gauge) {

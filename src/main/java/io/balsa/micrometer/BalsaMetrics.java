@@ -67,10 +67,10 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
         return;
       }
       Deque<ClientGauges> binders = BOUND.computeIfAbsent(registry, absent -> new ArrayDeque<>());
-      binders.forEach(each -> each.unregister(new MicrometerGauges(registry)));
+      binders.forEach(each -> each.unregister(registry));
       binders.remove(gauges);
       binders.addLast(gauges);
-      gauges.register(new MicrometerGauges(registry));
+      gauges.register(registry);
     }
   }
 
@@ -81,9 +81,9 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
       gauges.close();
       BOUND.forEach(
           (registry, binders) -> {
-            gauges.unregister(new MicrometerGauges(registry));
+            gauges.unregister(registry);
             if (binders.remove(gauges) && !binders.isEmpty()) {
-              binders.getLast().register(new MicrometerGauges(registry));
+              binders.getLast().register(registry);
             }
           });
       BOUND.values().removeIf(Deque::isEmpty);

@@ -6,11 +6,11 @@ import io.balsa.client.JobAttempt;
 import io.balsa.client.JobInfo;
 import io.balsa.client.job.JobReport;
 import io.balsa.client.spi.InternalClient;
-import io.balsa.gauges.GaugeRegistry;
 import io.balsa.gauges.GaugeSampler;
 import io.balsa.gauges.JobFigures;
 import io.balsa.gauges.JobGauges;
 import io.balsa.gauges.StatusGauges;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -40,14 +40,14 @@ final class ClientGauges {
   }
 
   /** Adds the gauges to the registry, and starts the sampling if necessary. */
-  void register(GaugeRegistry registry) {
+  void register(MeterRegistry registry) {
     status.register(registry);
     jobs.register(registry);
     status.start();
     jobs.start();
   }
 
-  void unregister(GaugeRegistry registry) {
+  void unregister(MeterRegistry registry) {
     status.unregister(registry);
     jobs.unregister(registry);
   }

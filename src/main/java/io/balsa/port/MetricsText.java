@@ -6,9 +6,9 @@ import java.util.List;
 /**
  * Metrics in the Prometheus text format, version 0.0.4.
  *
- * <p>Balsa does not use the Prometheus client for its own figures. An application's BOM chooses the
- * version of that library, its writers differ between versions, and some reject names that
- * dashboards expect, such as a gauge that ends in {@code _info} or {@code _total}.
+ * <p>Balsa does not use the Prometheus client. An application's BOM would choose the version of
+ * that library, and some versions reject names that dashboards expect, such as a gauge that ends in
+ * {@code _info} or {@code _total}.
  */
 public final class MetricsText {
   /** The media type of the format. */

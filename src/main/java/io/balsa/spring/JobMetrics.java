@@ -43,7 +43,7 @@ final class JobMetrics implements MeterBinder, AutoCloseable {
 
   /** Registers the gauges like {@link #bindTo}, but does not start sampling. */
   void register(MeterRegistry registry) {
-    sampler.register(new MicrometerGauges(registry));
+    sampler.register(registry);
   }
 
   /** Lists the jobs, and returns the time until it should be called again. */

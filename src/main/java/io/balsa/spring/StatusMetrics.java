@@ -17,7 +17,7 @@ final class StatusMetrics implements MeterBinder, AutoCloseable {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    sampler.register(new MicrometerGauges(registry));
+    sampler.register(registry);
     sampler.start();
   }
 

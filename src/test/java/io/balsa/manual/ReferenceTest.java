@@ -96,7 +96,7 @@ class ReferenceTest {
   @Test
   void eachMetricStandsOnce() throws IOException {
     List<String> exported = new ArrayList<>();
-    Pattern written = Pattern.compile("\"((?:balsa|etcd|process)_[a-z_]+)\"");
+    Pattern written = Pattern.compile("\"((?:balsa|etcd|grpc|process)_[a-z_]+)\"");
     for (String source :
         List.of(
             "api/http/MemberMetrics.java",
@@ -105,27 +105,10 @@ class ReferenceTest {
             "verticle/peer/PeerMetrics.java")) {
       exported.addAll(find(written, Files.readString(SOURCES.resolve(source))));
     }
-    exported.addAll(meters("Counter", "_total"));
-    exported.addAll(meters("Timer", "_seconds"));
 
     assertThat(Page.of("docs/metrics.md").table("metric"))
         .flatExtracting(row -> find(CODE, row.get(0)))
         .containsExactlyInAnyOrderElementsOf(exported);
-  }
-
-  /** The Prometheus names of a member's Micrometer meters of one kind. */
-  private static List<String> meters(String kind, String suffix) throws IOException {
-    Pattern built = Pattern.compile(kind + "\\.builder\\(\"([a-z.]+)\"");
-    List<String> names = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (!file.startsWith(SOURCES.resolve("spring"))) {
-          find(built, Files.readString(file))
-              .forEach(name -> names.add(name.replace('.', '_') + suffix));
-        }
-      }
-    }
-    return names;
   }
 
   private static long number(String cell) {

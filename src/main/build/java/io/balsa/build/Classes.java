@@ -38,7 +38,6 @@ final class Classes {
 
   private final SortedMap<String, byte[]> files = new TreeMap<>();
   private final SortedMap<String, List<String>> services = new TreeMap<>();
-  private final Set<String> usedLibraries = new HashSet<>();
   private final Set<String> applicationTypes = new HashSet<>();
 
   Classes(List<Library> libraries) {
@@ -71,10 +70,6 @@ final class Classes {
   /** The providers of each bundled service, by their new binary names. */
   SortedMap<String, List<String>> services() {
     return services;
-  }
-
-  boolean areFrom(Library library) {
-    return usedLibraries.contains(library.name());
   }
 
   /** The classes that the JDK or the application must have. */
@@ -118,7 +113,6 @@ final class Classes {
 
   private void add(String type) {
     Library origin = origins.get(type);
-    usedLibraries.add(origin.name());
     byte[] original = origin.files().get(type + SUFFIX);
     ClassWriter relocated = new ClassWriter(0);
     new ClassReader(original).accept(new ClassRemapper(relocated, new References(type)), 0);

@@ -26,9 +26,12 @@ final class Relocation {
       List.of(
           "org/slf4j/",
           "org/springframework/",
+          "io/micrometer/",
           "com/hazelcast/",
           "net/javacrumbs/shedlock/",
           "software/amazon/");
+  // The one part of Spring that is bundled: bcrypt.
+  private static final String SPRING_CRYPTO = "org/springframework/security/crypto/";
   private static final Pattern JDK = Pattern.compile("(java|jdk|sun|com/sun)/.*");
   private static final Set<String> JDK_PACKAGES =
       ModuleFinder.ofSystem().findAll().stream()
@@ -41,10 +44,10 @@ final class Relocation {
    */
   private static final Pattern DOTTED =
       Pattern.compile(
-          "(io\\.(netty|vertx|micrometer|prometheus)|com\\.(google|fasterxml|aayushatharva|github"
+          "(io\\.(netty|vertx)|com\\.(google|fasterxml|aayushatharva|github"
               + "|jcraft|ning|barchart)|org\\.(apache|bouncycastle|conscrypt|jboss|jose4j|jctools"
-              + "|HdrHistogram|LatencyUtils)|at\\.favre|net\\.jpountz|lzma|reactor)(\\.\\S*)?"
-              + "|(vertx|vertxweb|prometheus|protobuf|guava|gson|jctools)\\.\\S*");
+              + "|HdrHistogram)|net\\.jpountz|lzma|reactor)(\\.\\S*)?"
+              + "|(vertx|vertxweb|protobuf|guava|gson|jctools)\\.\\S*");
 
   private static final Pattern RESOURCE =
       Pattern.compile("(/?)(META-INF/(vertx|resources|native|io\\.netty)\\b.*)");
@@ -54,7 +57,7 @@ final class Relocation {
       Map.of(
           Pattern.compile("vert\\.x-\\S*|vertx-(blocked-thread-checker|cache|default-jul)\\S*"),
           "balsa-",
-          Pattern.compile("(VERTX|VERTXWEB|PROMETHEUS|IO_PROMETHEUS)(_\\w*)?"),
+          Pattern.compile("(VERTX|VERTXWEB)(_\\w*)?"),
           "BALSA_SHADED_");
 
   private Relocation() {}
@@ -78,7 +81,7 @@ final class Relocation {
   static String type(String name) {
     boolean stays =
         isApi(name)
-            || SHARED.stream().anyMatch(name::startsWith)
+            || (SHARED.stream().anyMatch(name::startsWith) && !name.startsWith(SPRING_CRYPTO))
             || JDK.matcher(name).matches()
             || JDK_PACKAGES.contains(packageOf(name));
     return stays ? name : resource(name);

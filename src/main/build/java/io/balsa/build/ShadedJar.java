@@ -3,7 +3,6 @@ package io.balsa.build;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,17 +17,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.cyclonedx.exception.GeneratorException;
 
 /** Writes the shaded jar and its test kit. The same input gives the same bytes. */
 public final class ShadedJar {
   private static final long BYTES_MAX = 25_000_000;
-
-  /** Jars that a member can reach but runs without. Whatever it cannot reach is left out anyway. */
-  private static final Pattern LEFT_OUT =
-      Pattern.compile(
-          "(slf4j-api|hazelcast|vertx-hazelcast|log4j|(vertx-)?opentelemetry|vertx-codegen"
-              + "|netty-transport-(classes|native)-epoll|prometheus-metrics-exposition-formats"
-              + "|jsr305|error_prone_annotations|jspecify)-.*");
 
   /** Resources that are read at run time. */
   private static final Pattern RESOURCES =
@@ -41,25 +34,19 @@ public final class ShadedJar {
   private ShadedJar() {}
 
   /**
-   * Takes the jar to write, the version, the time of its entries, the {@code THIRD-PARTY.txt} of
-   * {@code balsa.jar}, Balsa's plain jar, the class path of its libraries, the plain test kit, the
-   * shaded kit to write, and the group.
+   * Takes the jar to write, the version, the time of its entries, the {@code THIRD-PARTY.txt} that
+   * lists the libraries to bundle, Balsa's plain jar, the class path of its libraries, the plain
+   * test kit, the shaded kit to write, and the group.
    */
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, GeneratorException {
     Path target = Path.of(arguments[0]);
     String version = arguments[1];
     LocalDateTime time = OffsetDateTime.parse(arguments[2]).toLocalDateTime();
     String thirdParty = Files.readString(Path.of(arguments[3]));
     Library balsa = Library.read(Path.of(arguments[4]));
     List<Library> libraries = new ArrayList<>();
-    for (String entry : arguments[5].split(File.pathSeparator)) {
-      Path jar = Path.of(entry);
-      boolean isAwsSdk = entry.contains(Path.of("software", "amazon").toString());
-      if (entry.endsWith(".jar")
-          && !isAwsSdk
-          && !LEFT_OUT.matcher(jar.getFileName().toString()).matches()) {
-        libraries.add(Library.read(jar));
-      }
+    for (Artifact artifact : Artifact.listedIn(thirdParty)) {
+      libraries.add(Library.read(artifact.jarIn(arguments[5])));
     }
     List<Library> all = new ArrayList<>(libraries);
     all.add(balsa);
@@ -79,7 +66,8 @@ public final class ShadedJar {
       List<Library> libraries,
       String group,
       String version,
-      String thirdParty) {
+      String thirdParty)
+      throws GeneratorException {
     Map<String, byte[]> files = new LinkedHashMap<>();
     String manifest =
         "Manifest-Version: 1.0\r\nImplementation-Title: Balsa\r\nImplementation-Version: "
@@ -94,17 +82,11 @@ public final class ShadedJar {
                     Classes.SERVICES + service,
                     (String.join("\n", providers) + "\n").getBytes(UTF_8)));
     files.putAll(resources(balsa));
-    List<Library> bundled = new ArrayList<>();
-    for (Library library : libraries) {
-      Map<String, byte[]> resources = resources(library);
-      boolean hasClasses = library.files().keySet().stream().anyMatch(n -> n.endsWith(".class"));
-      if (hasClasses ? classes.areFrom(library) : !resources.isEmpty()) {
-        bundled.add(library);
-        files.putAll(resources);
-      }
-    }
-    files.putAll(Notices.of(balsa, bundled, thirdParty));
-    files.putAll(Inventory.of(group, version, new String(files.get(Notices.THIRD_PARTY), UTF_8)));
+    libraries.forEach(library -> files.putAll(resources(library)));
+    files.putAll(Notices.of(balsa, libraries));
+    files.put("META-INF/THIRD-PARTY.txt", thirdParty.getBytes(UTF_8));
+    files.putAll(
+        Inventory.of(new Artifact(group, "balsa-shaded", version), Artifact.listedIn(thirdParty)));
     files.put("module-info.class", Descriptor.of(classes, files.keySet(), libraries, version));
     return files;
   }

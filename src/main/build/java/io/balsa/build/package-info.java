@@ -4,7 +4,7 @@
  * SBOM of the server's jar.
  *
  * <p>The shade plugin applies one set of rules to every class. This jar needs three: {@code
- * io.balsa.spring} refers to the application's Micrometer and must not change, the strings of
+ * io.balsa.spring} refers only to the application's libraries and must not change, the strings of
  * {@code io.balsa.jdk} name the application's event loops, and everything else is relocated, with
  * its system properties and thread names. The jar also needs a descriptor of what is left in it.
  *

@@ -32,7 +32,7 @@ final class HttpRouter implements Handler<HttpServerRequest> {
 
   HttpRouter(EventLoopState loop) {
     this.loop = loop;
-    this.metrics = new RequestMetrics(loop.options().metrics().registry());
+    this.metrics = new RequestMetrics(loop.options().metrics());
     this.origins = new OriginPolicy(loop.options());
     this.router = Router.router(loop.vertx());
     router.route().handler(origins).failureHandler(this::failed);

@@ -65,7 +65,8 @@ final class MemberMetrics {
       status.surroundings().backups().ifPresent(page::backups);
     }
     options.moreMetrics().accept(page.metrics);
-    String text = page.metrics + options.metrics().scrape();
+    options.metrics().addTo(page.metrics);
+    String text = page.metrics.toString();
     return Buffer.buffer(text.getBytes(StandardCharsets.UTF_8)); // Of a string it takes more room.
   }
 

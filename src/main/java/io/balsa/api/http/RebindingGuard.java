@@ -29,7 +29,7 @@ public final class RebindingGuard implements Handler<HttpServerRequest> {
   private RebindingGuard(EventLoopState loop, Handler<HttpServerRequest> api) {
     this.loop = loop;
     this.origins = new OriginPolicy(loop.options());
-    this.metrics = new RequestMetrics(loop.options().metrics().registry());
+    this.metrics = new RequestMetrics(loop.options().metrics());
     this.api = api;
   }
 

@@ -25,8 +25,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Runs the last release's examples and sample applications on the jars of this build. Only the
- * version of Balsa in their POMs is changed. A sample application that is unchanged in this
+ * Runs the last release's examples and sample applications on the jars of this build. Only the POMs
+ * are changed, as the changelog's upgrade steps say. A sample application that is unchanged in this
  * checkout is left to {@link ApplicationsTest}.
  */
 @Tag("slow")
@@ -34,6 +34,16 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 @Tag("upgrade")
 class ReleasedProgramsTest extends SampleApplications {
   private static final String VERSION = System.getProperty("balsa.version");
+  // The libraries that the Vert.x sample uses, and that it got through Balsa 0.10.0.
+  private static final String NOW_DECLARED =
+      dependency("com.hazelcast", "hazelcast", "5.7.0")
+          + dependency("io.micrometer", "micrometer-registry-prometheus", "1.18.1")
+          + dependency("io.vertx", "vertx-web-client", "5.2.3");
+
+  private static String dependency(String group, String artifact, String version) {
+    return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
+        .formatted(group, artifact, version);
+  }
 
   private static Path checkout() throws IOException {
     Path checkout = servers.directory().resolve("released");
@@ -45,6 +55,10 @@ class ReleasedProgramsTest extends SampleApplications {
           Files.writeString(pom, Files.readString(pom).replaceAll(dependency, "$1" + VERSION));
         }
       }
+      Path shop = checkout.resolve("src/test/applications/vertx-5/pom.xml");
+      Files.writeString(
+          shop,
+          Files.readString(shop).replace("</dependencies>", NOW_DECLARED + "</dependencies>"));
     }
     return checkout;
   }

@@ -105,7 +105,8 @@ class JarLicencesTest {
     assertThat(sbom.getJsonArray("components").stream().map(JsonObject.class::cast))
         .map(component -> component.getString("purl"))
         .doesNotHaveDuplicates()
-        .noneMatch(purl -> purl.matches(".*(assertj|spring|tools\\.jackson).*"))
+        .noneMatch(
+            purl -> purl.matches(".*(assertj|spring-(boot|core)|micrometer|tools\\.jackson).*"))
         .containsAll(
             libraries.stream()
                 .map(

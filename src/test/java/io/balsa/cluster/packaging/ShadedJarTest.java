@@ -48,7 +48,7 @@ class ShadedJarTest {
       "io/balsa/((gauges|jdk|machine|names|shedlock|spring)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds))\\.class";
 
   private static final String APPLICATION_LIBRARIES =
-      "(netty|vertx|jackson|protobuf|micrometer|prometheus|slf4j)-.*";
+      "(netty|vertx|jackson|protobuf|micrometer|spring-security|slf4j)-.*";
 
   private static final Map<String, byte[]> FILES = new TreeMap<>();
 
@@ -91,9 +91,10 @@ class ShadedJarTest {
   void noConstantNamesAClassPropertyOrResourceOfTheApplication() {
     Pattern foreign =
         Pattern.compile(
-            "\\[*L?(io[./](netty|vertx|micrometer|prometheus)|com[./](google|fasterxml))[./]\\S*"
-                + "|(vertx|vertxweb|prometheus)\\.\\S*|/?META-INF/(vertx|io\\.netty|resources).*"
-                + "|VERTXWEB_.*|PROMETHEUS_CONFIG");
+            "\\[*L?(io[./](netty|vertx)|com[./](google|fasterxml)"
+                + "|org[./]springframework[./]security)[./]\\S*"
+                + "|(vertx|vertxweb)\\.\\S*|/?META-INF/(vertx|io\\.netty|resources).*"
+                + "|VERTXWEB_.*");
     assertThat(
             classes("(?!io/balsa/spring/).*")
                 .flatMap(name -> constants(name).stream())
@@ -106,7 +107,9 @@ class ShadedJarTest {
   void theSpringClassesUseTheApiAndTheMicrometerOfTheApplication() throws IOException {
     List<String> types =
         classes("io/balsa/spring/.*").flatMap(name -> constants(name).stream()).toList();
-    assertThat(types).contains("io/micrometer/core/instrument/Gauge");
+    assertThat(types).contains("io/micrometer/core/instrument/binder/MeterBinder");
+    assertThat(constants("io/balsa/gauges/GaugeSampler.class"))
+        .contains("io/micrometer/core/instrument/Gauge");
     assertThat(types)
         .filteredOn(type -> type.matches("io/balsa/[\\w/$]+"))
         .allMatch(type -> (type + ".class").matches(API) && FILES.containsKey(type + ".class"));
@@ -160,11 +163,12 @@ class ShadedJarTest {
   @Test
   void theLicencesAreThoseOfWhatIsBundled() throws IOException {
     assertThat(text("META-INF/LICENSE")).isEqualTo(Files.readString(Path.of("LICENSE")));
-    assertThat(text("META-INF/NOTICE")).contains("The Balsa authors", "Jackson", "Micrometer");
+    assertThat(text("META-INF/NOTICE")).contains("The Balsa authors", "Jackson");
     assertThat(text("META-INF/THIRD-PARTY.txt"))
         .contains("\nio.vertx:vertx-core:", "\norg.webjars.npm:uplot:")
         .contains("\ncom.google.protobuf (BSD-3-Clause)\n", "Copyright 2008 Google Inc.")
-        .doesNotContain("hazelcast", "log4j", "slf4j");
+        .doesNotContain(
+            "hazelcast", "log4j", "slf4j", "micrometer", "awssdk", "rxjava", "telemetry");
     assertThat(FILES.keySet()).anyMatch(name -> name.matches("META-INF/licenses/uplot.*/LICENSE"));
   }
 
@@ -193,7 +197,6 @@ class ShadedJarTest {
     for (String service : List.of("VertxServiceProvider", "JsonFactory", "VerticleFactory")) {
       Files.writeString(services.resolve("io.vertx.core.spi." + service), "no.such.Provider\n");
     }
-    Files.writeString(directory.resolve("prometheus.properties"), "\\u-malformed");
 
     List<String> lines =
         run(
@@ -215,8 +218,7 @@ class ShadedJarTest {
         .filteredOn(line -> line.startsWith("property "))
         .contains("property io.balsa.shaded.io.netty.allocator.type")
         .filteredOn(line -> !line.startsWith("property io.balsa.shaded."))
-        .noneMatch(
-            line -> line.matches("(?i).*(netty|vertx|jackson|protobuf|prometheus|jose4j).*"));
+        .noneMatch(line -> line.matches("(?i).*(netty|vertx|jackson|protobuf|jose4j).*"));
     assertThat(lines)
         .filteredOn(line -> line.matches("thread .*vert.*"))
         .isNotEmpty()

@@ -1,15 +1,15 @@
 package io.balsa.api.etcd.service;
 
-import at.favre.lib.crypto.bcrypt.BCrypt;
-import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import io.balsa.api.etcd.transport.Errors;
 import io.balsa.api.etcd.transport.UnaryCall;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Hashes and checks passwords as etcd does: bcrypt with cost 10. That takes a tenth of a second, so
@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  */
 final class Passwords {
   private static final int COST = 10;
+  private static final int PASSWORD_BYTES_MAX = 72; // bcrypt ignores the rest.
   private static final int THREADS = 2;
   private static final int WAITING_MAX = 64;
   // Of an unknown random password, with the same cost as the others.
@@ -36,13 +37,12 @@ final class Passwords {
 
   /** Hashes a password. */
   void hash(String password, UnaryCall call, Consumer<String> then) {
-    work(
-        call,
-        () -> {
-          byte[] hash = bcrypt().hash(COST, bytes(password));
-          return new String(hash, StandardCharsets.US_ASCII);
-        },
-        then);
+    work(call, () -> hash(password), then);
+  }
+
+  /** Hashes a password on the calling thread. */
+  static String hash(String password) {
+    return BCrypt.hashpw(bytes(password), BCrypt.gensalt(COST));
   }
 
   /**
@@ -50,8 +50,8 @@ final class Passwords {
    * which users exist.
    */
   void check(String password, String hash, UnaryCall call, Consumer<Boolean> then) {
-    byte[] other = (hash.isEmpty() ? HASH_OF_NOBODY : hash).getBytes(StandardCharsets.US_ASCII);
-    work(call, () -> verifier().verify(bytes(password), other).verified && !hash.isEmpty(), then);
+    String other = hash.isEmpty() ? HASH_OF_NOBODY : hash;
+    work(call, () -> matches(password, other) && !hash.isEmpty(), then);
   }
 
   /** The random part of a new token. */
@@ -83,16 +83,17 @@ final class Passwords {
             });
   }
 
-  private static BCrypt.Hasher bcrypt() {
-    return BCrypt.with(LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A));
-  }
-
-  private static BCrypt.Verifyer verifier() {
-    return BCrypt.verifyer(
-        BCrypt.Version.VERSION_2A, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A));
+  /** Returns whether the password has this hash, which takes as long as hashing it. */
+  static boolean matches(String password, String hash) {
+    try {
+      return BCrypt.checkpw(bytes(password), hash);
+    } catch (IllegalArgumentException malformed) { // A client can store any text as a user's hash.
+      return false;
+    }
   }
 
   private static byte[] bytes(String password) {
-    return password.getBytes(StandardCharsets.UTF_8);
+    byte[] all = password.getBytes(StandardCharsets.UTF_8);
+    return Arrays.copyOf(all, Math.min(all.length, PASSWORD_BYTES_MAX));
   }
 }

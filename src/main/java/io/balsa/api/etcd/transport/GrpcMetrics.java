@@ -2,23 +2,20 @@ package io.balsa.api.etcd.transport;
 
 import io.balsa.bus.LazyTimer;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.LatencyHistogram;
 import io.balsa.port.PortMetrics;
 import io.balsa.protocol.GrpcCode;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
 /**
  * Counts and times the gRPC calls of one event loop, with the names and the labels that etcd uses.
@@ -30,17 +27,12 @@ public final class GrpcMetrics {
   private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
   private static final int CLIENT_VERSIONS_MAX = 32; // Whatever clients send, labels stay few.
   private static final long COUNT_MILLIS = 1_000; // Less than between two scrapes.
-  private static final Duration[] BUCKETS =
-      IntStream.of(5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000)
-          .mapToObj(Duration::ofMillis)
-          .toArray(Duration[]::new);
 
   private final PortMetrics port;
-  private final MeterRegistry registry;
   private final UnaryOperator<String> types;
   private final Map<String, Method> methods = new HashMap<>(); // By path.
-  private final Map<String, Counter> unaryClients = new HashMap<>(); // By their version.
-  private final Map<String, Counter> streamClients = new HashMap<>();
+  private final Map<String, LongAdder> unaryClients = new HashMap<>(); // By their version.
+  private final Map<String, LongAdder> streamClients = new HashMap<>();
   private final LazyTimer timer;
   private final Set<Stream> streams = new HashSet<>();
 
@@ -48,7 +40,6 @@ public final class GrpcMetrics {
   public GrpcMetrics(EventLoopState loop, UnaryOperator<String> types) {
     this.types = types;
     this.port = loop.options().metrics();
-    this.registry = port.registry();
     this.timer = new LazyTimer(loop.vertx(), COUNT_MILLIS).handler(this::count);
   }
 
@@ -86,9 +77,9 @@ public final class GrpcMetrics {
     }
   }
 
-  private Counter client(boolean isStream, String version) {
-    Map<String, Counter> clients = isStream ? streamClients : unaryClients;
-    Counter known = clients.get(version == null ? UNKNOWN : version);
+  private LongAdder client(boolean isStream, String version) {
+    Map<String, LongAdder> clients = isStream ? streamClients : unaryClients;
+    LongAdder known = clients.get(version == null ? UNKNOWN : version);
     if (known != null) {
       return known;
     }
@@ -96,63 +87,45 @@ public final class GrpcMetrics {
         version != null
             && version.matches("[0-9]{1,3}(\\.[0-9]{1,3}){1,2}")
             && clients.size() < CLIENT_VERSIONS_MAX;
+    String type = isStream ? "stream" : "unary";
     return clients.computeIfAbsent(
         isVersion ? version : UNKNOWN,
-        label ->
-            Counter.builder("etcd.server.client.requests")
-                .description("gRPC calls by client API version")
-                .tag("type", isStream ? "stream" : "unary")
-                .tag("client_api_version", label)
-                .register(registry));
+        label -> port.grpcClient(List.of("client_api_version", label, "type", type)));
   }
 
   /** One method, with its labels. */
   final class Method {
-    private final String[] labels;
-    private final Counter started;
-    private final Timer time;
-    private final Counter[] handled = new Counter[GrpcCode.values().length];
+    private final List<String> labels;
+    private final LongAdder started;
+    private final LatencyHistogram latency;
+    private final LongAdder[] handled = new LongAdder[GrpcCode.values().length];
 
     private Method(String path) {
       int slash = path.lastIndexOf('/');
       labels =
-          new String[] {
-            "grpc_type", types.apply(path),
-            "grpc_service", path.substring(1, slash),
-            "grpc_method", path.substring(slash + 1)
-          };
-      started =
-          Counter.builder("grpc.server.started")
-              .description("gRPC calls started")
-              .tags(labels)
-              .register(registry);
-      time =
-          Timer.builder("grpc.server.handling")
-              .description("gRPC latency, from the first request byte to the end of the response")
-              .tags(labels)
-              .serviceLevelObjectives(BUCKETS)
-              .register(registry);
+          List.of(
+              "grpc_method", path.substring(slash + 1),
+              "grpc_service", path.substring(1, slash),
+              "grpc_type", types.apply(path));
+      started = port.grpcStarted(labels);
+      latency = port.grpcLatency(labels);
     }
 
     /** A unary call was answered. */
     void answered(GrpcCode code, long startNanos, long receivedBytes, long sentBytes) {
       port.countGrpc(receivedBytes, sentBytes);
-      time.record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
-      handled(code);
+      ended(code, startNanos);
     }
 
-    private void handled(GrpcCode code) {
-      Counter counter = handled[code.ordinal()];
-      if (counter == null) {
-        counter =
-            Counter.builder("grpc.server.handled")
-                .description("gRPC calls completed")
-                .tags(labels)
-                .tag("grpc_code", code.goName())
-                .register(registry);
-        handled[code.ordinal()] = counter;
+    private void ended(GrpcCode code, long startNanos) {
+      long nowNanos = System.nanoTime();
+      latency.record(nowNanos - startNanos, nowNanos);
+      if (handled[code.ordinal()] == null) {
+        List<String> withCode = new ArrayList<>(List.of("grpc_code", code.goName()));
+        withCode.addAll(labels);
+        handled[code.ordinal()] = port.grpcHandled(withCode);
       }
-      counter.increment();
+      handled[code.ordinal()].increment();
     }
   }
 
@@ -179,9 +152,8 @@ public final class GrpcMetrics {
 
     private void end() {
       count();
-      method.time.record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
       streams.remove(this);
-      method.handled(code());
+      method.ended(code(), startNanos);
     }
 
     /** How a stream has ended: without a status if its client left. */
