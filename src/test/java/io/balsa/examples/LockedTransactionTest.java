@@ -3,6 +3,7 @@ package io.balsa.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.jdk.BalsaStore;
+import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaAutoConfiguration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.transaction.TransactionDefinition;
+import org.springframework.context.annotation.Bean;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** Runs the database transaction of docs/locks.md. */
 @Tag("extended")
@@ -32,7 +31,7 @@ class LockedTransactionTest {
               database.addEvent("end");
 
               assertThat(database.events)
-                  .containsExactly("begin, free", "sell, locked", "commit, locked", "end, free");
+                  .containsExactly("sell, locked", "commit, locked", "end, free");
             });
   }
 
@@ -57,7 +56,7 @@ class LockedTransactionTest {
 
   /** Records whether the lock is held at each step of a transaction. */
   @EnableTransactionManagement
-  static class Database extends AbstractPlatformTransactionManager {
+  static class Database {
     private final List<String> events = new ArrayList<>();
     private final BalsaStore balsa;
 
@@ -65,24 +64,9 @@ class LockedTransactionTest {
       this.balsa = balsa;
     }
 
-    @Override
-    protected Object doGetTransaction() {
-      return new Object();
-    }
-
-    @Override
-    protected void doBegin(Object transaction, TransactionDefinition definition) {
-      addEvent("begin");
-    }
-
-    @Override
-    protected void doCommit(DefaultTransactionStatus status) {
-      addEvent("commit");
-    }
-
-    @Override
-    protected void doRollback(DefaultTransactionStatus status) {
-      addEvent("rollback");
+    @Bean
+    Transactions transactionManager() {
+      return new Transactions(this::addEvent);
     }
 
     void addEvent(String step) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
+import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaLockRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -25,9 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that a lock covers the Spring transaction in which it is taken. */
@@ -43,38 +41,8 @@ class LockInTransactionTest {
   private final FencedLock readLock = store.readWriteLock("n").readLock();
 
   /** Records how each transaction ends, and whether the lock is held at that moment. */
-  private final class Database extends AbstractPlatformTransactionManager {
-    @Override
-    protected Object doGetTransaction() {
-      return new Object();
-    }
-
-    @Override
-    protected boolean isExistingTransaction(Object transaction) {
-      return TransactionSynchronizationManager.isActualTransactionActive();
-    }
-
-    @Override
-    protected void doBegin(Object transaction, TransactionDefinition definition) {}
-
-    @Override
-    protected Object doSuspend(Object transaction) {
-      return transaction;
-    }
-
-    @Override
-    protected void doResume(Object transaction, Object suspended) {}
-
-    @Override
-    protected void doCommit(DefaultTransactionStatus status) {
-      ends.add(isFree() ? "commit" : "commit under the lock");
-    }
-
-    @Override
-    protected void doRollback(DefaultTransactionStatus status) {
-      ends.add(isFree() ? "rollback" : "rollback under the lock");
-    }
-  }
+  private final Transactions database =
+      new Transactions(end -> ends.add(isFree() ? end : end + " under the lock"));
 
   /** The ways to take and release the exclusive lock. */
   enum Use {
@@ -139,7 +107,7 @@ class LockInTransactionTest {
   }
 
   private void inTransaction(int propagation, Runnable work) {
-    TransactionTemplate template = new TransactionTemplate(new Database());
+    TransactionTemplate template = new TransactionTemplate(database);
     template.setPropagationBehavior(propagation);
     template.executeWithoutResult(status -> work.run());
   }
