@@ -1,11 +1,14 @@
 package io.balsa.port;
 
+import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
 import io.balsa.data.PemKeys;
+import io.balsa.data.Sha256;
 import io.balsa.mvcc.auth.Credentials;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.Key;
@@ -21,7 +24,10 @@ import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.EllipticCurve;
 import java.security.spec.RSAPublicKeySpec;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import javax.crypto.KeyAgreement;
 import org.jose4j.jwa.AlgorithmConstraints;
@@ -36,12 +42,30 @@ import org.jose4j.lang.JoseException;
  */
 public final class SignedTokens {
   private static final String BEARER = "Bearer ";
+  private static final int VERIFIED_MAX = 4_096; // They take less than 1 MiB.
+
+  private record Claims(Credentials user, long expirySeconds) {}
 
   private final String method;
   private final Key verificationKey;
   private final Key signingKey; // Null if tokens are only read.
   private final long ttlSeconds;
   private final LongSupplier seconds;
+
+  /**
+   * The claims of the most recently used tokens, by the token's SHA-256. A client sends its token
+   * with every request, and verifying the signature can cost many times as much as the request.
+   */
+  private final Map<Bytes, Claims> verified =
+      Collections.synchronizedMap(
+          new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Bytes, Claims> eldest) {
+              return size() > VERIFIED_MAX;
+            }
+          });
 
   /**
    * Tokens of one key pair.
@@ -183,6 +207,20 @@ public final class SignedTokens {
 
   /** The user that a token names; null if it is malformed, expired, or signed by another key. */
   public Credentials read(String text) {
+    Bytes digest = Bytes.wrap(Sha256.digest().digest(text.getBytes(StandardCharsets.UTF_8)));
+    Claims claims = verified.get(digest);
+    if (claims == null) {
+      claims = verify(text); // Outside the map's lock, which all event loops share.
+      if (claims == null) {
+        return null;
+      }
+      verified.put(digest, claims);
+    }
+    return seconds.getAsLong() < claims.expirySeconds() ? claims.user() : null;
+  }
+
+  /** Returns a token's claims; null if it is malformed, or signed by another key. */
+  private Claims verify(String text) {
     try {
       JsonWebSignature token = token(verificationKey);
       token.setAlgorithmConstraints(new AlgorithmConstraints(ConstraintType.PERMIT, method));
@@ -194,9 +232,9 @@ public final class SignedTokens {
       Long expiry = claims.getLong("exp");
       String user = claims.getString("username");
       Long revision = claims.getLong("revision");
-      return user == null || revision == null || expiry == null || seconds.getAsLong() >= expiry
+      return user == null || revision == null || expiry == null
           ? null
-          : new Credentials(Credentials.Kind.CLAIM, user, revision);
+          : new Claims(new Credentials(Credentials.Kind.CLAIM, user, revision), expiry);
     } catch (JoseException | DecodeException | ClassCastException e) {
       return null; // A client may send any text.
     }

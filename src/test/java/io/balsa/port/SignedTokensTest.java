@@ -3,6 +3,7 @@ package io.balsa.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.Allocated;
 import io.balsa.kit.TestKeys;
 import io.balsa.mvcc.auth.Credentials;
 import java.nio.charset.StandardCharsets;
@@ -103,6 +104,7 @@ class SignedTokensTest {
   void aTokenOfAnotherKeyOrMethodOrTextIsNone() throws Exception {
     SignedTokens tokens = tokens("RS256");
     String token = tokens.sign("u", 5);
+    assertThat(tokens.read(token)).isNotNull(); // A known token must not vouch for a similar one.
     assertThat(tokens("RS256", rsa()).read(token)).isNull();
     assertThat(tokens.read(tokens("ES256").sign("u", 5))).isNull();
     String[] parts = token.split("\\.");
@@ -122,6 +124,31 @@ class SignedTokensTest {
         }) {
       assertThat(tokens.read(bad)).as(bad).isNull();
     }
+  }
+
+  @Test
+  void aTokenThatIsInUseIsVerifiedOnlyOnce() throws Exception {
+    SignedTokens tokens = tokens("ES256");
+    String token = tokens.sign("u", 5);
+
+    assertThat(Allocated.bytes(() -> tokens.read(token))).isLessThan(2_000);
+  }
+
+  /** Only a new verification returns a new object. */
+  @Test
+  void theLeastRecentlyUsedTokensAreForgottenAndStayValid() {
+    SignedTokens tokens = tokens("HS256", null, new byte[32]);
+    String idle = tokens.sign("idle", 5);
+    String busy = tokens.sign("busy", 5);
+    Credentials idleUser = tokens.read(idle);
+    Credentials busyUser = tokens.read(busy);
+
+    for (int revision = 0; revision < 4_100; revision++) {
+      assertThat(tokens.read(tokens.sign("u", revision)).revision()).isEqualTo(revision);
+      assertThat(tokens.read(busy)).isSameAs(busyUser);
+    }
+
+    assertThat(tokens.read(idle)).isEqualTo(idleUser).isNotSameAs(idleUser);
   }
 
   @Test
