@@ -3,10 +3,11 @@ package io.balsa.shedlock;
 import io.balsa.jdk.BalsaStore;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -30,9 +31,12 @@ final class OpenLocks {
     }
   }
 
-  private final Set<OpenLock> locks = new LinkedHashSet<>();
-
-  private OpenLocks() {}
+  private final long originNanos = System.nanoTime();
+  // The locks are sorted by expiry, so that finding the expired ones does not visit the others.
+  private final NavigableSet<OpenLock> locks =
+      new TreeSet<>(
+          Comparator.comparingLong((OpenLock lock) -> lock.expiryNanos() - originNanos)
+              .thenComparing(OpenLock::name));
 
   static OpenLocks of(BalsaStore store) {
     return BY_STORE.computeIfAbsent(store, any -> new OpenLocks());
@@ -68,6 +72,8 @@ final class OpenLocks {
   }
 
   private void removeExpired() {
-    locks.removeIf(lock -> lock.remaining().isNegative());
+    while (!locks.isEmpty() && locks.first().remaining().isNegative()) {
+      locks.pollFirst();
+    }
   }
 }
