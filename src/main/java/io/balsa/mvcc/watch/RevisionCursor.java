@@ -135,7 +135,7 @@ final class RevisionCursor {
   }
 
   private boolean isInParts() {
-    return watch.parts != null && all.changes() > 1 && bytes() > limits.atOnceBytesMax();
+    return watch.parts != null && limits.needsParts(all.changes(), bytes());
   }
 
   /** Goes on finding the changes of the next delivery; whether that is done. */

@@ -19,9 +19,9 @@ public record WatchLimits(long bytes) {
     return Math.min(bytes / 2, bytes - openBytes);
   }
 
-  /** A larger revision comes in parts. At most what etcd sends without fragments. */
-  long atOnceBytesMax() {
-    return Math.min(2 << 20, bytes / 8);
+  /** Whether a revision comes in parts. At most what etcd sends without fragments comes whole. */
+  boolean needsParts(int changes, long changeBytes) {
+    return changes > 1 && changeBytes > Math.min(2 << 20, bytes / 8);
   }
 
   /** A part ends with the change that reaches this size. */

@@ -12,6 +12,8 @@ import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.mvcc.command.WatchedKeys;
 import io.balsa.mvcc.watch.Watch.State;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -512,9 +514,62 @@ public final class Watches {
     PollEffort effort = new PollEffort(POLL_STEPS / 2, bytesMax / 2 + 1);
     while (!lagging.isEmpty() && effort.isLeft()) {
       Watch watch = lagging.iterator().next();
-      lagging.remove(watch);
-      takeTurn(watch, effort);
+      List<Watch> peers = watch.group.near(watch, lagging);
+      // The peer that is furthest behind gets an extra turn, so that it catches up with the others.
+      Watch last = Collections.min(peers, Comparator.comparingLong(peer -> peer.next));
+      long next = watch.next;
+      if (last.next < next) {
+        lead(last, peers, effort);
+      }
+      if (watch.next == next && lagging.contains(watch)) {
+        lead(watch, peers, effort);
+      }
     }
+  }
+
+  /** Gives a watch a turn, and its peers the revisions that it has read for them. */
+  private void lead(Watch leader, List<Watch> peers, PollEffort poll) {
+    long from = leader.next;
+    int before = deliveries.size();
+    lagging.remove(leader);
+    takeTurn(leader, poll);
+    // At the compact revision, whether previous items are known depends on the watch.
+    if (peers.size() == 1 || from <= store.compactRevision()) {
+      return;
+    }
+    List<WatchEvent.Changed> read = new ArrayList<>();
+    for (Delivery delivery : deliveries.subList(before, deliveries.size())) {
+      if (!(delivery.event() instanceof WatchEvent.Changed changed)
+          || limits.needsParts(changed.changes().size(), changed.bytes())) {
+        return;
+      }
+      read.add(changed);
+    }
+    for (Watch peer : peers) {
+      if (peer.next >= from
+          && peer.next < leader.next
+          && peer.cursor == null
+          && lagging.remove(peer)) {
+        poll.spend(read.size(), 0);
+        follow(peer, read, leader.next);
+      }
+    }
+  }
+
+  /** Delivers what another watch of the same keys has read, which is all below {@code end}. */
+  private void follow(Watch watch, List<WatchEvent.Changed> read, long end) {
+    watch.found = null;
+    for (WatchEvent.Changed each : read) {
+      if (each.revision() >= watch.next) {
+        if (!makeRoom(watch, each.revision(), each.bytes())) {
+          return;
+        }
+        deliver(
+            watch, new WatchEvent.Changed(watch.id, each.revision(), each.changes(), each.bytes()));
+      }
+    }
+    watch.next = end;
+    settle(watch);
   }
 
   private void takeTurn(Watch watch, PollEffort poll) {
@@ -624,8 +679,7 @@ public final class Watches {
     long revision = dispatcher.revision();
     Span found = group.found;
     long bytes = found.bytes(previous);
-    boolean isLarge =
-        found.changes() > 1 && (found.reach() > TURN_STEPS || bytes > limits.atOnceBytesMax());
+    boolean isLarge = found.reach() > TURN_STEPS || limits.needsParts(found.changes(), bytes);
     List<Change> changes = null;
     CorruptValueException failure = null;
     for (Watch watch = group.first; watch != null; watch = watch.behind) {

@@ -6,7 +6,8 @@
  * that does not read costs nothing, and falls off the end when its place is compacted.
  *
  * <p>A watch that is behind does not read the changes of other keys: it finds its own through the
- * store's index, see {@code HistoryWalk}.
+ * store's index, see {@code HistoryWalk}. Lagging watches of the same keys share what one of them
+ * has read.
  *
  * <p>A watch with a suffix passes over the other keys of its range as it passes over keys outside
  * the range: their values are not loaded, they take no credit, and the watch's place moves on.

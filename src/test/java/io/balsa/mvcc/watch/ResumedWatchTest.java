@@ -76,6 +76,25 @@ class ResumedWatchTest {
   }
 
   @Test
+  void watchesOfOneHotKeyShareWhatTheyRead() {
+    for (int i = 0; i < 1_000; i++) {
+      put("hot");
+    }
+    Watches roomy = new Watches(store);
+    for (int i = 0; i < 10; i++) {
+      roomy.open(OWNER, i, keys("hot"), 2 + 10 * i, false, Long.MAX_VALUE, null);
+    }
+
+    int events = 0;
+    while (roomy.hasWork()) {
+      events += roomy.poll(Long.MAX_VALUE).size();
+    }
+
+    assertThat(events).isEqualTo(9_550);
+    assertThat(values.lookups).isEqualTo(1_000);
+  }
+
+  @Test
   void watchesSkipTheOtherKeysOfALargeRevision() {
     apply(txn(IntStream.range(0, 10_000).mapToObj(i -> "k/" + i % WATCHES + "/" + i).toList()));
     apply(new Op.DeleteRange(KeyRange.ALL, false));
@@ -160,6 +179,7 @@ class ResumedWatchTest {
     private final Set<Long> missed = new HashSet<>();
     private final Set<Long> fetched = new HashSet<>();
     private boolean isCold;
+    private int lookups;
 
     @Override
     public long add(Bytes value) {
@@ -169,6 +189,7 @@ class ResumedWatchTest {
 
     @Override
     public Bytes find(long place, int length) {
+      lookups++;
       if (isCold && !fetched.contains(place)) {
         missed.add(place);
         return null;
@@ -246,7 +267,7 @@ class ResumedWatchTest {
         if (random.nextInt(4) == 0) {
           store.compactStep(20);
         }
-        if (random.nextInt(40) == 0) {
+        if (random.nextInt(80) == 0) {
           open();
         }
         if (random.nextInt(20) == 0) {
@@ -320,7 +341,13 @@ class ResumedWatchTest {
             default -> keys(key);
           };
       long start = random.nextInt(8) == 0 ? Math.max(1, store.compactRevision()) : revision();
-      Expected watch = new Expected(keys, random.nextBoolean(), start);
+      do { // Watches of the same keys share what they read.
+        open(keys, random.nextBoolean() ? start : revision());
+      } while (random.nextInt(3) > 0);
+    }
+
+    private void open(WatchedKeys keys, long start) {
+      Expected watch = new Expected(keys, random.nextInt(3) == 0, start);
       history.forEach(watch::add);
       open.put(++opened, watch);
       long credit = 100L << random.nextInt(12);
