@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 final class MachineTable {
   private MachineTable() {}
 
-  /** Formats the {@code machines} field of a response. Release 0.3.0 omits the counts. */
+  /** Formats the {@code machines} field of a response. */
   static List<String> lines(JsonArray machines) {
     Table table =
         new Table(
@@ -29,10 +29,10 @@ final class MachineTable {
           SafeText.line(machine.name()),
           machine.version() == 0 ? "inactive" : machine.version(),
           joined(machine.installed()),
-          json.getValue("commands", "-"),
-          json.getValue("refusals", "-"),
-          json.getValue("dueTimers", "-"),
-          json.getValue("parkedTimers", "-"),
+          json.getValue("commands"),
+          json.getValue("refusals"),
+          json.getValue("dueTimers"),
+          json.getValue("parkedTimers"),
           joined(machine.waitingFor()));
     }
     return table.lines();

@@ -302,7 +302,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /**
    * Counts begin at a member's start, so they come from one member: the leader, or else the first
-   * that reports machines. Earlier releases report none.
+   * that reports machines.
    */
   private static JsonArray machines(List<JsonObject> members, String leader) {
     return members.stream()
@@ -354,7 +354,7 @@ final class StatusCommand implements Callable<Integer> {
     return links;
   }
 
-  /** Formats the round-trip time from the leader. Earlier releases report none. */
+  /** Formats the round-trip time from the leader. */
   private static String roundTrip(List<Link> links, String leader) {
     return links.stream()
         .filter(link -> link.from().equals(leader) && link.roundTripMicros() > 0)
@@ -403,7 +403,7 @@ final class StatusCommand implements Callable<Integer> {
     return Text.format("%.1f %ciB", bytes / Math.pow(1024, power), "KMGTPE".charAt(power - 1));
   }
 
-  /** How much of its memory limit the index uses. Earlier releases have no limit. */
+  /** How much of its memory limit the index uses. */
   private static String indexUse(JsonObject status) {
     JsonObject memory = status.getJsonObject("memory", new JsonObject());
     long limitBytes = memory.getLong("indexLimitBytes", 0L);

@@ -83,7 +83,7 @@ public record ClusterFacts(
   }
 
   /**
-   * What a process says of itself. Members of earlier releases leave out the later fields.
+   * What a process says of itself.
    *
    * @param url a client URL at which it answers; empty if it was asked in its own process, or
    *     through a peer
@@ -147,12 +147,7 @@ public record ClusterFacts(
    * @param trouble why it is not connected; empty if it is
    * @param cause the kind of that failure
    */
-  public record Link(String id, String url, String trouble, Trouble cause) {
-    /** Creates a link of a member whose release sends no code. */
-    public Link(String id, String url, String trouble) {
-      this(id, url, trouble, OldReleases.trouble(trouble));
-    }
-  }
+  public record Link(String id, String url, String trouble, Trouble cause) {}
 
   /**
    * A reason why a member should get no traffic, with a code for programs and a text for people.
@@ -161,11 +156,6 @@ public record ClusterFacts(
     public static final String NOT_VOTER = "not-voter";
     public static final String NO_LEADER = "no-leader";
     public static final String MACHINE_STUCK = "machine-stuck";
-
-    /** Creates a reason of a member whose release sends no code. */
-    public NotReady(String text) {
-      this(OldReleases.readinessCode(text), text);
-    }
   }
 
   /**
@@ -211,17 +201,6 @@ public record ClusterFacts(
       String command) {
     public Warning {
       machines = List.copyOf(machines);
-    }
-
-    /** Creates a warning that came without further fields, as all do up to release 0.8.0. */
-    public Warning(String name, String detail) {
-      this(
-          name,
-          OldReleases.detail(name, detail),
-          OldReleases.kind(name, detail),
-          OldReleases.condition(name, detail),
-          OldReleases.machines(detail),
-          OldReleases.command(detail));
     }
   }
 

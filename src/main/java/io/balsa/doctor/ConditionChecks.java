@@ -161,8 +161,8 @@ final class ConditionChecks {
               WARNING,
               warning,
               names,
-              "Fix the cause: the member restarts Hazelcast automatically. During an upgrade from 0.1.0, upgrade the remaining members");
-      // Clusters of earlier releases have it too, and their checks must stay green.
+              "Fix the cause: the member restarts Hazelcast automatically");
+      // A cluster on a trusted network may have it for good, and its checks must stay green.
       case "peers-insecure" ->
           finding(
               INFO,

@@ -11,7 +11,6 @@ import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds members whose state differs from that of the others. */
@@ -32,22 +31,16 @@ final class DivergenceCheck {
           .map(report -> report.hashes().diverged().get(member.id()))
           .filter(Objects::nonNull)
           .min(Long::compare)
-          .ifPresent(
-              index ->
-                  findings.add(
-                      withCause(
-                          facts,
-                          ofMember(facts, tools, member, index),
-                          facts.report(member).stream())));
+          .ifPresent(index -> findings.add(ofMember(facts, tools, member, index)));
     }
     if (!findings.isEmpty() && !hasSoundMajority(facts)) {
       return List.of(
           facts.reports().stream().anyMatch(DivergenceCheck::isLogContradicted)
               ? contradictedWithoutSoundMajority(facts)
-              : withCause(facts, withoutSoundMajority(tools), facts.reports().stream()));
+              : withoutSoundMajority(tools));
     }
     if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
-      findings.add(withCause(facts, withoutMajority(facts), facts.reports().stream()));
+      findings.add(withoutMajority(facts));
     }
     return findings;
   }
@@ -104,35 +97,6 @@ final class DivergenceCheck {
                         .map(step -> ", or accept the state of one member with " + step.text())
                         .orElse(
                             ": start all instances empty, with membership=managed and restore-from"))));
-  }
-
-  /**
-   * Adds the state machines that one of these members suspects: they would diverge again. Only
-   * release 0.3.0 names suspects, so the cluster version is 3, at which every member runs tools.
-   */
-  private static Finding withCause(ClusterFacts facts, Finding finding, Stream<Report> reports) {
-    Optional<String> cause =
-        reports.flatMap(report -> suspects(facts, report).stream()).findFirst();
-    if (cause.isEmpty()) {
-      return finding;
-    }
-    Step fix =
-        Step.todo(
-            "Check the machine for clocks, random numbers, I/O and iteration order. If it is the cause, send it no commands until a fixed version is active, or members diverge again");
-    return new Finding(
-        finding.severity(),
-        finding.certainty(),
-        NAME,
-        finding.text() + ". " + cause.get(),
-        Stream.concat(Stream.of(fix), finding.steps().stream()).toList());
-  }
-
-  private static Optional<String> suspects(ClusterFacts facts, Report report) {
-    return report.warnings().stream()
-        .filter(warning -> warning.name().equals(NAME))
-        .flatMap(warning -> OldReleases.suspects(warning).stream())
-        .map(found -> "On " + facts.label(report) + ", " + found)
-        .findFirst();
   }
 
   private static Finding ofMember(ClusterFacts facts, Tools tools, Member member, long index) {

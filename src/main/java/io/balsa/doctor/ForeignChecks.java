@@ -201,18 +201,9 @@ final class ForeignChecks {
                                     || reportsAsForeign(second, first)));
   }
 
-  /**
-   * Returns whether the report shows contact with the candidate as a member of another cluster.
-   * Earlier releases do not list foreign members, so refused connections count too.
-   */
+  /** Returns whether the report shows contact with the candidate as a member of another cluster. */
   private static boolean reportsAsForeign(Report report, Report candidate) {
-    return report.foreign().contains(new Foreign(candidate.peerClusterId(), candidate.name()))
-        || (!report.peerClusterId().equals(candidate.peerClusterId())
-            && report.links().stream()
-                .anyMatch(
-                    link ->
-                        isRefused(link)
-                            && OldReleases.namesCluster(link, candidate.peerClusterId())));
+    return report.foreign().contains(new Foreign(candidate.peerClusterId(), candidate.name()));
   }
 
   private static boolean isConnected(Report from, Report to) {

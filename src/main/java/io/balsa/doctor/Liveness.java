@@ -7,9 +7,8 @@ import java.util.List;
 /**
  * Tells a slow member from a member that hangs, when its status has not arrived in time.
  *
- * <p>A timeout alone proves nothing. The member may be far away, and releases up to 0.8.0 allow a
- * relayed request only one second. So the verdict rests on what the other members report, in fields
- * that those releases send too.
+ * <p>A timeout alone proves nothing, because the member may be far away. So the verdict rests on
+ * what the other members report.
  */
 enum Liveness {
   /** The status has arrived, or the request has failed in another way than by a timeout. */

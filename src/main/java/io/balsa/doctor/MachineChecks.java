@@ -53,7 +53,6 @@ final class MachineChecks {
                         first -> new Stuck(warning.command(), text, new ArrayList<>()))
                     .members()
                     .add(report);
-            case "query" -> findings.add(ofQuery(facts.label(report), text));
             default -> findings.add(pastDeadline(facts.label(report), text));
           }
         }
@@ -106,15 +105,6 @@ final class MachineChecks {
     List<String> machines = warning.machines().isEmpty() ? List.of("NAME") : warning.machines();
     return new Finding(
         WARNING, CERTAIN, warning.name(), warning.condition(), tools.unpark(machines));
-  }
-
-  private static Finding ofQuery(String member, String text) {
-    return new Finding(
-        WARNING,
-        CERTAIN,
-        NAME,
-        Text.format("%s: %s, so its other queries time out", member, text),
-        List.of(findCode(member), Step.todo("Restart " + member + ". No setting is needed")));
   }
 
   private static Finding ofCommand(ClusterFacts facts, Stuck stuck, long appliedIndex) {

@@ -143,7 +143,8 @@ class DoctorCommandTest {
                 request
                     .response()
                     .setStatusCode(request.path().equals("/readyz") ? 503 : 401)
-                    .end("{\"reasons\":[\"a machine's command does not return\"]}"));
+                    .end(
+                        "{\"reasons\":[\"a machine's command does not return\"],\"codes\":[\"machine-stuck\"]}"));
 
     Console console = Console.run("doctor", "--endpoints", stuck);
 
@@ -178,17 +179,6 @@ class DoctorCommandTest {
   }
 
   @Test
-  void understandsMembersOfEarlierReleases() {
-    JsonObject old = status();
-    for (String field : new String[] {"warnings", "links", "clockMillis", "startedMillis"}) {
-      old.remove(field);
-    }
-    answers.put("/v1/status", old.encode());
-
-    assertThat(Console.run("doctor", "--endpoints", url).exitCode()).isZero();
-  }
-
-  @Test
   void itsCommandsHaveTheSameUserAndAskForThePassword() {
     answers.put("/v3/auth/authenticate", "{\"token\":\"t\"}");
     answers.put("/v1/status", status().putNull("leader").encode());
@@ -203,9 +193,8 @@ class DoctorCommandTest {
         .doesNotContain("secret");
   }
 
-  /** In release 0.8.0, a warning has only a name and a text. */
   @Test
-  void relaysTheWholeAdviceOfAnEarlierReleaseUnlessAMemberHasALeader() {
+  void relaysTheWholeAdviceUnlessAMemberHasALeader() {
     String advice =
         "no leader is known, and without a quorum no voter is replaced: start a majority of the"
             + " voters on their disks (the best surviving log lists n1, n2); if they are lost for"
@@ -213,9 +202,7 @@ class DoctorCommandTest {
             + " continues with the data of n1, and can lose the last acknowledged writes; there may"
             + " be a newer backup, but backup-dir does not respond";
     JsonArray warnings = JsonArray.of(JsonObject.of("name", "no-quorum", "detail", advice));
-    answers.put(
-        "/v1/status",
-        status().put("version", "0.8.0").putNull("leader").put("warnings", warnings).encode());
+    answers.put("/v1/status", status().putNull("leader").put("warnings", warnings).encode());
     answers.put(
         "/v1/members", members(member("a1", "n1", url), member("b2", "n2", closed)).encode());
 

@@ -228,16 +228,6 @@ class StatusCommandTest {
         .isEqualTo("balsa: " + url + "/v1/members answers 404\n");
   }
 
-  @Test
-  void anOlderMemberListsAPlaceholderForOneWithoutAClientPort() {
-    answers.put("/v1/members", members(member("a1", "n1", "(none)")).encode());
-
-    Console console = Console.run("status", "--endpoints", url);
-
-    assertThat(console.out()).contains("leader").doesNotContain("not started");
-    assertThat(console.exitCode()).isZero();
-  }
-
   private static JsonObject members(JsonObject... members) {
     return new JsonObject()
         .put("clusterId", "c1")

@@ -1,10 +1,12 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.NotReady;
 import io.balsa.doctor.ClusterFacts.Progress;
-import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Severity;
 import io.balsa.doctor.Finding.Step;
 import io.balsa.doctor.SickCluster.Process;
@@ -27,7 +29,8 @@ class ClusterDoctorTest {
 
   @Test
   void aMemberThatLearnsIsHealthy() {
-    cluster.process("n3").notReady = List.of("the member is not a voter");
+    cluster.process("n3").notReady =
+        List.of(new NotReady("not-voter", "the member is not a voter"));
 
     assertThat(cluster.findings()).isEmpty();
   }
@@ -97,7 +100,7 @@ class ClusterDoctorTest {
   @Test
   void aConnectionThatFailsForOneMemberOnlyIsNoFinding() {
     cluster.cutOff("n3", "connection closed");
-    cluster.process("n2").links = List.of(new ClusterFacts.Link("n3id", "http://n3:2380", ""));
+    cluster.process("n2").links = List.of(link("n3id", "http://n3:2380", ""));
 
     assertThat(cluster.findings()).isEmpty();
   }
@@ -146,7 +149,7 @@ class ClusterDoctorTest {
   @Test
   void aNewcomerIsNotBlamedWhileDiscoveryIsDown() {
     cluster.members.add(SickCluster.member("n4", List.of()));
-    cluster.process("n2").warnings = List.of(new Warning("no-discovery", "Hazelcast is down"));
+    cluster.process("n2").warnings = List.of(warning("no-discovery", "Hazelcast is down"));
 
     assertThat(cluster.findings())
         .extracting(Finding::text)
@@ -159,8 +162,8 @@ class ClusterDoctorTest {
     cluster
         .processes
         .values()
-        .forEach(each -> each.warnings = List.of(new Warning("over-quota", "puts are refused")));
-    cluster.process("n2").warnings = List.of(new Warning("disk-full", "12 MiB free"));
+        .forEach(each -> each.warnings = List.of(warning("over-quota", "puts are refused")));
+    cluster.process("n2").warnings = List.of(warning("disk-full", "12 MiB free"));
 
     assertThat(cluster.findings())
         .extracting(each -> each.severity() + " " + each.text())
@@ -171,8 +174,8 @@ class ClusterDoctorTest {
 
   @Test
   void aFullDiskStandsBeforeWhatTheOthersSayOfIt() {
-    cluster.process("n1").warnings = List.of(new Warning("member-impaired", "n2 takes no writes"));
-    cluster.process("n2").warnings = List.of(new Warning("disk-full", "0 MiB free"));
+    cluster.process("n1").warnings = List.of(warning("member-impaired", "n2 takes no writes"));
+    cluster.process("n2").warnings = List.of(warning("disk-full", "0 MiB free"));
 
     assertThat(cluster.findings())
         .extracting(Finding::text)
@@ -210,7 +213,7 @@ class ClusterDoctorTest {
   @Test
   void saysWhyAMemberIsNotReadyOnlyWhereNothingElseExplainsIt() {
     cluster.withoutLeader();
-    cluster.process("n3").notReady = List.of("no leader is known");
+    cluster.process("n3").notReady = List.of(new NotReady("no-leader", "no leader is known"));
 
     assertThat(cluster.worst())
         .isEqualTo("CRITICAL not-ready: n3 is not ready: no leader is known");
@@ -242,9 +245,10 @@ class ClusterDoctorTest {
   void aDivergedMemberIsOneFindingWithTheStepsThatReplaceIt() {
     for (String name : List.of("n1", "n2", "n3")) {
       cluster.process(name).hashes = new ClusterFacts.Hashes(Map.of("n1id", 412L), false);
-      cluster.process(name).warnings = List.of(new Warning("diverged", "the state of n1 differs"));
+      cluster.process(name).warnings = List.of(warning("diverged", "the state of n1 differs"));
     }
-    cluster.process("n1").notReady = List.of("this member's state differs");
+    cluster.process("n1").notReady =
+        List.of(new NotReady("diverged", "this member's state differs"));
 
     assertThat(cluster.findings()).hasSize(1);
     assertThat(cluster.worst())
@@ -273,24 +277,6 @@ class ClusterDoctorTest {
         .noneMatch(Step::isCommand)
         .extracting(Step::text)
         .anyMatch(step -> step.contains("the release and the code that they ran before"));
-  }
-
-  @Test
-  void namesTheMachineThatMayHaveCausedADivergence() {
-    String cause =
-        "machine tally may not be deterministic: it has run since the last agreement at index 9";
-    cluster.process("n2").warnings =
-        List.of(new Warning("diverged", "the hashes differ; " + cause));
-
-    for (ClusterFacts.Hashes hashes :
-        List.of(
-            new ClusterFacts.Hashes(Map.of("n2id", 12L), false),
-            new ClusterFacts.Hashes(Map.of(), true))) {
-      cluster.process("n2").hashes = hashes;
-
-      assertThat(cluster.worst()).endsWith(". On n2, " + cause);
-      assertThat(cluster.findings().get(0).steps().get(0).text()).startsWith("Check the machine");
-    }
   }
 
   @Test

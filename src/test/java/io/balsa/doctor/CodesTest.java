@@ -55,10 +55,10 @@ class CodesTest {
 
   @Test
   void aLearnerMayStayOne() {
-    cluster.process("n3").codedNotReady = List.of(new NotReady("not-voter", REWORDED));
+    cluster.process("n3").notReady = List.of(new NotReady("not-voter", REWORDED));
     assertThat(cluster.findings()).isEmpty();
 
-    cluster.process("n3").codedNotReady = List.of(new NotReady("catching-up", REWORDED));
+    cluster.process("n3").notReady = List.of(new NotReady("catching-up", REWORDED));
     assertThat(cluster.worst()).isEqualTo("WARNING not-ready: n3 is not ready: other words");
   }
 
@@ -93,12 +93,5 @@ class CodesTest {
 
     cluster.process("n3").warnings = List.of(warning("diverged", "hash"));
     assertThat(advice()).doesNotContain("Volumes were restored from snapshots");
-  }
-
-  @Test
-  void theFailureInAnOldMembersDiscoveryWarningIsMarked() {
-    assertThat(
-            new Warning("no-discovery", "new members cannot find this one: $1 is in use").detail())
-        .isEqualTo("new members cannot find this one: <<$1 is in use>>");
   }
 }

@@ -1,8 +1,8 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Step;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +16,10 @@ class ContradictedLogAdviceTest {
     cluster.process(name).hashes = new ClusterFacts.Hashes(Map.of(name + "id", 44L), false);
     cluster.process(name).warnings =
         List.of(
-            new Warning(
-                "diverged", name + " has committed entries that the leader lacks, at index 44"));
+            warning(
+                "diverged",
+                "log",
+                name + " has committed entries that the leader lacks, at index 44"));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.doctor.ClusterFacts.Foreign;
-import io.balsa.doctor.ClusterFacts.Link;
-import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Step;
 import io.balsa.doctor.SickCluster.Process;
 import java.util.List;
@@ -45,18 +45,16 @@ class ForeignChecksTest {
 
   @Test
   void theWritersStopBeforeEitherClusterAndStartLast() {
-    assertThat(advice(grown()))
+    Process first = grown();
+    meets(first, new Foreign("c1", "n2"));
+
+    assertThat(advice(first))
         .containsSubsequence(
             "Stop all writers",
             "Stop the members of the other clusters",
             "keep fencing tokens rising: stop all writers, then stop the other cluster, save a fresh backup",
             "promote it",
             "Start the writers again");
-  }
-
-  @Test
-  void earlierReleasesShowTwoClustersByTheirRefusals() {
-    assertThat(cluster.findings(grown())).extracting(Finding::name).containsExactly("two-clusters");
   }
 
   @Test
@@ -76,7 +74,8 @@ class ForeignChecksTest {
   @Test
   void twoClustersHideNoWarningOfAMember() {
     Process first = grown();
-    first.warnings = List.of(new Warning("disk-full", "12 MiB free"));
+    meets(first, new Foreign("c1", "n2"));
+    first.warnings = List.of(warning("disk-full", "12 MiB free"));
 
     assertThat(cluster.findings(first))
         .extracting(Finding::name)
@@ -124,7 +123,7 @@ class ForeignChecksTest {
   void clustersWithoutContactAreNotToBeMerged() {
     Process stranger = new Process("x1");
     stranger.clusterId = "c2";
-    stranger.links = List.of(new Link("x2id", "http://x2:2380", "connect failed"));
+    stranger.links = List.of(link("x2id", "http://x2:2380", "connect failed"));
 
     assertThat(cluster.findings(stranger))
         .extracting(Finding::name)
@@ -142,7 +141,7 @@ class ForeignChecksTest {
 
   private static void meets(Process process, Foreign... foreign) {
     process.foreign = List.of(foreign);
-    process.warnings = List.of(new Warning("foreign-cluster", "another cluster is in contact"));
+    process.warnings = List.of(warning("foreign-cluster", "another cluster is in contact"));
   }
 
   private String advice(Process... more) {

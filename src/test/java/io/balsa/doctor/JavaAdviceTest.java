@@ -1,5 +1,6 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.doctor.ClusterFacts.Warning;
@@ -62,7 +63,7 @@ class JavaAdviceTest {
         .asString()
         .contains("membership=managed", "the setting recover");
 
-    cluster.process("n1").warnings = List.of(new Warning("no-quorum", "set recover=ORDER"));
+    cluster.process("n1").warnings = List.of(warning("no-quorum", "set recover=ORDER"));
     assertThat(steps("majority-lost")).endsWith("The warning of n1: set recover=ORDER");
   }
 
@@ -100,7 +101,14 @@ class JavaAdviceTest {
   @Test
   void parkedTimersAreListedAsKeys() {
     cluster.process("n1").warnings =
-        List.of(new Warning("timers-parked", "machine m has timers that failed: fix the cause"));
+        List.of(
+            new Warning(
+                "timers-parked",
+                "machine m has timers that failed: fix the cause",
+                "",
+                "machine m has timers that failed",
+                List.of("m"),
+                ""));
 
     assertThat(only("timers-parked").text()).isEqualTo("machine m has timers that failed");
     assertThat(steps("timers-parked").get(0)).startsWith("Call list(\"balsa/machine/m/parked/\")");

@@ -1,10 +1,10 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Waiting;
-import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Certainty;
 import io.balsa.doctor.Finding.Step;
 import java.util.List;
@@ -12,10 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that the doctor neither chooses a copy of the data nor changes the members' advice. The
- * warnings have the texts of release 0.8.0.
- */
+/** Tests that the doctor neither chooses a copy of the data nor changes the members' advice. */
 class LostMajorityAdviceTest {
   private static final String CLOSED = "cannot connect";
   private static final String VALUE = "a277bbc01e63ed35-603d012b87970f33-7-48211";
@@ -164,7 +161,7 @@ class LostMajorityAdviceTest {
   }
 
   private void warn(String member, String advice) {
-    cluster.process(member).warnings = List.of(new Warning("no-quorum", advice));
+    cluster.process(member).warnings = List.of(warning("no-quorum", advice));
   }
 
   private List<String> steps(String finding) {

@@ -1,7 +1,9 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.doctor.ClusterFacts.NotReady;
 import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.Finding.Step;
 import java.util.List;
@@ -14,12 +16,21 @@ class MachineChecksTest {
 
   private final SickCluster cluster = new SickCluster();
 
+  private static Warning advised(
+      String name, String kind, String condition, String command, String... machines) {
+    return new Warning(
+        name, condition + ": the member's advice", kind, condition, List.of(machines), command);
+  }
+
   private void stuck(String name, String id, long appliedIndex, int seconds) {
-    String detail =
-        "command %s of machine tally has not returned for %d s. If it never will, restart all members with --skip-commands %1$s";
+    String condition =
+        "command %s of machine tally has not returned for %d s".formatted(id, seconds);
     SickCluster.Process process = cluster.process(name);
-    process.warnings = List.of(new Warning("machine-stuck", detail.formatted(id, seconds)));
-    process.notReady = List.of(STUCK, "6000 committed entries are not applied");
+    process.warnings = List.of(advised("machine-stuck", "command", condition, id, "tally"));
+    process.notReady =
+        List.of(
+            new NotReady("machine-stuck", STUCK),
+            new NotReady("catching-up", "6000 committed entries are not applied"));
     process.appliedIndex = appliedIndex;
   }
 
@@ -84,23 +95,10 @@ class MachineChecksTest {
   }
 
   @Test
-  void aQueryNeedsOnlyARestartOfItsMember() {
-    String detail =
-        "query of machine tally has not returned for 9 s. If it never will, restart this member";
-    cluster.process("n2").warnings = List.of(new Warning("machine-stuck", detail));
-
-    assertThat(cluster.findings()).hasSize(1);
-    assertThat(cluster.worst())
-        .isEqualTo(
-            "WARNING machine-stuck: n2: query of machine tally has not returned for 9 s, so its other queries time out");
-    assertThat(steps(0)).last().isEqualTo("Restart n2. No setting is needed");
-  }
-
-  @Test
   void codePastItsDeadlineBlocksNothingAndIsNotSkipped() {
-    String detail =
-        "code of machine tally has passed its deadline and still runs. If it never returns, restart this member";
-    cluster.process("n1").warnings = List.of(new Warning("machine-stuck", detail));
+    String detail = "code of machine tally has passed its deadline and still runs";
+    cluster.process("n1").warnings =
+        List.of(advised("machine-stuck", "deadline", detail, "", "tally"));
 
     assertThat(cluster.findings()).hasSize(1);
     assertThat(cluster.worst())
@@ -113,9 +111,8 @@ class MachineChecksTest {
 
   @Test
   void aMissingMachineIsInstalledOrRemoved() {
-    String detail =
-        "machine tally is active, but not installed on this member: install it with addMachine or --machines, or remove it";
-    cluster.process("n2").warnings = List.of(new Warning("machine-missing", detail));
+    String detail = "machine tally is active, but not installed on this member";
+    cluster.process("n2").warnings = List.of(advised("machine-missing", "", detail, "", "tally"));
 
     assertThat(cluster.worst())
         .isEqualTo(
@@ -131,7 +128,7 @@ class MachineChecksTest {
     String condition =
         "machine tally is active in version 2, but only version 1 is installed on this member";
     cluster.process("n2").warnings =
-        List.of(new Warning("machine-missing", condition + ": install it"));
+        List.of(advised("machine-missing", "", condition, "", "tally"));
 
     assertThat(cluster.worst()).isEqualTo("WARNING machine-missing: n2: " + condition);
     assertThat(steps(0).get(0)).contains("in the active version");
@@ -139,18 +136,20 @@ class MachineChecksTest {
 
   @Test
   void aMemberThatRunsANewerVersionIsANotice() {
-    cluster.process("n2").warnings = List.of(new Warning("machine-newer", "it runs version 2"));
+    cluster.process("n2").warnings = List.of(warning("machine-newer", "it runs version 2"));
 
     assertThat(cluster.worst()).isEqualTo("NOTICE machine-newer: n2: it runs version 2");
   }
 
   @Test
   void parkedTimersAreOneFindingWithCommandsForEachMachine() {
-    String detail = "machine -a, b's has timers that failed: see balsa machine parked";
+    String detail = "machine -a, b's has timers that failed";
     cluster
         .processes
         .values()
-        .forEach(process -> process.warnings = List.of(new Warning("timers-parked", detail)));
+        .forEach(
+            process ->
+                process.warnings = List.of(advised("timers-parked", "", detail, "", "-a", "b's")));
 
     assertThat(cluster.findings()).hasSize(1);
     assertThat(cluster.worst())

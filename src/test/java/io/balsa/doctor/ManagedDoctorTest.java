@@ -1,8 +1,9 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Warning;
 import io.balsa.doctor.DirectoryFacts.Identity;
 import io.balsa.doctor.Finding.Step;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 class ManagedDoctorTest {
   private static final Warning NO_QUORUM =
-      new Warning("no-quorum", "no leader is known: set recover=ORDER");
+      warning("no-quorum", "no leader is known: set recover=ORDER");
 
   private final SickCluster cluster = new SickCluster().managed();
 
@@ -79,7 +80,7 @@ class ManagedDoctorTest {
   }
 
   @Test
-  void minInstancesIsNotGuessedForAnEarlierRelease() {
+  void minInstancesIsNotGuessed() {
     assertThat(cluster.without("n2").without("n3").findings()).isEmpty();
   }
 
@@ -92,7 +93,7 @@ class ManagedDoctorTest {
         .startsWith("Start n3, or a spare instance");
 
     cluster.withLearner("n4", false).process("n1").links =
-        List.of(new Link("n4id", "http://n4:2380", ""));
+        List.of(link("n4id", "http://n4:2380", ""));
     assertThat(steps(cluster.findings(new SickCluster.Process("n4")), "member-down"))
         .singleElement()
         .asString()
@@ -123,7 +124,7 @@ class ManagedDoctorTest {
   void membersWithOneNameAreToldApartByTheirIds() {
     for (String place : List.of("n1", "n2")) {
       cluster.process(place).name = "vm";
-      cluster.process(place).warnings = List.of(new Warning("fsync-slow", "slow"));
+      cluster.process(place).warnings = List.of(warning("fsync-slow", "slow"));
     }
     cluster.process("n3").version = "0.3.0";
 

@@ -1,9 +1,10 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.doctor.ClusterFacts.Link;
-import io.balsa.doctor.ClusterFacts.Warning;
+import io.balsa.doctor.ClusterFacts.NotReady;
 import io.balsa.doctor.Finding.Step;
 import io.balsa.engine.request.Reply;
 import java.util.List;
@@ -30,7 +31,7 @@ class ProtectionTest {
     "settings, NOTICE, settings"
   })
   void aWarningKeepsItsDetailAndNamesItsSetting(String name, String severity, String setting) {
-    cluster.process("n2").warnings = List.of(new Warning(name, "the specifics"));
+    cluster.process("n2").warnings = List.of(warning(name, "the specifics"));
 
     assertThat(cluster.worst()).isEqualTo(severity + " " + name + ": n2: the specifics");
     assertThat(steps(cluster.findings())).singleElement().asString().contains(setting);
@@ -38,13 +39,12 @@ class ProtectionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "n2 cannot back up to s3://backups/orders: access is denied, credentials, mounted",
-    "there is no backup yet: n2 cannot back up to s3://b: it does not respond, endpoint, mounted",
-    "n2 cannot back up to /mnt/backups: it does not respond, mounted, bucket",
-    "there is no backup yet: there is no leader to write a backup, has a leader, mounted"
+    "bucket, credentials, mounted",
+    "directory, mounted, bucket",
+    "'', has a leader, mounted"
   })
-  void theAdviceForAnOverdueBackupFitsItsCause(String detail, String advised, String unrelated) {
-    cluster.process("n2").warnings = List.of(new Warning("backup-overdue", detail));
+  void theAdviceForAnOverdueBackupFitsItsCause(String kind, String advised, String unrelated) {
+    cluster.process("n2").warnings = List.of(warning("backup-overdue", kind, "the specifics"));
 
     assertThat(steps(cluster.findings()))
         .singleElement()
@@ -59,7 +59,7 @@ class ProtectionTest {
         Reply.Warning.NAMES.stream()
             // A waiting member has no report.
             .filter(name -> !name.equals(ClusterFacts.Waiting.NAME))
-            .map(name -> new Warning(name, "detail"))
+            .map(name -> warning(name, "detail"))
             .toList();
 
     assertThat(steps(cluster.findings())).noneMatch(step -> step.contains("of its release"));
@@ -67,8 +67,9 @@ class ProtectionTest {
 
   @Test
   void anOpenPeerPortDoesNotHideAMemberThatIsNotReady() {
-    cluster.process("n2").warnings = List.of(new Warning("peers-insecure", "open"));
-    cluster.process("n2").notReady = List.of("a snapshot is being restored");
+    cluster.process("n2").warnings = List.of(warning("peers-insecure", "open"));
+    cluster.process("n2").notReady =
+        List.of(new NotReady("catching-up", "a snapshot is being restored"));
 
     assertThat(cluster.findings())
         .extracting(Finding::name)
@@ -76,31 +77,16 @@ class ProtectionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        MISMATCH,
-        "the other end speaks plain text, not TLS",
-        "closed without a response: does the other end expect https, or a cluster secret?",
-        "closed without a response: does the other end expect https?",
-        "its certificate is not signed by a trusted CA",
-        "refused by the other end, whose log says why: handshake_failure"
-      })
+  @ValueSource(strings = {MISMATCH, "closed without a response: does the other end expect https?"})
   void aFailedHandshakeIsNoFirewall(String trouble) {
     cluster.cutOff("n3", trouble);
     // n1 has not tried to connect again since n3 started.
-    cluster.process("n1").links = List.of(new Link("n3id", "http://n3:2380", "Connection refused"));
+    cluster.process("n1").links = List.of(link("n3id", "http://n3:2380", "Connection refused"));
 
     assertThat(cluster.worst())
         .isEqualTo(
             "WARNING peer-tls: n3 is running, but TLS with it fails at http://n3:2380: " + trouble);
     assertThat(steps(cluster.findings())).singleElement().asString().contains("cluster-secret");
-  }
-
-  @Test
-  void aHostInTheReasonIsNoFailedHandshake() {
-    cluster.cutOff("n3", "connection timed out after 1000 ms: secrets-tls-0.example/10.0.0.3:2380");
-
-    assertThat(cluster.worst()).startsWith("WARNING peer-unreachable");
   }
 
   /**
@@ -111,7 +97,7 @@ class ProtectionTest {
   void closedConnectionsLeaveBothCausesOpen() {
     String closed = "closed without a response: does the other end expect https?";
     cluster.managed().unreached("n2", closed).unreached("n3", closed).withoutLeader();
-    cluster.process("n1").warnings = List.of(new Warning("no-quorum", "set recover=ORDER"));
+    cluster.process("n1").warnings = List.of(warning("no-quorum", "set recover=ORDER"));
 
     List<Finding> findings = cluster.findingsForJava();
 
@@ -123,7 +109,7 @@ class ProtectionTest {
   @Test
   void aMemberWithAnotherSecretHasNotLostItsMajority() {
     cluster.managed().unreached("n2", MISMATCH).unreached("n3", MISMATCH).withoutLeader();
-    cluster.process("n1").warnings = List.of(new Warning("no-quorum", "no leader is known"));
+    cluster.process("n1").warnings = List.of(warning("no-quorum", "no leader is known"));
 
     List<Finding> findings = cluster.findingsForJava();
 

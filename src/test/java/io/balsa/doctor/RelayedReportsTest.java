@@ -1,9 +1,9 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.doctor.ClusterFacts.Hashes;
-import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.Finding.Step;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ class RelayedReportsTest {
   @Test
   void aMemberThatOnlyTheContactedMemberCannotReachIsNotSaidToHang() {
     cluster.unreached("n3", "timed out");
-    cluster.process("n2").links = List.of(new Link("n3id", "http://n3:2380", ""));
+    cluster.process("n2").links = List.of(link("n3id", "http://n3:2380", ""));
 
     assertThat(cluster.worst())
         .isEqualTo("WARNING voter-silent: n3 is running, but n1 cannot exchange messages with it");

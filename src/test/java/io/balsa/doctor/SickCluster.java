@@ -17,6 +17,16 @@ import java.util.stream.Stream;
 
 /** Facts of a cluster of three that n1 leads: healthy until a test changes them. */
 final class SickCluster {
+  private static final List<Map.Entry<String, Trouble>> CAUSES =
+      List.of(
+          Map.entry("cluster id mismatch", Trouble.FOREIGN),
+          Map.entry("certificate has expired", Trouble.CERTIFICATE),
+          Map.entry("closed without a response", Trouble.HUNG_UP),
+          Map.entry("another cluster secret", Trouble.TLS),
+          Map.entry("cannot connect", Trouble.NOBODY),
+          Map.entry("Connection refused", Trouble.NOBODY),
+          Map.entry("timed out", Trouble.HANGS));
+
   final List<Member> members = new ArrayList<>();
   final Map<String, Process> processes = new LinkedHashMap<>();
   final List<Silence> silences = new ArrayList<>();
@@ -32,6 +42,28 @@ final class SickCluster {
 
   static Member member(String name, List<String> clientUrls) {
     return new Member(name + "id", name, List.of("http://" + name + ":2380"), clientUrls, false);
+  }
+
+  /** A warning without a kind or further fields. */
+  static Warning warning(String name, String detail) {
+    return warning(name, "", detail);
+  }
+
+  static Warning warning(String name, String kind, String detail) {
+    return new Warning(name, detail, kind, detail, List.of(), "");
+  }
+
+  static Link link(String id, String url, String trouble) {
+    return new Link(id, url, trouble, causeOf(trouble));
+  }
+
+  /** In these tests, the usual words for a failure stand for its code. */
+  private static Trouble causeOf(String reason) {
+    return CAUSES.stream()
+        .filter(cause -> reason.contains(cause.getKey()))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(Trouble.OTHER);
   }
 
   /** What one process says. */
@@ -55,8 +87,7 @@ final class SickCluster {
     ClusterFacts.Hashes hashes = ClusterFacts.Hashes.EQUAL;
     List<String> backups = List.of();
     List<Warning> warnings = List.of();
-    List<String> notReady = List.of(); // As release 0.8.0 sends them.
-    List<NotReady> codedNotReady = List.of();
+    List<NotReady> notReady = List.of();
 
     Process(String name) {
       this.id = name + "id";
@@ -91,7 +122,7 @@ final class SickCluster {
           hashes,
           backups,
           warnings,
-          Stream.concat(notReady.stream().map(NotReady::new), codedNotReady.stream()).toList());
+          notReady);
     }
   }
 
@@ -99,9 +130,8 @@ final class SickCluster {
     return processes.get(name);
   }
 
-  /** The usual words for a failure stand for its kind. */
   SickCluster silent(String name, String reason) {
-    return silent(name, reason, OldReleases.trouble(reason));
+    return silent(name, reason, causeOf(reason));
   }
 
   SickCluster silent(String name, String reason, Trouble cause) {
@@ -155,7 +185,7 @@ final class SickCluster {
 
   /** No other member can connect to this one. */
   SickCluster cutOff(String name, String trouble) {
-    Link link = new Link(name + "id", "http://" + name + ":2380", trouble);
+    Link link = link(name + "id", "http://" + name + ":2380", trouble);
     processes.values().stream()
         .filter(process -> !process.name.equals(name))
         .forEach(process -> process.links = List.of(link));
@@ -190,7 +220,7 @@ final class SickCluster {
   /** Only its peers can tell of this member, and they cannot connect. */
   SickCluster unreached(String name, String trouble) {
     processes.remove(name);
-    Link link = new Link(name + "id", "http://" + name + ":2380", trouble);
+    Link link = link(name + "id", "http://" + name + ":2380", trouble);
     processes
         .values()
         .forEach(

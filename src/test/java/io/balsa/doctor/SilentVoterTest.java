@@ -1,10 +1,11 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
+import static io.balsa.doctor.SickCluster.warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Silent;
-import io.balsa.doctor.ClusterFacts.Warning;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -31,9 +32,9 @@ class SilentVoterTest {
 
   @Test
   void aVoterThatIsCutOffDoesNotGetTheOthersBlamed() {
-    Link refused = new Link("n3id", "http://n3:2380", "timed out");
-    cluster.process("n1").links = List.of(new Link("n2id", "http://n2:2380", ""), refused);
-    cluster.process("n2").links = List.of(new Link("n1id", "http://n1:2380", ""), refused);
+    Link refused = link("n3id", "http://n3:2380", "timed out");
+    cluster.process("n1").links = List.of(link("n2id", "http://n2:2380", ""), refused);
+    cluster.process("n2").links = List.of(link("n1id", "http://n1:2380", ""), refused);
     warns("n1", 60_000, "n3");
     warns("n3", 60_000, "n1", "n2");
 
@@ -68,6 +69,6 @@ class SilentVoterTest {
   private void warns(String name, long sinceMillis, String... silent) {
     cluster.process(name).silent =
         Stream.of(silent).map(each -> new Silent(each + "id", sinceMillis, 31_000)).toList();
-    cluster.process(name).warnings = List.of(new Warning("voter-silent", "since " + sinceMillis));
+    cluster.process(name).warnings = List.of(warning("voter-silent", "since " + sinceMillis));
   }
 }

@@ -1,8 +1,8 @@
 package io.balsa.doctor;
 
+import static io.balsa.doctor.SickCluster.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.Finding.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class SlowMemberTest {
   @Test
   void aMemberThatIsOnlyCutOffFromTheLeaderDoesNotHang() {
     cluster.unreached("n3", "").missed("n3", 60_000);
-    cluster.process("n1").links = List.of(new Link("n3id", "http://n3:2380", "timed out"));
+    cluster.process("n1").links = List.of(link("n3id", "http://n3:2380", "timed out"));
 
     assertThat(cluster.findings()).extracting(Finding::name).containsExactly("voter-silent");
   }
@@ -68,7 +68,7 @@ class SlowMemberTest {
   void aMemberThatIsOnlyCutOffFromTheContactedMemberIsNotRestarted() {
     cluster.process("n1").url = "";
     cluster.unreached("n3", "");
-    cluster.process("n2").links = List.of(new Link("n3id", "http://n3:2380", "timed out"));
+    cluster.process("n2").links = List.of(link("n3id", "http://n3:2380", "timed out"));
     cluster.processes.put("n1", cluster.processes.remove("n1")); // The first report is n2's.
 
     assertOnly("voter-silent");

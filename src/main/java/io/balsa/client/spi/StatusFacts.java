@@ -2,7 +2,6 @@ package io.balsa.client.spi;
 
 import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberStatus;
-import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts.Foreign;
 import io.balsa.doctor.ClusterFacts.Hashes;
 import io.balsa.doctor.ClusterFacts.Link;
@@ -29,8 +28,8 @@ import java.util.stream.Stream;
  * Parses the JSON of {@code /v1/status} and {@code /v1/members} into the records used to diagnose a
  * cluster.
  *
- * <p>It accepts responses from every Balsa release. JSON from a server that is not Balsa causes a
- * {@link ClassCastException} or a {@link NullPointerException}.
+ * <p>JSON from a server that is not Balsa causes a {@link ClassCastException} or a {@link
+ * NullPointerException}.
  */
 public final class StatusFacts {
   private StatusFacts() {}
@@ -50,9 +49,6 @@ public final class StatusFacts {
   private static Warning warning(JsonObject warning) {
     String name = warning.getString("name");
     String detail = warning.getString("detail");
-    if (!warning.containsKey("kind") && !warning.containsKey("condition")) {
-      return new Warning(name, detail);
-    }
     return new Warning(
         name,
         detail,
@@ -63,12 +59,11 @@ public final class StatusFacts {
   }
 
   private static Link link(JsonObject link) {
-    String id = link.getString("id");
-    String url = link.getString("url");
-    String trouble = link.getString("trouble");
-    return link.containsKey("troubleCode")
-        ? new Link(id, url, trouble, Trouble.ofCode(link.getString("troubleCode")))
-        : new Link(id, url, trouble);
+    return new Link(
+        link.getString("id"),
+        link.getString("url"),
+        link.getString("trouble"),
+        Trouble.ofCode(link.getString("troubleCode", "")));
   }
 
   /** Parses the JSON of {@code /readyz}. */
@@ -76,11 +71,7 @@ public final class StatusFacts {
     List<String> texts = texts(readiness, "reasons");
     JsonArray codes = readiness.getJsonArray("codes", JsonArray.of());
     return IntStream.range(0, texts.size())
-        .mapToObj(
-            i ->
-                codes.isEmpty()
-                    ? new NotReady(texts.get(i))
-                    : new NotReady(codes.getString(i), texts.get(i)))
+        .mapToObj(i -> new NotReady(i < codes.size() ? codes.getString(i) : "", texts.get(i)))
         .toList();
   }
 
@@ -139,7 +130,7 @@ public final class StatusFacts {
   }
 
   private static Hashes hashes(JsonObject hashes) {
-    if (hashes == null) { // The member's release does not compare hashes.
+    if (hashes == null) {
       return Hashes.EQUAL;
     }
     Map<String, Long> diverged = new LinkedHashMap<>();
@@ -153,14 +144,9 @@ public final class StatusFacts {
     return list(members, "members", StatusFacts::member);
   }
 
-  /**
-   * Whether a member in {@code /v1/members} has started without a client port. Earlier releases
-   * indicate that with a placeholder that is not a valid URL.
-   */
+  /** Whether a member in {@code /v1/members} has started without a client port. */
   public static boolean lacksClientPort(JsonObject member) {
-    JsonArray urls = member.getJsonArray("clientUrls", new JsonArray());
-    return !member.getBoolean("clientPort", true)
-        || (urls.size() == 1 && Endpoint.parse(String.valueOf(urls.getValue(0))).isEmpty());
+    return !member.getBoolean("clientPort", true);
   }
 
   private static Member member(JsonObject member) {
@@ -182,7 +168,7 @@ public final class StatusFacts {
     return object.getJsonArray(field).stream().map(String.class::cast).toList();
   }
 
-  /** Parses an array field. The result is empty if an earlier release does not send the field. */
+  /** Parses an array field. The result is empty if the field is absent. */
   private static <T> List<T> list(JsonObject object, String field, Function<JsonObject, T> read) {
     List<T> list = new ArrayList<>();
     for (Object item : object.getJsonArray(field, new JsonArray())) {

@@ -11,7 +11,6 @@ import io.balsa.doctor.Trouble;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.protocol.StatusJson;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,16 +39,5 @@ class StatusFactsTest {
             new Warning("machine-stuck", "a; b", "command", "a", List.of("tally"), "c0ffee"));
     assertThat(report.notReady()).containsExactly(new NotReady("not-voter", "no leader is known"));
     assertThat(report.links().get(0).cause()).isEqualTo(Trouble.TLS);
-  }
-
-  @Test
-  void derivesThemFromTheTextsOfAnOldRelease() {
-    member.warnings =
-        List.of(new Reply.Warning("backup-overdue", "n1 cannot back up to s3://b: denied"));
-    JsonObject readiness = JsonObject.of("reasons", JsonArray.of("no leader is known"));
-
-    assertThat(report().warnings().get(0).kind()).isEqualTo("bucket");
-    assertThat(StatusFacts.notReady(readiness))
-        .containsExactly(new NotReady("no-leader", "no leader is known"));
   }
 }
