@@ -7,7 +7,7 @@ import io.balsa.data.MalformedException;
 
 /**
  * Describes, inside a backup, the cluster that wrote it. The cluster ID is stored separately.
- * Releases up to 0.5.0 neither write nor read this label.
+ * Backups of releases up to 0.5.0 have no label.
  *
  * @param token the cluster's name, from the setting {@code initial-cluster-token}; empty if the
  *     cluster's members are added and removed manually

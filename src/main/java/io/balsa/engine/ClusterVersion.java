@@ -14,7 +14,11 @@ package io.balsa.engine;
  * the step of a copy that has voted. Version 7 adds the command that raises the revision.
  */
 public final class ClusterVersion {
-  /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
+  /**
+   * Of the state before any entry. A manual cluster's founders each write that state without
+   * knowing the others' releases, so it never changes. They agree on a higher version through the
+   * log before they take the first write.
+   */
   public static final int FIRST = 2;
 
   /** From this version on, only the leader runs the application's code. */
@@ -34,6 +38,9 @@ public final class ClusterVersion {
 
   /** From this version on, the log may have a command that raises the revision. */
   public static final int RAISED_REVISIONS = 7;
+
+  /** Of release 0.10.0, the oldest with which this release shares a cluster. */
+  public static final int OLDEST_PEER = 6;
 
   /** Of this release. */
   public static final int LATEST = 7;

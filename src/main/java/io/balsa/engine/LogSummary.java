@@ -29,8 +29,6 @@ import java.util.List;
  * @param pendingIndex the index of the last unapplied entry that may be a write; 0 if there is none
  * @param wroteMillis a wall-clock time at or after the last client write that the member applied; 0
  *     if unknown
- * @param recoversFromBackups whether the member can carry out a recovery from a backup; false up to
- *     release 0.7.0
  */
 public record LogSummary(
     long clusterId,
@@ -39,8 +37,7 @@ public record LogSummary(
     List<Long> outgoing,
     long revision,
     long pendingIndex,
-    long wroteMillis,
-    boolean recoversFromBackups) {
+    long wroteMillis) {
   public LogSummary {
     voters = List.copyOf(voters);
     outgoing = List.copyOf(outgoing);
@@ -58,7 +55,7 @@ public record LogSummary(
         .fixed64(revision)
         .fixed64(pendingIndex)
         .fixed64(wroteMillis)
-        .bool(recoversFromBackups)
+        .bool(true) // Tells release 0.10.0 that this member can recover from a backup.
         .toBytes();
   }
 
@@ -71,8 +68,7 @@ public record LogSummary(
         ids(reader),
         reader.fixed64(),
         reader.fixed64(),
-        reader.fixed64(),
-        reader.remaining() > 0 && reader.bool());
+        reader.fixed64());
   }
 
   private static List<Long> ids(ByteReader reader) throws MalformedException {

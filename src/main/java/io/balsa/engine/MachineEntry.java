@@ -81,8 +81,7 @@ public sealed interface MachineEntry extends Envelope.Payload {
   /**
    * The leader is about to run timers that an earlier leader may have died of.
    *
-   * @param due one timer's key; or the first and last key of a batch, around the byte 0xff. That is
-   *     no timer's key, so a leader of release 0.4.0 ignores it
+   * @param due one timer's key; or the first and last key of a batch, around the byte 0xff
    * @param attempts how many leaders have begun it, with this one; 0 once it has done no harm
    */
   record Trial(String machine, Bytes due, long attempts) implements MachineEntry {}

@@ -30,8 +30,14 @@ public sealed interface PeerInput {
    *
    * @param learners the ids of the members that do not vote
    * @param absent the ids of learners that are not dialled: others may have their addresses now
+   * @param clusterVersion a peer whose release does not support it is refused
    */
-  record Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed, Set<Long> absent)
+  record Members(
+      List<MemberInfo> members,
+      Set<Long> learners,
+      Set<Long> removed,
+      Set<Long> absent,
+      int clusterVersion)
       implements PeerInput {
     public Members {
       members = List.copyOf(members);
@@ -40,9 +46,9 @@ public sealed interface PeerInput {
       absent = Set.copyOf(absent);
     }
 
-    /** None of them is absent. */
+    /** None of them is absent, and the cluster version is not known. */
     public Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed) {
-      this(members, learners, removed, Set.of());
+      this(members, learners, removed, Set.of(), ClusterVersion.FIRST);
     }
 
     /**
@@ -68,7 +74,7 @@ public sealed interface PeerInput {
    * @param hadLeader whether it has had one since its start
    * @param last the last entry of its log
    * @param order of its settings
-   * @param log empty from release 0.5.0
+   * @param log empty for a member in manual mode
    * @param service not told to other members
    */
   record Pulse(

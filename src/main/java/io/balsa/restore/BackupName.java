@@ -28,7 +28,7 @@ public record BackupName(long clusterId, Instant taken, long revision) {
 
   /**
    * The suffix of the marker file that says why a backup is pinned: its cluster was rolled back,
-   * and has continued without the backup's latest writes. Releases up to 0.8.0 ignore this file.
+   * and has continued without the backup's latest writes.
    */
   public static final String ABANDONED_MARK = ".abandoned";
 

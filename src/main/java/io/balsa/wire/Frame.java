@@ -1,6 +1,9 @@
 package io.balsa.wire;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
+import io.balsa.data.Version;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.identity.DirectoryHistory;
 import io.balsa.engine.membership.identity.PeerIdentity;
@@ -17,8 +20,6 @@ public sealed interface Frame {
    * @param name for logs only
    * @param to the member that {@code from} expects to reach
    * @param peerUrls URLs of {@code from}, which may be newer than those in the log
-   * @param readsSignals whether {@code from} reads a {@link Message.Signal} and skips unknown
-   *     kinds; false up to release 0.3.0
    * @param listenAddress the IP address on which {@code from} listens; empty if it is not just one
    */
   record Hello(
@@ -28,7 +29,7 @@ public sealed interface Frame {
       String name,
       long to,
       List<String> peerUrls,
-      boolean readsSignals,
+      Release release,
       DirectoryHistory directoryHistory,
       String listenAddress)
       implements Frame {
@@ -39,30 +40,6 @@ public sealed interface Frame {
       peerUrls = List.copyOf(peerUrls);
     }
 
-    /** As releases up to 0.4.0 send it. */
-    public Hello(
-        int version,
-        long clusterId,
-        long from,
-        String name,
-        long to,
-        List<String> peerUrls,
-        boolean readsSignals) {
-      this(
-          version, clusterId, from, name, to, peerUrls, readsSignals, DirectoryHistory.UNKNOWN, "");
-    }
-
-    /** As release 0.4.0 sends it. */
-    public Hello(
-        int version, long clusterId, long from, String name, long to, List<String> peerUrls) {
-      this(version, clusterId, from, name, to, peerUrls, true);
-    }
-
-    /** Without URLs. */
-    public Hello(int version, long clusterId, long from, String name, long to) {
-      this(version, clusterId, from, name, to, List.of());
-    }
-
     /** Who the sender says it is. */
     public PeerIdentity peerIdentity() {
       return new PeerIdentity(clusterId, from, name, directoryHistory);
@@ -71,8 +48,10 @@ public sealed interface Frame {
     /**
      * The reason why the sender of {@code this} must refuse the sender of {@code other}; empty if
      * they match.
+     *
+     * @param clusterVersion the cluster's version, as far as the sender of {@code this} knows it
      */
-    public Optional<String> mismatch(Hello other) {
+    public Optional<String> mismatch(Hello other, int clusterVersion) {
       if (other.version != version) {
         return Optional.of(
             "protocol version mismatch: this member speaks "
@@ -106,8 +85,41 @@ public sealed interface Frame {
                 + ", the peer is "
                 + Long.toHexString(other.from));
       }
+      return tooOld(other.release, clusterVersion);
+    }
+
+    private Optional<String> tooOld(Release peer, int clusterVersion) {
+      if (peer.clusterVersionMax < ClusterVersion.OLDEST_PEER) {
+        return Optional.of(
+            Text.format(
+                "release too old: the peer runs %s, which cannot share a cluster with %s: stop all members, and start them on %s",
+                peer.name, release.name, release.name));
+      }
+      if (peer.clusterVersionMax < clusterVersion) {
+        return Optional.of(
+            Text.format(
+                "release too old: the peer runs %s, which does not support cluster version %d: start it on %s",
+                peer.name, clusterVersion, release.name));
+      }
       return Optional.empty();
     }
+  }
+
+  /**
+   * The release that a member runs.
+   *
+   * @param name for messages only
+   * @param clusterVersionMax the highest {@link ClusterVersion} that it supports
+   */
+  record Release(String name, int clusterVersionMax) {
+    /** This build. */
+    public static final Release OWN = new Release(Version.TEXT, ClusterVersion.LATEST);
+
+    /** Of a hello that names no release. */
+    static final Release UNNAMED = new Release("0.10.0 or earlier", 6);
+
+    /** Of a hello that has no directory history either. */
+    static final Release WITHOUT_HISTORY = new Release("0.4.0 or earlier", 4);
   }
 
   /**

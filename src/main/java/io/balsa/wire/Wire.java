@@ -114,9 +114,11 @@ public final class Wire {
     }
     ProtoWriter out = new ProtoWriter(128);
     if (frame instanceof Frame.Hello hello) {
+      out.number(11, hello.release().clusterVersionMax());
+      out.text(10, hello.release().name());
       out.text(9, hello.listenAddress());
       write(hello.directoryHistory(), out);
-      out.bool(7, hello.readsSignals());
+      out.bool(7, true); // reads_signals
       for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
         out.text(6, hello.peerUrls().get(i));
       }
@@ -254,7 +256,16 @@ public final class Wire {
     long from = hello.getFrom();
     String name = text("name", hello.getName());
     if (version != VERSION) { // Refused by its receiver; other fields may have another meaning.
-      return new Frame.Hello(version, hello.getClusterId(), from, name, hello.getTo());
+      return new Frame.Hello(
+          version,
+          hello.getClusterId(),
+          from,
+          name,
+          hello.getTo(),
+          List.of(),
+          Frame.Release.UNNAMED,
+          DirectoryHistory.UNKNOWN,
+          "");
     }
     if (from == Message.NOBODY || from == Message.APPEND_THREAD || from == Message.APPLY_THREAD) {
       throw new MalformedException("hello: not the id of a member: " + Long.toHexString(from));
@@ -274,9 +285,16 @@ public final class Wire {
         name,
         hello.getTo(),
         urls,
-        hello.getReadsSignals(),
+        release(hello),
         directoryHistory(hello.getProvenance()),
         text("listen address", hello.getListenAddress()));
+  }
+
+  private static Frame.Release release(Hello hello) throws MalformedException {
+    if (hello.getClusterVersionMax() == 0) {
+      return hello.hasProvenance() ? Frame.Release.UNNAMED : Frame.Release.WITHOUT_HISTORY;
+    }
+    return new Frame.Release(text("release", hello.getRelease()), hello.getClusterVersionMax());
   }
 
   private static void write(DirectoryHistory directoryHistory, ProtoWriter out) {

@@ -11,8 +11,8 @@
  * their version in the name of the service.
  *
  * <p>Unknown fields are skipped, and so are unknown kinds of frames, messages and signals. A later
- * release can therefore add any kind whose loss is harmless, and send it to each peer whose hello
- * has {@code readsSignals}. An unknown type of entry is refused, because a log can have no gaps.
+ * release can therefore add any kind whose loss is harmless. An unknown type of entry is refused,
+ * because a log can have no gaps.
  *
  * <p>Pure and without state. Bytes from outside end in a {@code MalformedException}, never in
  * another exception, and cost memory only in proportion to their own length. Start with {@link

@@ -94,12 +94,6 @@ final class MachineCluster {
     return this;
   }
 
-  /** The same, with the cluster version of release 0.3.0. */
-  MachineCluster startAtVersion3() throws StorageException {
-    LongStream.rangeClosed(1, 3).forEach(id -> engines.releases.put(id, 3));
-    return start();
-  }
-
   void restart(long member) throws StorageException {
     engines.members.get(member).crash(0);
     engines.members.get(member).start();

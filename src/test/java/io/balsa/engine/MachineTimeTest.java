@@ -168,15 +168,4 @@ class MachineTimeTest {
 
     assertThat(keys()).as("version, clock, and the two of the parked timer").isEqualTo(4);
   }
-
-  @Test
-  void atClusterVersion3ATimerIsDueByTheMachinesTime() throws StorageException {
-    cluster.startAtVersion3();
-    long wrong = runOnceAhead(2 * HOUR_MILLIS);
-    cluster.schedule("t", 2, "add");
-
-    assertThat(engines.value(engines.leader(), "balsa/machine/scripted/timers/t", false))
-        .as("as members of 0.3.0 apply it")
-        .isEqualTo(Long.toString(wrong + 2_000));
-  }
 }

@@ -183,8 +183,7 @@ class MemberRolesTest {
     assertThat(cluster.call(leader, add))
         .isEqualTo(
             new Reply.Refused(
-                Refusal.NO_LEADER,
-                "the new cluster has not agreed on its version yet, and waits briefly for m3"));
+                Refusal.NO_LEADER, "the new cluster has not agreed on its version yet"));
     cluster.ticks(30);
     assertThat(cluster.call(leader, add)).isInstanceOf(Reply.Done.class);
   }

@@ -34,7 +34,10 @@ class RaisedRevisionTest {
     cluster.start();
     engines.ticks(50);
 
-    assertRefused(cluster.call(RAISE), Refusal.CONFLICT, "upgrade every member to 0.11.0");
+    assertRefused(
+        cluster.call(RAISE),
+        Refusal.CONFLICT,
+        "needs cluster version 7, but the cluster is at version 6: start m3 (3) on this release");
 
     engines.releases.clear();
     cluster.restart(3);

@@ -148,7 +148,7 @@ enum BootstrapScenario implements ManagedScenario {
     public void play(ManagedWorld world) {
       List<SimHost> hosts = world.addManual(3);
       int release =
-          world.random.nextInt(2) == 0 ? ClusterVersion.LATEST : ClusterVersion.MANAGED - 1;
+          world.random.nextInt(2) == 0 ? ClusterVersion.LATEST : ClusterVersion.OLDEST_PEER;
       hosts.forEach(host -> host.release = release);
       hosts.forEach(world::awaitReady);
       List<Long> ids = hosts.stream().map(SimHost::memberId).toList();

@@ -1,7 +1,6 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
-import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.membership.probe.JoinStep;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -176,10 +175,8 @@ final class Histories {
       throw new Excluded(Limit.NO_WITNESS);
     }
     lastActive.put(caller.disk.runs.get(0), caller);
-    if (listener.release >= ClusterVersion.DEMOTION && caller.release >= ClusterVersion.DEMOTION) {
-      own.put(member, caller);
-      listener.engine.afterDisk(() -> listener.disk.witnessed.put(member, caller));
-    }
+    own.put(member, caller);
+    listener.engine.afterDisk(() -> listener.disk.witnessed.put(member, caller));
   }
 
   /** Records that a managed member no longer remembers a learner that its cluster has forgotten. */

@@ -153,11 +153,6 @@ enum MembershipFault {
   }
 
   void happen(MembershipWorld world, SimHost host) {
-    // Releases up to 0.4.0 do not tell their peers about their data directories.
-    if (!world.isUpgraded()
-        && (disks == Disks.LOST || this == NAMESAKE || this == LONGER_FOUNDER_LIST)) {
-      return;
-    }
     world.hasLostDisks |= disks == Disks.LOST;
     world.count(name());
     world.note(this + " " + host.name);

@@ -57,7 +57,7 @@ final class MembershipWorld extends HostWorld {
     this.isDiscovered = random.nextBoolean();
     int size = List.of(1, 3, 3, 3, 3, 5).get(random.nextInt(6));
     this.votersMax = isDiscovered && random.nextBoolean() ? Math.max(3, size) : 0;
-    int release = random.nextInt(5) == 0 ? 3 + random.nextInt(2) : ClusterVersion.LATEST;
+    int release = random.nextInt(5) == 0 ? ClusterVersion.OLDEST_PEER : ClusterVersion.LATEST;
     for (int i = 0; i < size; i++) {
       addFounder(release);
     }
@@ -280,9 +280,9 @@ final class MembershipWorld extends HostWorld {
 
   /** Restarts hosts at other addresses. All settings follow at the next start. */
   void move(List<SimHost> moved, boolean isRotated) {
-    // A founder that has yet to start gets other ids, which only this release notices.
+    // A founder that has yet to start gets other ids.
     boolean hasLateHost = wanted().stream().anyMatch(host -> host.disk.history == null);
-    if (histories.living().isEmpty() || (hasLateHost && !isUpgraded())) {
+    if (histories.living().isEmpty()) {
       return;
     }
     hasRivals |= hasLateHost;
@@ -438,10 +438,6 @@ final class MembershipWorld extends HostWorld {
 
   int newestRelease() {
     return hosts.stream().mapToInt(host -> host.release).max().orElseThrow();
-  }
-
-  boolean isUpgraded() {
-    return wanted().stream().allMatch(host -> host.release == ClusterVersion.LATEST);
   }
 
   boolean isCalm() {

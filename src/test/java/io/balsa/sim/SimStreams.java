@@ -8,13 +8,10 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.disk.SnapshotCopy;
-import io.balsa.engine.membership.identity.DirectoryHistory;
-import io.balsa.engine.membership.identity.KnownDirectories;
 import io.balsa.engine.membership.identity.PeerGate;
 import io.balsa.engine.membership.identity.PeerGate.Rival;
 import io.balsa.engine.membership.identity.PeerGate.Ruling;
 import io.balsa.engine.membership.identity.PeerGate.Verdict;
-import io.balsa.engine.membership.identity.PeerIdentity;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.request.Reply;
 import io.balsa.net.ConnectFailure;
@@ -71,7 +68,6 @@ final class SimStreams {
   private final SimEngine engine;
   private final HostWorld world;
   private final long self;
-  private final boolean hasDirectoryHistory;
   private final Map<Long, Link> links = new TreeMap<>();
   private final Map<Long, Long> transfers = new TreeMap<>(); // How many have begun, by member.
   private final Map<Long, Stream> inbound = new TreeMap<>();
@@ -79,6 +75,7 @@ final class SimStreams {
   private List<MemberInfo> members = List.of();
   private Set<Long> callersFirst = Set.of();
   private Set<Long> sighted = Set.of();
+  private int clusterVersion = ClusterVersion.FIRST;
   private long tickets;
 
   SimStreams(SimProcess process, SimEngine engine, MemberStart start) {
@@ -86,11 +83,7 @@ final class SimStreams {
     this.engine = engine;
     this.world = process.host.world;
     this.self = engine.identity.memberId();
-    this.hasDirectoryHistory = process.release >= ClusterVersion.DEMOTION;
-    this.gate =
-        hasDirectoryHistory
-            ? start.gate(engine::toDisk)
-            : new PeerGate(start.startupIdentity(), new KnownDirectories(), engine::toDisk);
+    this.gate = start.gate(engine::toDisk);
   }
 
   void handle(PeerInput input) {
@@ -113,6 +106,7 @@ final class SimStreams {
 
   void members(PeerInput.Members now) {
     gate.members(now);
+    clusterVersion = now.clusterVersion();
     members.stream()
         .map(MemberInfo::id)
         .filter(id -> now.members().stream().noneMatch(member -> member.id() == id))
@@ -186,8 +180,6 @@ final class SimStreams {
   // ---- Outbound streams
 
   private Frame.Hello helloTo(long member) {
-    DirectoryHistory own =
-        hasDirectoryHistory ? world.flaw.told(gate.directoryHistory()) : DirectoryHistory.UNKNOWN;
     Identity identity = engine.identity;
     return new Frame.Hello(
         Wire.VERSION,
@@ -196,8 +188,8 @@ final class SimStreams {
         identity.name(),
         member,
         process.settings.peerUrls(),
-        true,
-        own,
+        new Frame.Release("simulated", process.release),
+        world.flaw.told(gate.directoryHistory()),
         "");
   }
 
@@ -256,7 +248,7 @@ final class SimStreams {
     boolean matches =
         callee == null
             || (gate.checkCallee(callee.peerIdentity(), world.timeline.now())
-                && stream.hello.mismatch(callee).isEmpty());
+                && stream.hello.mismatch(callee, clusterVersion).isEmpty());
     if (matches && ruling.verdict() == Verdict.HEARD) {
       link.stream = stream;
       link.attempts = 0;
@@ -266,7 +258,7 @@ final class SimStreams {
   }
 
   private void refused(Ruling ruling) {
-    if (ruling.verdict() == Verdict.DISQUALIFIED && hasDirectoryHistory) {
+    if (ruling.verdict() == Verdict.DISQUALIFIED) {
       gate.disqualify(ruling.reason());
     } else if (ruling.verdict() == Verdict.REMOVED) {
       engine.toRaft(new RaftInput.Removed());
@@ -287,7 +279,7 @@ final class SimStreams {
 
   private void announce(Stream stream) {
     Frame.Hello now = helloTo(stream.hello.to());
-    if (!now.equals(stream.hello) && stream.to.hasDirectoryHistory) {
+    if (!now.equals(stream.hello)) {
       stream.hello = now;
       carry(stream, () -> stream.to.calledAgain(stream, now));
     }
@@ -353,12 +345,6 @@ final class SimStreams {
 
   // ---- Inbound streams
 
-  private PeerIdentity peerIdentity(Frame.Hello hello) {
-    return hasDirectoryHistory
-        ? hello.peerIdentity()
-        : new PeerIdentity(hello.clusterId(), hello.from(), hello.name(), DirectoryHistory.UNKNOWN);
-  }
-
   private void called(Stream stream, Rival ifAny) {
     Frame.Hello hello = stream.hello;
     SimProcess caller = stream.from.process;
@@ -366,7 +352,7 @@ final class SimStreams {
       return;
     }
     Frame.Hello own = helloTo(hello.from());
-    if (own.mismatch(hello).isPresent() && !gate.isOutsider(peerIdentity(hello))) {
+    if (own.mismatch(hello, clusterVersion).isPresent() && !gate.isOutsider(hello.peerIdentity())) {
       reply(stream, own, new Ruling(Verdict.REFUSED, "receiver mismatch"));
       return;
     }
@@ -377,9 +363,9 @@ final class SimStreams {
             && older
                 .hello
                 .directoryHistory()
-                .isOtherRunThan(peerIdentity(hello).directoryHistory());
+                .isOtherRunThan(hello.peerIdentity().directoryHistory());
     Ruling ruling =
-        gate.checkCaller(peerIdentity(hello), hasRival ? ifAny : Rival.NONE, world.timeline.now());
+        gate.checkCaller(hello.peerIdentity(), hasRival ? ifAny : Rival.NONE, world.timeline.now());
     boolean olderAnswers =
         older != null
             && older.from.process != caller

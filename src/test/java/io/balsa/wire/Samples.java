@@ -66,10 +66,23 @@ final class Samples {
         random.nextLong(), runs.size() + random.nextInt(99), runs, founders, flag());
   }
 
+  /** A hello from member 3 to member 4. */
+  static Frame.Hello hello(int version, long clusterId, String name, List<String> peerUrls) {
+    return new Frame.Hello(
+        version,
+        clusterId,
+        3,
+        name,
+        4,
+        peerUrls,
+        Frame.Release.UNNAMED,
+        DirectoryHistory.UNKNOWN,
+        "");
+  }
+
   Frame frame() {
     return switch (random.nextInt(7)) {
-      case 0 ->
-          new Frame.Hello(random.nextInt(1, 9), random.nextLong(), 5, "n5", random.nextLong());
+      case 0 -> hello(random.nextInt(1, 9), random.nextLong(), "n5", List.of());
       case 1 ->
           new Frame.Refusal(
               "cluster id mismatch: a, b",
@@ -87,7 +100,7 @@ final class Samples {
               "n5",
               id(),
               List.of("http://h:1"),
-              flag(),
+              new Frame.Release("0.12.0", random.nextInt(1, 9)),
               flag() ? directoryHistory() : DirectoryHistory.UNKNOWN,
               flag() ? "10.0.0.7" : "");
       default -> {

@@ -262,8 +262,8 @@ class WireTest {
 
   @Test
   void aHelloTellsWhereTheSenderIs() throws Exception {
-    Frame hello = new Frame.Hello(1, 2, 3, "n1", 4, List.of("http://h:1", "http://h:2"));
-    Frame many = new Frame.Hello(1, 2, 3, "n1", 4, Collections.nCopies(17, "http://h:1"));
+    Frame hello = Samples.hello(1, 2, "n1", List.of("http://h:1", "http://h:2"));
+    Frame many = Samples.hello(1, 2, "n1", Collections.nCopies(17, "http://h:1"));
 
     assertThat(Wire.decode(Wire.encode(hello))).isEqualTo(hello);
     assertThatThrownBy(() -> Wire.decode(Wire.encode(many)))
@@ -273,7 +273,7 @@ class WireTest {
 
   @Test
   void refusesNamesThatWouldForgeALogLine() {
-    Frame hello = new Frame.Hello(1, 2, 3, "n1\nERROR forged", 4);
+    Frame hello = Samples.hello(1, 2, "n1\nERROR forged", List.of());
 
     assertThatThrownBy(() -> Wire.decode(Wire.encode(hello)))
         .isInstanceOf(MalformedException.class)

@@ -13,6 +13,9 @@ import org.slf4j.Logger;
  * release 0.7.0, it acknowledges its own commit index instead. The leader recognizes that if the
  * index is beyond the end of its log. Once the log has grown, the same acknowledgement would look
  * valid, and could commit entries that the follower does not have.
+ *
+ * <p>The handshake cannot tell such a follower from one of release 0.10.0. This guard is therefore
+ * needed for as long as peers that name no release are accepted.
  */
 final class ContradictingFollowers {
   private final RawNode node;

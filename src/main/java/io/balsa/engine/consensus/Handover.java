@@ -202,7 +202,7 @@ final class Handover {
     } else if (!node.isLeader() || member == self) {
       favourite = Message.NOBODY;
       node.transferLeader(member); // A follower forwards it; the leader ends a handover under way.
-    } else if (mustNotLead(member)) { // The member that was asked has an earlier release.
+    } else if (mustNotLead(member)) { // The member that was asked may not know the priority.
       logger.warn("leadership transfer refused: the leader priority is 0 to={}", hex(member));
     } else {
       move(member);

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * <p>With {@code --pre-vote=false}, only voters with priority 0 delay their candidacy.
  */
 final class Precedence {
-  // A voter of an earlier release campaigns only when its own timeout has passed.
+  // The preferred voter's own election timeout may last this long.
   private static final int WAIT_ELECTION_TIMEOUTS = 2;
 
   private final long self;

@@ -82,7 +82,7 @@ final class Priorities {
     return known;
   }
 
-  /** False for a voter that is down, cut off, or of an earlier release. */
+  /** False for a voter that is down or cut off. */
   boolean hasReported(long member) {
     return received.containsKey(member);
   }

@@ -10,8 +10,7 @@ import java.util.TreeMap;
 
 /**
  * Puts the values into the content of a snapshot that says where they lie in the files of a member.
- * What comes out can be read by any member, also by those of release 0.1.0, and is the same
- * whichever member it comes from.
+ * What comes out can be read by any member, and is the same whichever member it comes from.
  */
 public final class ContentFiller {
   private static final int SLICE_BYTES = 64 * 1024;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>For example, peers may discover that the directory is an outdated copy. One file then records
  * that its member must never vote again. Another file lists the ids that were refused when joining,
- * and must never be used. Releases up to 0.4.0 ignore the files.
+ * and must never be used.
  *
  * <p>This class is not thread-safe, and its methods block on disk I/O.
  */

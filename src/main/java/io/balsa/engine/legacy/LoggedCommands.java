@@ -153,7 +153,7 @@ public final class LoggedCommands {
           "a timer of machine {} was refused and is dropped: {}", timer.machine(), answer.value());
     }
     Once once = entry instanceof MachineEntry.Call call ? call.once() : null;
-    // Omit the refusal's code, which a member on release 0.3.0 could not read in a snapshot.
+    // Omit the refusal's code, because release 0.3.0 stored none.
     OpResult.Answered plain = new OpResult.Answered(answer.refusal(), answer.value());
     return outcome.writes().commit(store, entry.machine(), plain, once, effort);
   }

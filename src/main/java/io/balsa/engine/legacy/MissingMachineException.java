@@ -11,7 +11,7 @@ public final class MissingMachineException extends InvariantException {
   MissingMachineException(String machine, int version, List<Integer> installed) {
     super(
         Text.format(
-            "the cluster runs version %d of machine %s, but %s: install version %d with addMachine or the setting machines. It is needed until all members run Balsa 0.4.0 or later",
+            "the cluster runs version %d of machine %s, but %s: install version %d with addMachine or the setting machines. It is needed to replay the log of Balsa 0.3.0, until the cluster version has risen",
             version,
             machine,
             installed.isEmpty() ? "it is not installed" : "the installed versions are " + installed,

@@ -143,7 +143,10 @@ public record ChangePlanner(
   public ChangeDecision demote(Request.MemberDemote demote) {
     if (clusterVersion < ClusterVersion.DEMOTION) {
       return new ChangeDecision.Refuse(
-          Refusal.CONFLICT, "a demotion needs cluster version 5: upgrade every member to 0.5.0");
+          Refusal.CONFLICT,
+          Text.format(
+              "a demotion needs cluster version %d, but the cluster is at version %d: start every member on this release, or remove a member that is lost",
+              ClusterVersion.DEMOTION, clusterVersion));
     }
     MemberInfo member = membership.find(demote.member());
     if (member == null) {

@@ -246,6 +246,7 @@ final class Applier implements StateMachine.Listener {
   @Override
   public void noticed(Envelope proposal, Envelope.Notice notice) {
     waitingFor(proposal);
+    membersChanged |= notice instanceof Envelope.Upgrade;
     notices.applied(proposal.origin(), notice);
   }
 
@@ -347,7 +348,7 @@ final class Applier implements StateMachine.Listener {
     removed |= state.membership().removed().contains(self);
   }
 
-  /** Tells the peer transport the members, if they changed. */
+  /** Tells the peer transport the members and the cluster version, if they changed. */
   void tellPeers() {
     Membership membership = state.membership();
     // A joining member has an empty state, which must not look as if all members were removed.
@@ -359,7 +360,8 @@ final class Applier implements StateMachine.Listener {
                   List.copyOf(membership.members().values()),
                   Set.copyOf(membership.confState().learners()),
                   membership.removed(),
-                  membership.away()));
+                  membership.away(),
+                  state.cluster().version()));
     }
     membersChanged = false;
   }

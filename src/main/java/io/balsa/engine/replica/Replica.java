@@ -87,7 +87,7 @@ public final class Replica {
     values.handOver(out::toValues);
     this.cluster = new ClusterDuties(state, random);
     this.publication = new Publication(state);
-    this.promotion = new SelfPromotion(state, cluster);
+    this.promotion = new SelfPromotion(state);
     this.parts =
         new ReplicaParts(
             state, cluster, recovery, firstNumber, random, this::installed, this::isApplying);
@@ -193,8 +193,7 @@ public final class Replica {
     parts.machines.step();
     if (!state.isStopped()) {
       // Readiness waits for these, so they do not wait for a tick.
-      // The release goes first, so a member that has started without reporting one is old.
-      if (state.isRaisingVersionAlone() || (!publication.isDone() && state.knowsLeader())) {
+      if (state.isRaisingVersion() || (!publication.isDone() && state.knowsLeader())) {
         cluster.propose(this::proposeOwn);
       }
       if (!publication.isDone()) {

@@ -107,7 +107,16 @@ final class ReplicaParts implements ReplicaPart {
     this.admission = new Admission(state, cluster, quota, index, proposals, keptBytes, random);
     this.machines =
         new MachineHandler(
-            state, answers, slow, admission, index, reader, proposals, random, this::serves);
+            state,
+            cluster,
+            answers,
+            slow,
+            admission,
+            index,
+            reader,
+            proposals,
+            random,
+            this::serves);
     this.files = new StateFiles(state, values, installed);
     this.hashes = new Hashes(answers);
     this.backups = new Backups(state, index, firstNumber);

@@ -1,5 +1,6 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.membership.identity.DirectoryHistory;
 import io.balsa.engine.membership.identity.PeerGate;
@@ -22,6 +23,7 @@ final class Handshakes {
   private final PeerGate gate;
   private final Runnable changed;
   private final String listenAddress;
+  private int clusterVersion = ClusterVersion.FIRST;
 
   /**
    * Creates the handshake logic for one member.
@@ -45,12 +47,18 @@ final class Handshakes {
         options.name(),
         member,
         options.peerUrls(),
-        true,
+        Frame.Release.OWN,
         gate.directoryHistory(),
         listenAddress);
   }
 
+  /** Returns the cluster's version, as far as this member has applied the log. */
+  int clusterVersion() {
+    return clusterVersion;
+  }
+
   void members(PeerInput.Members members) {
+    clusterVersion = members.clusterVersion();
     DirectoryHistory before = gate.directoryHistory();
     gate.members(members);
     announceIfChanged(before);

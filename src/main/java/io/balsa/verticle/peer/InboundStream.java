@@ -209,7 +209,8 @@ final class InboundStream {
   }
 
   private void greet(Frame.Hello hello) {
-    Optional<String> mismatch = handshakes.helloTo(hello.from()).mismatch(hello);
+    Optional<String> mismatch =
+        handshakes.helloTo(hello.from()).mismatch(hello, handshakes.clusterVersion());
     if (mismatch.isPresent() && !handshakes.isOutsider(hello)) {
       write(handshakes.helloTo(hello.from()));
       String reason = mismatch.get() + " (" + hello.name() + ")";

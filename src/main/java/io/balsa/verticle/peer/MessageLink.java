@@ -1,7 +1,6 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.Endpoint;
-import io.balsa.engine.membership.identity.DirectoryHistory;
 import io.balsa.net.ForeignText;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.peer.OutboundStream.Cause;
@@ -210,6 +209,7 @@ final class MessageLink implements OutboundStream.Listener {
     }
     all.removeAll(options.peerUrls()); // This member may have taken over the address.
     urls = List.copyOf(all);
+    nextUrl = stream == null ? 0 : Math.max(0, urls.indexOf(streamUrl));
   }
 
   private static boolean isHttps(String url) {
@@ -266,12 +266,8 @@ final class MessageLink implements OutboundStream.Listener {
       queueBytes -= batchBytes;
       boolean hasTraces =
           traces != null && batchBytes + Frame.Batch.TRACES_BYTES_MAX <= options.messageBytesMax();
-      Frame.Batch typed = new Frame.Batch(batch, hasTraces ? traces.of(batch) : List.of());
-      Frame.Batch readable = LegacySignals.to(stream.peer(), typed);
-      if (readable.messages().isEmpty()) {
-        continue;
-      }
-      Buffer frame = Frames.encode(readable);
+      Buffer frame =
+          Frames.encode(new Frame.Batch(batch, hasTraces ? traces.of(batch) : List.of()));
       counters.messagesSent.addAndGet(batch.size());
       counters.bytesSent.addAndGet(frame.length());
       stream.write(frame);
@@ -307,9 +303,7 @@ final class MessageLink implements OutboundStream.Listener {
 
   /** Tells the member what has changed in this one's hello, ahead of the messages that follow. */
   void announce() {
-    if (stream == null
-        || !stream.isOpen()
-        || stream.peer().directoryHistory().equals(DirectoryHistory.UNKNOWN)) {
+    if (stream == null || !stream.isOpen()) {
       return;
     }
     Frame.Hello now = handshakes.helloTo(member);
@@ -352,6 +346,11 @@ final class MessageLink implements OutboundStream.Listener {
     LOG.info("connected to peer={} url={}", name(), ForeignText.of(streamUrl));
     announce();
     flush();
+  }
+
+  @Override
+  public int clusterVersion() {
+    return handshakes.clusterVersion();
   }
 
   @Override

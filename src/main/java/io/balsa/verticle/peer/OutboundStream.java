@@ -1,6 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.net.ConnectFailure;
 import io.balsa.net.ConnectFailure.Code;
 import io.balsa.net.ForeignText;
@@ -54,6 +55,11 @@ final class OutboundStream {
 
     /** This member must never take part under its id again. Followed by {@link #ended}. */
     default void disqualified(String reason) {}
+
+    /** Returns the cluster version that the process which answers must support. */
+    default int clusterVersion() {
+      return ClusterVersion.FIRST;
+    }
 
     /** Whether the process that has answered belongs to this member's history. */
     default boolean accepts(Frame.Hello callee) {
@@ -250,7 +256,7 @@ final class OutboundStream {
     } else if (peer != null) {
       listener.received(frame);
     } else if (frame instanceof Frame.Hello other) {
-      Optional<String> mismatch = hello.mismatch(other);
+      Optional<String> mismatch = hello.mismatch(other, listener.clusterVersion());
       if (!listener.accepts(other) || mismatch.isPresent()) {
         end(
             Cause.REFUSAL,

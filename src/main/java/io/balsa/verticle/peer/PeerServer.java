@@ -270,7 +270,7 @@ final class PeerServer {
       Counters of = counters.apply(stream.peer().from());
       of.messagesReceived.addAndGet(batch.messages().size());
       of.bytesReceived.addAndGet(bytes);
-      raft.accept(LegacySignals.from(stream.peer(), batch));
+      raft.accept(batch);
     }
 
     @Override

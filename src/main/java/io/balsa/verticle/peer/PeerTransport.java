@@ -65,8 +65,7 @@ public final class PeerTransport {
   private Map<Long, List<String>> sighted = Map.of();
   private Map<String, List<String>> hinted = Map.of();
   private Map<String, List<String>> listed = Map.of();
-  private final PeerClocks clocks =
-      new PeerClocks(System::currentTimeMillis, member -> status(Long.toHexString(member)));
+  private final PeerClocks clocks = new PeerClocks(System::currentTimeMillis);
   private final Counters strangers = new Counters(); // The traffic of unknown members.
 
   private volatile Optional<PeerOptions.Tls> tls; // As renewed last.

@@ -17,8 +17,7 @@
  * discovery, those in the log and those in the settings. For a host name, the address on which it
  * listens or from which it has just connected is tried first. The handshake proves its identity.
  *
- * <p>After the handshake, frames and messages of unknown kinds are skipped. For a peer whose hello
- * does not announce signals, {@link io.balsa.verticle.peer.LegacySignals} translates them.
+ * <p>After the handshake, frames and messages of unknown kinds are skipped.
  *
  * <p>With TLS the certificate of a peer must be signed by the authority of the members and have one
  * of the {@link io.balsa.verticle.peer.AllowedNames}. The server checks it for every call, the

@@ -14,8 +14,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Lists Balsa's releases, and builds their jars for upgrade tests. Tests that run a release have
- * the tag {@code upgrade}.
+ * Lists Balsa's releases. Tests open the recorded data of every release, but build and run only the
+ * {@link #newest}. Those that run it have the tag {@code upgrade}.
  */
 public enum Release {
   V0_1_0("8ded25f", 1),
@@ -39,17 +39,6 @@ public enum Release {
 
   public static Release newest() {
     return Collections.max(List.of(values()));
-  }
-
-  /**
-   * Returns the releases from which the upgrade test of a single feature starts: the oldest and the
-   * newest, or all in the long form. {@link io.balsa.cluster.upgrade.UpgradeTest} always upgrades
-   * from every release.
-   */
-  static List<Release> sample() {
-    return Boolean.getBoolean("upgrade.everyRelease")
-        ? List.of(values())
-        : List.of(V0_1_0, newest());
   }
 
   /** Returns the version number, such as 0.6.0. */

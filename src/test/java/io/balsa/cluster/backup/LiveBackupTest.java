@@ -51,8 +51,8 @@ class LiveBackupTest {
   @Test
   @Tag("slow")
   @Tag("upgrade")
-  void theLastReleaseThatSavedHistoryRestoresIt() throws IOException {
-    assertRestoredBy(Release.V0_9_0.jar());
+  void theLastReleaseRestoresIt() throws IOException {
+    assertRestoredBy(Release.newest().jar());
   }
 
   @Test

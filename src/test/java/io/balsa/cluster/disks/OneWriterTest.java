@@ -202,7 +202,7 @@ class OneWriterTest {
   @Test
   @Tag("upgrade")
   void thisReleaseAndTheLastExcludeEachOther() throws IOException {
-    Path released = Release.V0_7_0.jar();
+    Path released = Release.newest().jar();
     ServerProcess old = serving(released, "old");
     assertIsRefused(BalsaJar.jar(), old);
     old.terminate();
@@ -224,6 +224,6 @@ class OneWriterTest {
   @Test
   @Tag("upgrade")
   void aPausedServerNoticesTheWritesOfTheLastRelease() throws IOException {
-    noticesAWriterThatHasLeft(Release.V0_7_0.jar());
+    noticesAWriterThatHasLeft(Release.newest().jar());
   }
 }

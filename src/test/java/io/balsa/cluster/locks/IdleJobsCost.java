@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Measures what {@link IdleClients} cost three members, with this build and with release 0.6.0,
- * whose jobs have no commands and therefore no watches. {@code src/test/run many-jobs} runs it.
+ * Measures what {@link IdleClients} cost three members, with this build and with the last release.
+ * {@code src/test/run many-jobs} runs it.
  */
 class IdleJobsCost {
   private static final int WINDOWS = Integer.getInteger("idle.windows", 3);
@@ -38,11 +38,11 @@ class IdleJobsCost {
 
   @Test
   void eachIdleClientHasOneWatch() {
-    Cost reference = measure("0.6.0", Release.V0_6_0.jar());
+    Cost reference = measure("last-release", Release.newest().jar());
     Cost current = measure("this-build", BalsaJar.jar());
 
     System.out.printf(
-        "this build takes %.2f times the CPU of 0.6.0, on %d cores%n",
+        "this build takes %.2f times the CPU of the last release, on %d cores%n",
         (double) current.cpuMillis() / reference.cpuMillis(),
         Runtime.getRuntime().availableProcessors());
     assertThat(current.watches()).isEqualTo(IdleClients.CLIENTS);

@@ -33,8 +33,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sixteen contenders in three processes for one lock, while processes that hold it are killed, or
@@ -111,13 +109,12 @@ class LockTest {
     assertThat(waits).allMatch(seconds -> seconds <= limit);
   }
 
-  @ParameterizedTest
-  @MethodSource("io.balsa.cluster.artifacts.Release#sample")
+  @Test
   @Tag("slow")
   @Tag("upgrade")
-  void clientsOfAReleaseAndOfThisBuildTakeTurnsAndCountThroughARollingUpgrade(Release release)
+  void clientsOfTheLastReleaseAndOfThisBuildTakeTurnsAndCountThroughARollingUpgrade()
       throws Exception {
-    Path jar = release.jar();
+    Path jar = Release.newest().jar();
     TestCluster cluster =
         servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
     cluster.members().forEach(member -> member.start(jar));

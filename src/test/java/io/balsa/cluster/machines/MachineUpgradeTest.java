@@ -11,16 +11,13 @@ import io.balsa.cluster.ResumingWatch;
 import io.balsa.cluster.ServerProcess;
 import io.balsa.cluster.Servers;
 import io.balsa.cluster.TestCluster;
-import io.balsa.cluster.artifacts.Release;
 import io.balsa.cluster.machines.MachineClients.Call;
-import io.balsa.engine.ClusterVersion;
 import io.balsa.examples.Bank;
 import io.balsa.examples.BankWithFees;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.MachineKeys;
 import io.vertx.core.Vertx;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Rolling restarts change the code of {@link Bank}, or Balsa, while clients transfer money. */
+/** Rolling restarts change the code of {@link Bank} while clients transfer money. */
 @Tag("slow")
 class MachineUpgradeTest {
   private static final String OLD = Bank.class.getName();
@@ -92,31 +89,6 @@ class MachineUpgradeTest {
 
     SortedMap<Long, List<String>> written = finish();
     assertThat(written.get(written.lastKey())).doesNotContain(FEES);
-  }
-
-  @Test
-  @Tag("upgrade")
-  void aClusterOfTheReleaseThatLoggedCommandsIsUpgradedAndThenStartsWithoutCode() {
-    Path released = Release.V0_3_0.jar();
-    List<String> options = List.of(BalsaJar.optionsFor(Bank.class));
-    cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), options));
-    cluster.members().forEach(member -> member.start(released));
-    cluster.members().forEach(ServerProcess::awaitReady);
-    startClients();
-
-    cluster.members().forEach(member -> restart(member, OLD));
-    for (ServerProcess member : cluster.members()) {
-      until(
-          member + " has the latest cluster version",
-          LIMIT,
-          () ->
-              member.endpoint().get("/v1/status").json().getInteger("clusterVersion")
-                  == ClusterVersion.LATEST);
-    }
-    clients.awaitProgress(100);
-
-    restart(cluster.followers().get(0), "");
-    finish();
   }
 
   private void startClients() {

@@ -10,7 +10,6 @@ import io.balsa.cluster.ClientPort;
 import io.balsa.cluster.ServerProcess;
 import io.balsa.cluster.Servers;
 import io.balsa.cluster.TestCluster;
-import io.balsa.cluster.artifacts.Release;
 import io.balsa.cluster.faults.Network;
 import io.balsa.engine.RestoreRequest;
 import io.balsa.kit.Await;
@@ -19,7 +18,6 @@ import io.balsa.kit.Subprocess;
 import io.balsa.manual.Block;
 import io.balsa.manual.Page;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -78,7 +76,7 @@ class RunbookRecoveryTest {
 
   @Test
   void aPartitionIsRepairedWithoutARecovery() {
-    start(BalsaJar.jar());
+    start();
     followTheStepsInAPartition();
 
     until(
@@ -89,18 +87,8 @@ class RunbookRecoveryTest {
 
   @Test
   void aTrueLossIsRecoveredWithTheAdvisedValue() {
-    start(BalsaJar.jar());
-    followTheStepsAfterALoss(BalsaJar.jar());
-  }
-
-  /** The members of this release have no codes in their status, and give longer advice. */
-  @Test
-  @Tag("upgrade")
-  void theStepsAreSafeForMembersOfAnEarlierRelease() {
-    Path jar = Release.V0_8_0.jar();
-    start(jar);
-    followTheStepsInAPartition();
-    followTheStepsAfterALoss(jar);
+    start();
+    followTheStepsAfterALoss();
   }
 
   private void followTheStepsInAPartition() {
@@ -131,7 +119,7 @@ class RunbookRecoveryTest {
     assertAllServe("acknowledged beside a partition");
   }
 
-  private void followTheStepsAfterALoss(Path jar) {
+  private void followTheStepsAfterALoss() {
     write(n1, "acknowledged before the loss");
     cluster.awaitAgreement();
     for (ServerProcess lost : others) {
@@ -150,12 +138,12 @@ class RunbookRecoveryTest {
     n1.terminate();
     for (ServerProcess member : cluster.members()) {
       member.addOption("--recover=" + value);
-      member.start(jar);
+      member.start();
     }
     assertAllServe("acknowledged before the loss");
   }
 
-  private void start(Path jar) {
+  private void start() {
     List<String> settings =
         List.of(
             "--membership=managed",
@@ -171,7 +159,7 @@ class RunbookRecoveryTest {
             .collect(Collectors.joining(","));
     for (ServerProcess member : cluster.members()) {
       member.setDiscovery(List.of("--seeds=" + seeds));
-      member.start(jar);
+      member.start();
     }
     cluster.members().forEach(ServerProcess::awaitReady);
     n1 = cluster.members().get(0);

@@ -9,9 +9,7 @@ import io.balsa.cluster.MemberStatus;
 import io.balsa.cluster.ServerProcess;
 import io.balsa.cluster.Servers;
 import io.balsa.cluster.TestCluster;
-import io.balsa.cluster.artifacts.Release;
 import io.balsa.kit.TimeLimits;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -114,28 +112,5 @@ class FavouriteLeaderTest {
     assertThat(far.logText()).doesNotContain("became leader");
     assertThat(favourite.logText()).contains("requested by an operator, transferring leadership");
     assertThat(ordinary.logText()).contains("stopping, transferring leadership");
-  }
-
-  @Test
-  @Tag("upgrade")
-  void aMemberOfAnEarlierReleaseCountsAsTheDefault() {
-    Path jar = Release.V0_2_0.jar(); // The last without priorities.
-    prepare();
-    ordinary.start(jar);
-    far.start();
-    ordinary.awaitReady();
-    awaitLeader(ordinary, "after the start of two");
-    favourite.start();
-    favourite.awaitReady();
-    BackgroundWriter writer = write();
-
-    assertThat(moveLeader(ordinary, "n1").isApplied()).isTrue();
-    awaitLeader(favourite, "after the release has moved leadership to priority 0");
-    writer.awaitProgress(400);
-    assertThat(favourite.terminate()).isZero();
-    awaitLeader(ordinary, "after the shutdown");
-
-    finish(writer);
-    assertThat(favourite.logText()).contains("priority=50 ownPriority=100");
   }
 }

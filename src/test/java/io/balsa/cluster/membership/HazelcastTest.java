@@ -10,6 +10,7 @@ import io.balsa.cluster.MemberStatus;
 import io.balsa.cluster.ServerProcess;
 import io.balsa.cluster.Servers;
 import io.balsa.cluster.artifacts.Release;
+import io.balsa.cluster.upgrade.RecordedCluster;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Output;
@@ -34,8 +35,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members that nobody gave a list of addresses. How often the test of new members forms a cluster
@@ -54,7 +53,7 @@ class HazelcastTest {
   /** The Hazelcast side of some members: a port for each name. */
   private static final class Hazelcast {
     private final Map<String, Integer> ports = new TreeMap<>();
-    private final String token = "test-" + Ports.free();
+    private String token = "test-" + Ports.free();
 
     int port(String key) {
       return ports.computeIfAbsent(key, none -> Ports.free());
@@ -112,12 +111,10 @@ class HazelcastTest {
     }
   }
 
-  /** Release 0.1.0 matters here, because it has another Hazelcast. */
-  @ParameterizedTest
-  @MethodSource("io.balsa.cluster.artifacts.Release#sample")
+  @Test
   @Tag("upgrade")
-  void growsAfterARollingUpgrade(Release release) {
-    Path jar = release.jar();
+  void growsAfterARollingUpgrade() {
+    Path jar = Release.newest().jar();
     Hazelcast hazelcast = new Hazelcast();
     List<ServerProcess> members =
         FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
@@ -144,6 +141,25 @@ class HazelcastTest {
       until(member + " has discovery", LIMIT, () -> !warnings(member).contains("no-discovery"));
       assertThat(member.logText()).doesNotContain("Failed to handle member");
     }
+  }
+
+  @Test
+  @Tag("upgrade")
+  void growsAfterARestartOnTheDataOfTheFirstRelease() throws IOException {
+    RecordedCluster recorded = RecordedCluster.unpack("0.1.0-hazelcast", servers.directory());
+    Hazelcast hazelcast = new Hazelcast();
+    hazelcast.token = "recorded";
+    List<ServerProcess> members =
+        FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
+    recorded.moveTo(members);
+    members.forEach(ServerProcess::start);
+    members.forEach(member -> member.awaitReady(LIMIT));
+
+    ServerProcess fourth = member("n4", hazelcast, "n4", "run");
+    fourth.start();
+    fourth.awaitReady(LIMIT);
+
+    recorded.assertServedBy(fourth.endpoint());
   }
 
   /** Five members leave two learners to compete for the vacancy. The long form has nine. */
@@ -181,34 +197,6 @@ class HazelcastTest {
     assertThat(members)
         .filteredOn(member -> member.logText().contains("promoted to voter"))
         .hasSize(1);
-  }
-
-  @Test
-  @Tag("upgrade")
-  void growsAfterTheLeaderAloneIsUpgradedIfTheNewMemberHasALimit() {
-    Path jar = Release.V0_2_0.jar(); // The last without a limit on voters.
-    Hazelcast hazelcast = new Hazelcast();
-    List<ServerProcess> members =
-        FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
-    members.forEach(member -> member.start(jar));
-    members.forEach(member -> member.awaitReady(LIMIT));
-    ServerProcess fourth = limitedMember("n4", hazelcast, 5);
-    fourth.start();
-    fourth.awaitReady(LIMIT);
-    Await.never("an earlier release promotes it", LATE, () -> voters(fourth).contains("n4"));
-
-    ServerProcess upgraded = members.get(0);
-    upgraded.terminate();
-    upgraded.start();
-    upgraded.awaitReady(LIMIT);
-    until(
-        "n1 leads",
-        LIMIT,
-        () -> upgraded.endpoint().post("/v1/leader", "{\"member\":\"n1\"}").status() == 200);
-
-    for (ServerProcess member : members) {
-      until("n4 is a voter for " + member, LIMIT, () -> voters(member).contains("n4"));
-    }
   }
 
   private boolean succeeds(String command, ServerProcess asked) {

@@ -12,7 +12,6 @@ import io.balsa.cluster.ServerProcess;
 import io.balsa.cluster.Servers;
 import io.balsa.cluster.Signals;
 import io.balsa.cluster.TestCluster;
-import io.balsa.cluster.artifacts.Release;
 import io.balsa.cluster.faults.Network;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
@@ -77,7 +76,7 @@ class ForwardedPortTest {
 
   @Test
   void aClientPortOfMembersThatAdvertiseLoopback() {
-    startWithLoopbackUrls(BalsaJar.jar());
+    startWithLoopbackUrls();
 
     for (int localPort : List.of(Ports.free(), clientPort)) {
       access = List.of("--endpoints", forward(localPort, clientPort));
@@ -141,20 +140,6 @@ class ForwardedPortTest {
     awaitLostMajority();
   }
 
-  /** Release 0.7.0 is the last whose own commands cannot work through a forwarded port. */
-  @Test
-  @Tag("upgrade")
-  void bothPortsOfAnEarlierRelease() {
-    startWithLoopbackUrls(Release.V0_7_0.jar());
-    forwardPeerPort(Ports.free());
-    awaitHealthy();
-    access = List.of("--endpoints", forward(clientPort, clientPort));
-    awaitHealthy();
-
-    members.get(2).kill();
-    awaitOneDown();
-  }
-
   /** The members reach each other only through ports of a gateway, whose address neither has. */
   @Test
   void hazelcastBehindNatListensOnOneAddressAndFindsItsPeer() throws IOException {
@@ -205,8 +190,9 @@ class ForwardedPortTest {
         .contains(places.get(0).host());
   }
 
-  private void startWithLoopbackUrls(Path jar) {
-    start(jar, "http://0.0.0.0:" + clientPort, member -> "http://127.0.0.1:" + clientPort);
+  private void startWithLoopbackUrls() {
+    start(
+        BalsaJar.jar(), "http://0.0.0.0:" + clientPort, member -> "http://127.0.0.1:" + clientPort);
   }
 
   private void start(Path jar, String listened, IntFunction<String> advertised, String... flags) {

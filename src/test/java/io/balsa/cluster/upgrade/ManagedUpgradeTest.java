@@ -33,32 +33,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests upgrading a managed cluster from an earlier release to this build. The cluster has a secret
+ * Tests upgrading a managed cluster from the last release to this build. The cluster has a secret
  * and scheduled backups.
  */
 @Tag("slow")
 @Tag("upgrade")
 class ManagedUpgradeTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final Pattern BACKUP_ADVICE =
-      Pattern.compile("(recover=[0-9a-f-]+), which continues with the newer backup");
-  private static final String BEFORE_MANAGED = "V0_[1-4]_0";
   private static final Pattern BACKUP = Pattern.compile("balsa-.*-r(\\d+)\\.db");
 
   @RegisterExtension final Servers servers = new Servers();
 
+  private final Release release = Release.newest();
   private final LocalDate tomorrow = LocalDate.now(ZoneOffset.UTC).plusDays(1);
   private TestCluster cluster;
   private Path backups;
 
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = BEFORE_MANAGED)
-  void isUpgradedAndRolledBackOnItsDisksUnderWrites(Release release) throws IOException {
-    found(release);
+  @Test
+  void isUpgradedAndRolledBackOnItsDisksUnderWrites() throws IOException {
+    found();
     List<String> ids = ids();
     BackgroundWriter writer = startWriter();
 
@@ -80,10 +75,9 @@ class ManagedUpgradeTest {
     assertAgreesWithoutAlarms();
   }
 
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = BEFORE_MANAGED)
-  void isReplacedByEmptyMembersUnderWrites(Release release) throws IOException {
-    found(release);
+  @Test
+  void isReplacedByEmptyMembersUnderWrites() throws IOException {
+    found();
     BackgroundWriter writer = startWriter();
 
     for (ServerProcess old : cluster.members()) {
@@ -110,10 +104,9 @@ class ManagedUpgradeTest {
     put("without the leader");
   }
 
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = BEFORE_MANAGED)
-  void isRestoredFromItsScheduledBackupAfterATotalLoss(Release release) throws IOException {
-    found(release);
+  @Test
+  void isRestoredFromItsScheduledBackupAfterATotalLoss() throws IOException {
+    found();
     long revision = put("backed-up");
     awaitBackupOf(revision);
     cluster.members().forEach(ServerProcess::kill);
@@ -135,60 +128,8 @@ class ManagedUpgradeTest {
     assertAgreesWithoutAlarms();
   }
 
-  /** Release 0.7.0 cannot recover from a backup, but relays such a value and joins the result. */
-  @Test
-  void aMixedClusterRecoversFromANewerBackupAndIsRolledBack() throws IOException {
-    Path released = Release.V0_7_0.jar();
-    found(Release.V0_7_0, "--voter-timeout=6s");
-    ServerProcess survivor = cluster.members().get(0);
-    ServerProcess emptied = cluster.members().get(1);
-    ServerProcess returning = cluster.members().get(2);
-    survivor.kill();
-    long revision = put("late");
-    awaitBackupOf(revision);
-    emptied.kill();
-    returning.kill();
-    Servers.deleteAll(emptied.dataDirectory());
-
-    survivor.start(released);
-    emptied.start();
-    Await.until(
-        "the advice suits the survivor's release",
-        LIMIT,
-        () -> emptied.logText().contains("restore a backup, because it is newer"));
-    assertThat(emptied.logText()).doesNotContainPattern(BACKUP_ADVICE);
-
-    survivor.terminate();
-    survivor.start();
-    String setting =
-        Await.value(
-                "the upgraded survivor advises its backup",
-                LIMIT,
-                () -> BACKUP_ADVICE.matcher(survivor.logText()).results().findFirst())
-            .group(1);
-    cluster.members().forEach(member -> member.addOption("--" + setting));
-    emptied.terminate();
-    emptied.start(released);
-    survivor.awaitReady(LIMIT);
-    returning.start(released);
-    cluster.members().forEach(member -> member.awaitReady(LIMIT));
-    List<String> ids = ids();
-
-    assertThat(survivor.terminate()).as(survivor.logTail()).isZero();
-    survivor.start(released);
-    survivor.awaitReady(LIMIT);
-
-    assertThat(ids()).as("the value has acted once").isEqualTo(ids);
-    for (ClientPort member : cluster.endpoints()) {
-      assertThat(member.get("/v1/kv/key").text()).isEqualTo("late");
-    }
-    assertThat(put("rolled back")).as("fencing tokens go on rising").isGreaterThan(revision);
-    assertThat(survivor.dataDirectory().resolve("member.replaced/identity")).exists();
-    cluster.awaitAgreement();
-  }
-
   /** Starts three members of the release. */
-  private void found(Release release, String... options) throws IOException {
+  private void found() throws IOException {
     Path jar = release.jar();
     backups = Files.createDirectories(servers.directory().resolve("backups"));
     byte[] secret = new byte[32];
@@ -205,7 +146,6 @@ class ManagedUpgradeTest {
     cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), settings));
     for (ServerProcess member : cluster.members()) {
       member.setDiscovery(seeds());
-      Stream.of(options).forEach(member::addOption);
       member.start(jar);
     }
     cluster.members().forEach(member -> member.awaitReady(LIMIT));

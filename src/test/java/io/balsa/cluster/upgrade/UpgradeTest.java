@@ -18,16 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Three members of a release are upgraded one after the other under random calls. */
+/** Three members of the last release are upgraded one after the other under random calls. */
 @Tag("slow")
 @Tag("upgrade")
 class UpgradeTest {
@@ -44,19 +42,18 @@ class UpgradeTest {
   private int sequence;
   private int repeated;
 
-  @ParameterizedTest
-  @EnumSource
-  void hashesAgreeAtEachStepAndTheVersionRisesWithTheLast(Release release) {
+  @Test
+  void hashesAgreeAtEachStepAndTheVersionRisesWithTheLast() {
+    Release release = Release.newest();
     Path jar = release.jar();
     cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
     List<ServerProcess> members = cluster.members();
     members.forEach(member -> member.start(jar));
     members.forEach(ServerProcess::awaitReady);
-    Integer reported = release.clusterVersion() < 3 ? null : release.clusterVersion();
     until(
-        "the release reports the cluster version " + reported,
+        "the version has risen",
         LIMIT,
-        () -> Objects.equals(clusterVersion(members.get(0)), reported));
+        () -> clusterVersion(members.get(0)) == release.clusterVersion());
     session =
         members
             .get(0)
@@ -75,24 +72,56 @@ class UpgradeTest {
         callAndCompare(members.get(i) + " leads");
         assertThat(members.subList(0, i + 1))
             .extracting(UpgradeTest::clusterVersion)
-            .containsOnly(Math.max(2, release.clusterVersion()));
-        if (release == Release.newest()) {
-          rollBackAndForth(members.get(i), jar);
-        }
+            .containsOnly(release.clusterVersion());
+        rollBackAndForth(members.get(i), jar);
       }
     }
     until(
         "the cluster version is the latest",
         LIMIT,
-        () ->
-            members.stream()
-                .allMatch(member -> Objects.equals(clusterVersion(member), ClusterVersion.LATEST)));
+        () -> members.stream().allMatch(member -> clusterVersion(member) == ClusterVersion.LATEST));
     callAndCompare("all upgraded");
     restartUnderCalls(members.get(0));
     callAndCompare("one restarted");
 
     assertThat(repeated).as("writes that were answered twice").isGreaterThan(50);
     members.forEach(member -> assertThat(member.alarms()).as("log of %s", member).isEmpty());
+  }
+
+  @Test
+  void foundersOfBothReleasesBeginAtTheOlderVersion() {
+    Path jar = Release.newest().jar();
+    // The founders wait three election timeouts for each other.
+    List<String> options = List.of("--election-timeout=5000");
+    cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), options));
+    ServerProcess old = cluster.members().get(0);
+    old.start(jar);
+    cluster.start();
+    old.awaitReady();
+    assertThat(old.endpoint().put("k", "v").isApplied()).isTrue();
+    cluster.awaitAgreement();
+
+    assertThat(cluster.members())
+        .extracting(UpgradeTest::clusterVersion)
+        .containsOnly(Release.newest().clusterVersion());
+  }
+
+  @Test
+  void aLateFounderOfTheLastReleaseIsToldToUpgrade() {
+    Path jar = Release.newest().jar();
+    cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
+    List<ServerProcess> early = cluster.members().subList(0, 2);
+    early.forEach(ServerProcess::start);
+    early.forEach(ServerProcess::awaitReady);
+    assertThat(early).extracting(UpgradeTest::clusterVersion).containsOnly(ClusterVersion.LATEST);
+
+    ServerProcess late = cluster.members().get(2);
+    late.start(jar);
+    until("it logs the refusal", LIMIT, () -> late.logText().contains("release too old"));
+
+    late.terminate();
+    cluster.start();
+    cluster.awaitAgreement();
   }
 
   private void restartUnderCalls(ServerProcess member) {
@@ -181,8 +210,7 @@ class UpgradeTest {
     return cluster.endpoints().get(random.nextInt(3));
   }
 
-  /** Null of a release that knows none. */
-  private static Integer clusterVersion(ServerProcess member) {
+  private static int clusterVersion(ServerProcess member) {
     return member.endpoint().get("/v1/status").json().getInteger("clusterVersion");
   }
 }

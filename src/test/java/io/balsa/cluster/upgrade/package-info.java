@@ -1,7 +1,8 @@
 /**
- * Tests of compatibility with earlier releases: rolling upgrades, and the data of those releases.
+ * Tests of compatibility: rolling upgrades from the last release, and the data of every release.
  *
  * <p>Start with {@link io.balsa.cluster.upgrade.UpgradeTest}. {@link
- * io.balsa.cluster.upgrade.ReleasedFormatsTest} opens the data that each release has stored.
+ * io.balsa.cluster.upgrade.ReleasedFormatsTest} opens the data that each release has stored, and
+ * {@link io.balsa.cluster.upgrade.OlderClusterTest} restarts a cluster of each stored format.
  */
 package io.balsa.cluster.upgrade;

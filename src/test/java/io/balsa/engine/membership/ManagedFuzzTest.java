@@ -34,14 +34,7 @@ class ManagedFuzzTest {
         .samples(
             random ->
                 new LogSummary(
-                        random.nextLong(),
-                        lineage(random),
-                        List.of(1L, 2L),
-                        List.of(3L),
-                        4,
-                        5,
-                        6,
-                        random.nextBoolean())
+                        random.nextLong(), lineage(random), List.of(1L, 2L), List.of(3L), 4, 5, 6)
                     .encode()
                     .toArray())
         .encodedBy(summary -> summary.encode().toArray())

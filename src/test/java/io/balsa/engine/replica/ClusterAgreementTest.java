@@ -81,18 +81,19 @@ class ClusterAgreementTest {
   @Test
   void theVersionRisesWhenAllHaveReportedInOneTerm() {
     start(1);
-    solo.commitNotice(2, new Envelope.Release(3));
+    solo.commitNotice(2, new Envelope.Upgrade(6));
+    solo.commitNotice(2, new Envelope.Release(7));
     pass(50);
-    assertThat(agreement().clusterVersion()).isEqualTo(2);
+    assertThat(agreement().clusterVersion()).isEqualTo(6);
 
     solo.leader(1, 2); // Member 2 may run its old release again.
-    solo.commitNotice(3, new Envelope.Release(3));
+    solo.commitNotice(3, new Envelope.Release(7));
     pass(50);
-    assertThat(agreement().clusterVersion()).isEqualTo(2);
+    assertThat(agreement().clusterVersion()).isEqualTo(6);
 
-    solo.commitNotice(2, new Envelope.Release(3));
+    solo.commitNotice(2, new Envelope.Release(7));
     pass(2);
-    assertThat(agreement().clusterVersion()).isEqualTo(3);
+    assertThat(agreement().clusterVersion()).isEqualTo(7);
   }
 
   @Test
@@ -106,19 +107,6 @@ class ClusterAgreementTest {
 
     assertThat(agreement().clusterVersion()).isEqualTo(ClusterVersion.LATEST);
     assertThat(solo.status().ready()).isEmpty();
-  }
-
-  @Test
-  void whileTheVersionWaitsTheLeaderRepeatsItsReleaseOnceForAMemberThatReportsLater() {
-    start(1);
-    pass(50);
-
-    solo.commitNotice(2, new Envelope.Release(3));
-    long reported = solo.index;
-    pass(50);
-
-    assertThat(solo.index).isEqualTo(reported + 1);
-    assertThat(agreement().clusterVersion()).isEqualTo(2);
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
-import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.cluster.SelfPromotion;
@@ -40,11 +39,6 @@ class PromotionTest {
             SoloReplica.FIRST_NUMBER);
     solo.voter = false;
     solo.leader(2, 1);
-  }
-
-  private void startUnderThisRelease(int votersMax) {
-    start(true, votersMax);
-    solo.commitNotice(2, new Envelope.Release(ClusterVersion.LATEST));
   }
 
   private void remove(long member) {
@@ -93,7 +87,7 @@ class PromotionTest {
 
   @Test
   void atTheLimitItIsReadyAndSendsNothing() {
-    startUnderThisRelease(3);
+    start(true, 3);
     solo.raft.clear();
 
     solo.ticks(600);
@@ -105,7 +99,7 @@ class PromotionTest {
 
   @Test
   void itProposesWithItsLimitOnceTheVotersAreFewer() throws MalformedException {
-    startUnderThisRelease(2);
+    start(true, 2);
     remove(4);
     assertThat(changesIn(50)).as("two voters are left").isEmpty();
 
@@ -120,7 +114,7 @@ class PromotionTest {
   @Test
   void aLearnerThatNeverLeadsLeavesAVacancyToOthersForFiveSeconds() {
     mayLead = false;
-    startUnderThisRelease(3);
+    start(true, 3);
     solo.ticks(100);
 
     remove(4);
@@ -131,7 +125,7 @@ class PromotionTest {
 
   @Test
   void itDoesNotActOnAVacancyInAnOldPartOfTheLog() {
-    startUnderThisRelease(3);
+    start(true, 3);
     solo.commitAtStart = solo.index + 2;
     solo.leader(2, 1);
     remove(4);
@@ -143,22 +137,8 @@ class PromotionTest {
   }
 
   @Test
-  void itWaitsForALeaderWhoseReleaseEnforcesTheLimit() {
-    start(true, 5);
-    solo.commitNotice(3, new Envelope.Release(ClusterVersion.LATEST));
-    assertThat(changesIn(50)).isEmpty();
-
-    solo.commitNotice(2, new Envelope.Release(ClusterVersion.LATEST));
-    assertThat(changesIn(1)).hasSize(1);
-
-    solo.leader(4, 2);
-    solo.commitNoop(2);
-    assertThat(changesIn(50)).as("not sent again to a leader of an earlier release").isEmpty();
-  }
-
-  @Test
   void aDivergedLearnerDoesNotSeekAVote() {
-    startUnderThisRelease(3);
+    start(true, 3);
     solo.commitNotice(2, new Envelope.HashCheck());
     long check = solo.index;
     solo.commitNotice(2, new Envelope.HashReport(check, 99));
@@ -171,7 +151,7 @@ class PromotionTest {
 
   @Test
   void anOperatorsPromotionHasNoLimit() throws MalformedException {
-    startUnderThisRelease(3);
+    start(true, 3);
 
     solo.ask(new Request.MemberPromote("m1"));
     solo.give(new ReplicaInput.ReadReady(solo.readContext(), solo.index));
@@ -182,7 +162,7 @@ class PromotionTest {
   @Test
   void itLogsARepeatedRefusalOnce() {
     try (LogLines log = LogLines.of(SelfPromotion.class.getPackage())) {
-      startUnderThisRelease(5);
+      start(true, 5);
       for (int i = 0; i < 3; i++) {
         long number = SoloReplica.numberOf(changesIn(20).get(0));
         solo.give(new ReplicaInput.Refused(List.of(number + 1), "CONFLICT", "of another proposal"));

@@ -84,7 +84,9 @@ final class Caller {
             .setClusterId(TestPeer.CLUSTER)
             .setFrom(1)
             .setName("stranger")
-            .setTo(2);
+            .setTo(2)
+            .setRelease("0.11.0")
+            .setClusterVersionMax(7);
     return Frame.newBuilder().setHello(change.apply(hello)).build();
   }
 

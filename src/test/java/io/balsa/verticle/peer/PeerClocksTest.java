@@ -2,24 +2,15 @@ package io.balsa.verticle.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PeerClocksTest {
   private static final long HOUR = 3_600_000;
 
-  private long now = 1_000 * HOUR;
-  private int asked;
-  private final PeerClocks clocks =
-      new PeerClocks(
-          () -> now,
-          member -> {
-            asked++;
-            return Future.succeededFuture(JsonObject.of("clockMillis", now + HOUR).toBuffer());
-          });
+  private final long now = 1_000 * HOUR;
+  private final PeerClocks clocks = new PeerClocks(() -> now);
 
   private long afterPing(long sentMillis) {
     clocks.pinged(2, Buffer.buffer().appendLong(sentMillis));
@@ -27,11 +18,10 @@ class PeerClocksTest {
   }
 
   @Test
-  void pingsTellTheClockWithoutAQuestion() {
+  void pingsTellTheClock() {
     assertThat(afterPing(now + HOUR)).isEqualTo(HOUR);
     afterPing(now - HOUR);
     assertThat(afterPing(now - HOUR)).isEqualTo(-HOUR);
-    assertThat(asked).isZero();
 
     clocks.retain(Set.of(3L));
     assertThat(clocks.aheadMillis(2)).isZero();
@@ -42,14 +32,5 @@ class PeerClocksTest {
     assertThat(afterPing(now - 20_000)).isZero();
     assertThat(afterPing(now - 1)).isEqualTo(-1);
     assertThat(afterPing(now - 20_000)).isEqualTo(-1);
-  }
-
-  @Test
-  void anEarlierReleaseIsAskedOnceAMinute() {
-    for (int i = 0; i < 24; i++, now += 5_000) {
-      assertThat(afterPing(0)).isEqualTo(HOUR);
-    }
-
-    assertThat(asked).isEqualTo(2);
   }
 }

@@ -7,15 +7,19 @@ import static io.balsa.verticle.peer.Caller.beat;
 import static io.balsa.verticle.peer.Caller.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Version;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.LaterRelease;
 import io.balsa.wire.proto.Frame;
+import io.balsa.wire.proto.Hello;
 import io.balsa.wire.proto.InstallSnapshot;
+import io.balsa.wire.proto.Origin;
 import io.balsa.wire.proto.PeerGrpcClient;
-import io.balsa.wire.proto.ProposeRefused;
 import io.balsa.wire.proto.RaftMessage;
 import io.balsa.wire.proto.Refusal;
 import io.balsa.wire.proto.Signal;
@@ -28,8 +32,6 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -38,8 +40,6 @@ class PeerReleasesTest {
   private static final Message FULL = new Message.Signal(1, 2, 3, PeerSignal.Disk.FULL);
   private static final Frame UNKNOWN =
       Frame.newBuilder().setUnknownFields(LaterRelease.FIELD).build();
-  private static final RaftMessage DISGUISED_FULL =
-      message().setProposeRefused(ProposeRefused.newBuilder().setCode("DISK_FULL")).build();
 
   @TempVertx private Vertx vertx;
 
@@ -66,34 +66,64 @@ class PeerReleasesTest {
   }
 
   @Test
-  void announcesSignalsToAnEarlierPeerAndReadsItsDisguise() {
+  void acceptsTheLastReleaseAndNamesItsOwn() {
     TestPeer two = TestPeer.start(vertx, 2);
+    two.knowsClusterVersion(6);
     Caller earlier = new Caller(vertx, two);
 
-    earlier.write(hello(hello -> hello.setReadsSignals(false)));
-    earlier.write(batch(DISGUISED_FULL.toBuilder()));
+    earlier.write(hello(PeerReleasesTest::ofLastRelease));
+    earlier.write(batch(Caller.beat(1, 2)));
 
     until("delivered", () -> two.receivedCount() == 1 && !earlier.answers.isEmpty());
-    assertThat(two.received()).containsExactly(FULL);
-    assertThat(earlier.answers.get(0).getHello().getReadsSignals()).isTrue();
+    Hello own = earlier.answers.get(0).getHello();
+    assertThat(own.getReadsSignals()).as("0.10.0 needs it").isTrue();
+    assertThat(own.getRelease()).isEqualTo(Version.TEXT);
+    assertThat(own.getClusterVersionMax()).isEqualTo(ClusterVersion.LATEST);
   }
 
   @Test
-  void followsAPeerThroughAnUpgradeAndARollback() {
-    AtomicInteger streams = new AtomicInteger();
-    TestPeer one = serve(() -> List.of(answer(streams.incrementAndGet() == 2)));
+  void refusesTheLastReleaseOnceTheClusterVersionHasRisen() {
+    TestPeer two = TestPeer.start(vertx, 2);
+    two.knowsClusterVersion(7);
+    Caller earlier = new Caller(vertx, two);
 
-    for (int stream = 1; stream <= 3; stream++) {
-      int count = stream;
-      until("dialled", () -> calls.size() == count);
+    earlier.write(hello(PeerReleasesTest::ofLastRelease));
+
+    earlier.awaitRefusal(
+        "release too old: the peer runs 0.10.0 or earlier, which does not support cluster version 7: start it on "
+            + Version.TEXT);
+  }
+
+  @Test
+  void refusesACallerThatSendsNoDirectoryHistory() {
+    Caller earlier = new Caller(vertx, TestPeer.start(vertx, 2));
+
+    earlier.write(hello(hello -> ofLastRelease(hello).clearProvenance()));
+
+    earlier.awaitRefusal("release too old: the peer runs 0.4.0 or earlier, which cannot share");
+  }
+
+  @Test
+  void sendsNothingToACalleeThatIsTooOld() {
+    try (LogLines log = LogLines.warningsOf(MessageLink.class.getName())) {
+      TestPeer one =
+          serve(
+              () ->
+                  List.of(
+                      hello(hello -> ofLastRelease(hello).clearProvenance().setFrom(2).setTo(1))));
       one.send(FULL);
-      until("delivered", () -> served.size() == count);
-      calls.get(stream - 1).connection().shutdown(0, TimeUnit.SECONDS);
-    }
 
-    assertThat(served.get(0)).isEqualTo(DISGUISED_FULL);
-    assertThat(served.get(1).hasSignal()).isTrue();
-    assertThat(served.get(2)).isEqualTo(DISGUISED_FULL);
+      until("refused", () -> log.count("WARN", "release too old", "stop all members") > 0);
+      assertThat(served).isEmpty();
+    }
+  }
+
+  private static Hello.Builder ofLastRelease(Hello.Builder hello) {
+    return hello
+        .clearRelease()
+        .clearClusterVersionMax()
+        .setReadsSignals(true)
+        .setProvenance(Origin.newBuilder().setDirectory(1).setStarts(1).addRuns(1));
   }
 
   @Test
@@ -101,7 +131,7 @@ class PeerReleasesTest {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller later = new Caller(vertx, two);
 
-    later.write(hello(hello -> hello.setReadsSignals(true).setUnknownFields(LaterRelease.FIELD)));
+    later.write(hello(hello -> hello.setUnknownFields(LaterRelease.FIELD)));
     later.write(UNKNOWN);
     later.write(batch(message().setUnknownFields(LaterRelease.FIELD)));
     later.write(
@@ -135,7 +165,7 @@ class PeerReleasesTest {
             .setRefusal(Refusal.newBuilder().setRemovedFrom(TestPeer.CLUSTER))
             .build();
 
-    TestPeer one = serve(() -> List.of(answer(true), UNKNOWN, removal));
+    TestPeer one = serve(() -> List.of(answer(), UNKNOWN, removal));
 
     until("the next answer is read", () -> one.count(new RaftInput.Removed()) == 1);
   }
@@ -171,8 +201,8 @@ class PeerReleasesTest {
     return one;
   }
 
-  private static Frame answer(boolean readsSignals) {
-    return hello(hello -> hello.setFrom(2).setTo(1).setReadsSignals(readsSignals));
+  private static Frame answer() {
+    return hello(hello -> hello.setFrom(2).setTo(1));
   }
 
   private static RaftMessage.Builder message() {

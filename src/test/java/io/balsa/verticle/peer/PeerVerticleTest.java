@@ -408,6 +408,22 @@ class PeerVerticleTest {
   }
 
   @Test
+  void reconnectsAfterAnUnusedAddressOfThePeerWasDropped() {
+    TestPeer one = TestPeer.start(vertx, TestPeer.reconnecting(1, 1, TestPeer.options(1)));
+    TestPeer two = TestPeer.start(vertx, 2);
+    FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
+    one.knows(Map.of(2L, List.of(Ports.freeUrl(), proxy.url())));
+    one.awaitConnected(two);
+    one.knows(Map.of(2L, List.of(proxy.url())));
+    one.send(new Message.TimeoutNow(1, 2, 3));
+    until("delivered", () -> two.receivedCount() == 1);
+
+    proxy.stop();
+
+    until("dialled again", () -> one.count(new RaftInput.Gone(2)) == 1);
+  }
+
+  @Test
   @Tag("extended")
   void staysConnectedWithoutAnyTraffic() {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(1)));

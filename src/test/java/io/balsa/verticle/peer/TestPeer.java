@@ -243,6 +243,13 @@ public final class TestPeer {
     Addresses.send(vertx, addresses.peer(), new PeerInput.Members(members, Set.of(), removed));
   }
 
+  void knowsClusterVersion(int version) {
+    Addresses.send(
+        vertx,
+        addresses.peer(),
+        new PeerInput.Members(List.of(info()), Set.of(), Set.of(), Set.of(), version));
+  }
+
   /** Discovery sees these, by name. */
   void sees(Map<String, List<String>> urls) {
     Addresses.send(vertx, addresses.peer(), new PeerInput.Hints(urls));

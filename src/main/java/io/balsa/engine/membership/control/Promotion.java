@@ -44,20 +44,16 @@ public final class Promotion {
    * <p>If the number of voters is limited, a learner that is configured not to lead lets the other
    * learners go first. The proposal also identifies the configuration that had the vacancy.
    *
-   * @param leaderVersion the highest cluster version that the leader is known to support
    * @return empty while this learner lets other learners go first
    */
   public Optional<ChangeDecision> decide(
-      Membership membership, int clusterVersion, int leaderVersion, long term, long nowNanos) {
+      Membership membership, int clusterVersion, long term, long nowNanos) {
     int votersMax = options.votersMax;
     long basis = Envelope.Change.ANY_BASIS;
     if (votersMax > 0) {
       if (!ChangePlanner.hasVacancy(membership.confState().voters().size(), votersMax)) {
         vacancyTerm = 0;
         return refuse(limitReached(votersMax));
-      }
-      if (leaderVersion == ClusterVersion.FIRST) {
-        return refuse("the leader has not reported a release that enforces the limit on voters");
       }
       if (vacancyTerm != term) {
         vacancyTerm = term;

@@ -28,7 +28,7 @@ public record DirectoryHistory(
     List<Long> runs,
     SortedMap<Long, Long> founders,
     boolean hasHistory) {
-  /** Stands in for peers of releases up to 0.4.0, which send no history. */
+  /** Of a process that has never recorded a start, or whose history was not sent. */
   public static final DirectoryHistory UNKNOWN =
       new DirectoryHistory(0, 0, List.of(), new TreeMap<>(), false);
 

@@ -2,7 +2,6 @@ package io.balsa.engine.membership.identity;
 
 import io.balsa.data.Endpoint;
 import io.balsa.data.Names;
-import io.balsa.data.Quorum;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
@@ -141,12 +140,8 @@ public final class JoinHandler {
     if (!Names.isName(request.name())) {
       return Optional.of("the name of a member must be " + Names.RULE);
     }
-    // Up to release 0.2.0 a process needs grants from a majority of all members, so too many new
-    // ones would wait for each other.
-    long started = members.members().stream().filter(MemberInfo::hasStarted).count();
-    if (isEnrolling
-        || (request.memberId() == 0 && started < Quorum.sizeOf(members.members().size()))) {
-      return Optional.of("members that were added before must start first");
+    if (isEnrolling) {
+      return Optional.of("another member is being added");
     }
     if (request.peerUrls().size() > MemberInfo.PEER_URLS_MAX
         || request.peerUrls().stream().anyMatch(url -> Endpoint.parse(url).isEmpty())) {

@@ -317,7 +317,7 @@ final class ManagedJoining implements Joining {
     }
     List<ClusterDescription> withLeader =
         clusters.stream().filter(cluster -> cluster.pulse().isLed()).toList();
-    // Members of release 0.5.0 may show another ID for the same cluster.
+    // A member that lags may show another ID for the same cluster.
     Map<Long, String> ids = new TreeMap<>();
     withLeader.forEach(
         cluster -> ids.put(cluster.clusterId(), Long.toHexString(cluster.shownId())));

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
  * @param detail the file's path if the backup is ready; otherwise a description of the problem
  * @param clusterId the ID of the cluster that was backed up; 0 unless the backup is ready
  * @param revision the store's revision in the backup; 0 unless the backup is ready
- * @param ranking the facts by which offers are compared, such as when the backup was taken. Empty
- *     if the sender runs release 0.5.0
+ * @param ranking the facts by which offers are compared, such as when the backup was taken. An
+ *     instance adds them before it sends the offer
  */
 public record BackupOffer(
     State state, String detail, long clusterId, long revision, Optional<RankingInfo> ranking) {
-  /** Says whether the backup can be restored. Release 0.5.0 accepts only these names. */
+  /** Says whether the backup can be restored. Peers accept only these names. */
   public enum State {
     /** The backup has been read completely. */
     READY,
@@ -111,10 +111,7 @@ public record BackupOffer(
     return state == State.READY;
   }
 
-  /**
-   * Writes the offer without its ranking, which must come after all fields that release 0.5.0
-   * reads.
-   */
+  /** Writes the offer without its ranking, which comes later in a {@link Candidate}. */
   void encode(ByteWriter writer) {
     writer.text(state.name()).text(detail).fixed64(clusterId).fixed64(revision);
   }

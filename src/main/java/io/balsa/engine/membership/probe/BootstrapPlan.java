@@ -59,7 +59,7 @@ public record BootstrapPlan(List<BootstrapPlan.Founder> voters, boolean restores
     int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
     int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
     int odd = candidates.size() - 1 + candidates.size() % 2;
-    // Release 0.5.0 neither reports nor reads nodes, and its instances must compute the same plan.
+    // Instances of every supported release must compute the same plan, so this rule cannot change.
     boolean hasNodes = candidates.stream().noneMatch(each -> each.node().isEmpty());
     Function<Candidate, FailureDomain> place =
         each -> new FailureDomain(each.self().profile().zone(), hasNodes ? each.node() : "");

@@ -39,8 +39,7 @@ import java.util.Optional;
  * @param recovery the operator's request for a recovery, from the instance's {@code --recover}
  *     setting. The surviving member can learn of the request here, and so need not restart with
  *     that setting
- * @param node the machine that the instance runs on; empty if it is not configured, or if the
- *     sender runs release 0.5.0
+ * @param node the machine that the instance runs on; empty if it is not configured
  * @param log a summary of the instance's Raft log. A restarting instance may have to wait, without
  *     voting, until it learns whether its cluster has been replaced. The summary is present only
  *     during that wait
@@ -63,8 +62,7 @@ public record Candidate(
   /**
    * The log of a waiting member, which the survivors compare with their own logs.
    *
-   * @param isStarting whether the wait is limited, so that the member counts as a running voter;
-   *     false up to release 0.7.0
+   * @param isStarting whether the wait is limited, so that the member counts as a running voter
    */
   public record StoredLog(long clusterId, EntryId last, LogSummary summary, boolean isStarting) {}
 

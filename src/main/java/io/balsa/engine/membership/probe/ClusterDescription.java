@@ -15,11 +15,10 @@ import java.util.Set;
  *
  * @param memberId the member that responded
  * @param members all members, usually including the one that responded
- * @param learners IDs of the members that do not vote; empty if the sender runs release 0.2.0 or
- *     older
+ * @param learners IDs of the members that do not vote
  * @param removed IDs of removed members, which are never used again
  * @param seen IDs of members that are known to have had a data directory. If such a member starts
- *     empty, it has lost its data. The set is empty if the sender runs release 0.4.0 or older
+ *     empty, it has lost its data
  * @param pulse the responding member's own status, such as whether it has a leader
  */
 public record ClusterDescription(
@@ -99,9 +98,7 @@ public record ClusterDescription(
     return !voters().isEmpty();
   }
 
-  /**
-   * Returns the voters. During a change, release 0.5.0 reports new and outgoing voters as one list.
-   */
+  /** Returns the voters. During a change, a manual member includes the outgoing voters. */
   public List<Long> voters() {
     return pulse
         .log()

@@ -174,7 +174,7 @@ final class InstanceCopies {
     return new DataCopy.Member(name, position, url, member, stage);
   }
 
-  /** A member that lags far behind, or runs release 0.5.0, may not know the ID that clients see. */
+  /** A member that lags far behind may not know the ID that clients see. */
   private long shownId() {
     return ours.stream()
         .filter(member -> member.pulse().log().isPresent())

@@ -5,7 +5,6 @@ import io.balsa.engine.ManagedSettings;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.membership.probe.Candidate;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.probe.ConditionTimer;
 import io.balsa.engine.membership.probe.DiscoveryResult;
@@ -124,15 +123,11 @@ public final class LostQuorum {
         || !copies.isComplete()) {
       return Optional.empty();
     }
-    int candidatesVersion =
-        probes.answers(Candidate.class).stream()
-            .mapToInt(Candidate::release)
-            .reduce(ClusterVersion.LATEST, Math::min);
     return own.map(
         plan ->
             new JoinStep.Recover(
                 plan.request(),
-                survivors.commonVersion(candidatesVersion),
+                ClusterVersion.OLDEST_PEER, // A survivor does not say whether it supports more.
                 plan.source() instanceof DataCopy.Backup backup
                     ? Optional.of(backup.name())
                     : Optional.empty(),

@@ -20,9 +20,8 @@ import java.util.stream.Stream;
  *
  * <p>The safe action comes first, and a caveat appears only if it applies.
  *
- * <p>Operators may have copied commands from the runbook of 0.8.0, which apply the value in "give
- * all instances recover=VALUE", unless the line has "there may be a newer backup" or "gives up the
- * writes". Those phrases must stay, and an alternative must read "set recover to VALUE".
+ * <p>The runbook explains the phrases "there may be a newer backup" and "gives up the writes", so
+ * change it with them.
  */
 public final class RecoveryAdvice {
   private static final int NAMES_MAX = 8;
@@ -123,10 +122,6 @@ public final class RecoveryAdvice {
   private String continueWithNewest(Member best) {
     Survivors.Plan plan = survivors.planFor(best);
     Optional<Backup> newer = copies.newerBackup();
-    if (newer.isPresent() && plan.source() instanceof Member) {
-      return restore(newer.get())
-          + "; if that backup is unusable, put the data back, and move the file out of backup-dir";
-    }
     return Text.format(
         "give all instances recover=%s, which continues with %s%s%s; restart no survivor whose disk"
             + " is ephemeral: it learns the value from a new instance",

@@ -1,7 +1,6 @@
 package io.balsa.engine.membership.recovery;
 
 import io.balsa.data.Text;
-import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.RestoreRequest;
 import io.balsa.engine.membership.probe.BackupOffer;
 import io.balsa.engine.membership.probe.BackupOffer.RankingInfo;
@@ -44,11 +43,10 @@ public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacl
     if (offering.isEmpty()) {
       return new RestoreChoice(Optional.empty(), Optional.empty());
     }
-    // Release 0.5.0 treats all requests as the same request, and its instances must compute the
-    // same plan.
-    if (candidates.stream().anyMatch(each -> each.release() < ClusterVersion.LINEAGE)
-        || offering.stream().anyMatch(each -> offer(each).ranking().isEmpty())) {
-      return ofOneRequest(offering);
+    Optional<Candidate> unranked =
+        offering.stream().filter(each -> offer(each).ranking().isEmpty()).findFirst();
+    if (unranked.isPresent()) {
+      return blocked(unranked.get().name() + " runs a release that is too old: upgrade it");
     }
     Comparator<Candidate> byRank =
         Comparator.<Candidate>comparingLong(each -> dateRank(ranking(each).request(), clockMillis))
@@ -116,7 +114,7 @@ public record RestoreChoice(Optional<Candidate> holder, Optional<String> obstacl
 
   private static boolean includes(BackupOffer one, BackupOffer other) {
     return one.clusterId() == other.clusterId()
-        || one.ranking().filter(it -> it.ancestors().contains(other.clusterId())).isPresent();
+        || one.ranking().orElseThrow().ancestors().contains(other.clusterId());
   }
 
   private static RestoreChoice bestOfCluster(List<Candidate> ready, long clusterId) {

@@ -138,7 +138,7 @@ public final class SuccessorWait {
                       "waiting briefly, because %s may be about to recover the cluster", it.name()))
           .map(line -> new Reason(line, true));
     }
-    // Release 0.6.0 did not record the value, and a power cut can lose a new record.
+    // A data directory of release 0.6.0 lacks the value, and a power cut can lose a new record.
     boolean isUnrecorded =
         serviceFailure.isEmpty()
             && self.pulse().service().filter(service -> service.lacks(request)).isEmpty();

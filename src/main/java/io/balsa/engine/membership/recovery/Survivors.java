@@ -2,9 +2,7 @@ package io.balsa.engine.membership.recovery;
 
 import io.balsa.data.Quorum;
 import io.balsa.data.Text;
-import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DataPosition;
-import io.balsa.engine.LogSummary;
 import io.balsa.engine.RecoveryRequest;
 import io.balsa.engine.membership.probe.ClusterDescription;
 import io.balsa.engine.membership.recovery.DataCopy.Cause;
@@ -85,15 +83,11 @@ public record Survivors(DataCopies copies, List<RecoveryRequest> settings) {
 
   /**
    * Returns the only recovery that the survivor accepts. A request for its log therefore waits
-   * beside a newer backup, which may have appeared after the advice. Releases before 0.8.0 cannot
-   * recover from a backup.
+   * beside a newer backup, which may have appeared after the advice.
    */
   Plan planFor(Member survivor) {
-    boolean usesBackups =
-        survivor.description().pulse().log().filter(LogSummary::recoversFromBackups).isPresent();
     return copies
         .newerBackup()
-        .filter(backup -> usesBackups)
         .map(backup -> new Plan(survivor, backup))
         .orElseGet(() -> new Plan(survivor, survivor));
   }
@@ -167,20 +161,5 @@ public record Survivors(DataCopies copies, List<RecoveryRequest> settings) {
 
   private Stream<UnknownInstance> unknown(Cause cause) {
     return copies.all(UnknownInstance.class).stream().filter(each -> each.cause() == cause);
-  }
-
-  /**
-   * Returns the highest cluster version that all reachable instances are known to support. A
-   * member's description does not show whether it supports a version above 6. The recovered cluster
-   * still keeps the version that it had, if that is higher.
-   *
-   * @param candidatesVersion the highest version that the instances without data support
-   */
-  int commonVersion(int candidatesVersion) {
-    boolean isAnyOld =
-        copies.members().stream().anyMatch(each -> each.description().pulse().log().isEmpty());
-    return isAnyOld || candidatesVersion < ClusterVersion.LINEAGE
-        ? ClusterVersion.MANAGED
-        : ClusterVersion.LINEAGE;
   }
 }

@@ -1,19 +1,21 @@
 package io.balsa.engine.replica.cluster;
 
+import io.balsa.data.Quorum;
 import io.balsa.data.Refusal;
 import io.balsa.data.Revisions;
+import io.balsa.data.Text;
 import io.balsa.engine.BackupListing;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -26,22 +28,20 @@ import org.slf4j.LoggerFactory;
 public final class ClusterDuties {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
 
-  // For founders that start together: one of an older release cannot join afterwards.
-  private static final long FOUNDERS_NANOS = 3_000_000_000L;
+  // A new cluster waits this many election timeouts for the reports of all its founders.
+  private static final long FOUNDERS_ELECTIONS = 3;
 
   private record Reported(int version, long term) {}
 
   private final ReplicaState state;
   private final RandomGenerator random;
-  // Not part of the state: snapshots of earlier releases would lose them. So each term asks anew.
+  // Not part of the state, because a member may be rolled back. So each term asks anew.
   private final Map<Long, Reported> releases = new HashMap<>();
   private final Resend release = new Resend();
   private final Resend upgrade = new Resend();
   private final Resend share = new Resend();
   private final Resend history = new Resend();
-  private long lastReporter;
-  private long leadingTerm;
-  private long leadingSinceNanos;
+  private OptionalLong foundersDueNanos = OptionalLong.empty();
 
   public ClusterDuties(ReplicaState state, RandomGenerator random) {
     this.state = state;
@@ -53,7 +53,6 @@ public final class ClusterDuties {
     if (notice instanceof Envelope.Release reported) {
       releases.put(origin, new Reported(reported.version(), term));
       releases.keySet().retainAll(state.membership().members().keySet());
-      lastReporter = origin;
     } else if (notice instanceof Envelope.Upgrade) {
       LOG.info("cluster version agreed version={}", state.cluster().version());
     }
@@ -66,11 +65,7 @@ public final class ClusterDuties {
     if (!state.membership().members().containsKey(self)) {
       return;
     }
-    // A member that has reported since may have begun with a snapshot, and its promotion needs the
-    // leader's release.
-    boolean mayBeUnknown = state.view().isLeader() && lastReporter != self;
-    int known = mayBeUnknown ? cluster.version() : versionOf(self);
-    if (known < state.options().release && release.isDue(state)) {
+    if (versionOf(self) < state.options().release && release.isDue(state)) {
       proposals.accept(new Envelope.Release(state.options().release));
     }
     long indexBytes = state.options().budget.indexBytes();
@@ -81,13 +76,6 @@ public final class ClusterDuties {
       proposals.accept(new Envelope.IndexShare(indexBytes));
     }
     if (state.view().isLeader()) {
-      if (leadingTerm != state.view().term()) {
-        leadingTerm = state.view().term();
-        leadingSinceNanos = state.nowNanos();
-      }
-      if (!cluster.isVersioned() && state.nowNanos() - leadingSinceNanos < FOUNDERS_NANOS) {
-        state.nextTick().by(leadingSinceNanos + FOUNDERS_NANOS);
-      }
       if (cluster.version() < state.options().release) {
         proposeUpgrade(proposals);
       }
@@ -101,10 +89,13 @@ public final class ClusterDuties {
   }
 
   private void proposeUpgrade(Consumer<Envelope.Notice> proposals) {
+    boolean skipsSilent = state.awaitsFirstVersion() && hasWaitedForFounders();
     int common = state.options().release;
     for (MemberInfo member : state.membership().present()) {
-      if (!isMissingFounder(member)) {
+      if (!skipsSilent) {
         common = Math.min(common, versionOf(member.id()));
+      } else if (releases.containsKey(member.id())) {
+        common = Math.min(common, releases.get(member.id()).version());
       }
     }
     if (common > state.cluster().version() && !mayBeRolledBack(common) && upgrade.isDue(state)) {
@@ -121,42 +112,52 @@ public final class ClusterDuties {
     return since.isEmpty() || state.clockMillis() - since.getAsLong() < delayMillis;
   }
 
-  /** A new cluster does not keep the rules of the first release for a member that never came. */
-  private boolean isMissingFounder(MemberInfo member) {
-    return !state.cluster().isVersioned()
-        && !member.hasStarted()
-        && !releases.containsKey(member.id())
-        && state.nowNanos() - leadingSinceNanos >= FOUNDERS_NANOS
-        && state.view().progress().stream()
-            .anyMatch(
-                each -> each.member() == member.id() && !each.recentActive() && each.match() == 0);
+  /** Whether a majority of a new cluster has reported, and the others have had their time. */
+  private boolean hasWaitedForFounders() {
+    if (foundersDueNanos.isEmpty()) {
+      long waitMillis = FOUNDERS_ELECTIONS * state.options().electionMillis;
+      foundersDueNanos =
+          OptionalLong.of(state.nowNanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis));
+    }
+    if (state.nowNanos() - foundersDueNanos.getAsLong() < 0) {
+      state.nextTick().by(foundersDueNanos.getAsLong());
+      return false;
+    }
+    return Quorum.isReached(releases.size(), state.membership().members().size());
   }
 
   /**
-   * A temporary refusal for a request that needs a higher cluster version, if the cluster is new
-   * and about to reach that; else null.
+   * Returns the refusal of a request that needs a higher version than the cluster has.
+   *
+   * @param feature what was requested, such as "raising the revision"
    */
-  public Reply.Refused refusalUntilRaised(int needed) {
-    if (state.cluster().isVersioned() || state.options().release < needed) {
-      return null;
-    }
-    List<String> missing = new ArrayList<>();
-    for (MemberInfo member : state.membership().members().values()) {
-      Reported reported = releases.get(member.id());
-      if (reported == null && !member.hasStarted()) {
-        missing.add(member.name());
-      } else if (reported == null || reported.version() < needed) {
-        return null;
-      }
-    }
-    return new Reply.Refused(
-        Refusal.NO_LEADER,
-        "the new cluster has not agreed on its version yet"
-            + (missing.isEmpty() ? "" : ", and waits briefly for " + String.join(", ", missing)));
+  public Reply.Refused refusalBelow(int needed, String feature) {
+    return state.awaitsFirstVersion()
+        ? new Reply.Refused(Refusal.NO_LEADER, "the new cluster has not agreed on its version yet")
+        : new Reply.Refused(Refusal.CONFLICT, explainBelow(needed, feature));
+  }
+
+  /** Says that a feature needs a higher cluster version, and what the version waits for. */
+  public String explainBelow(int needed, String feature) {
+    List<String> missing =
+        state.membership().present().stream()
+            .filter(member -> versionOf(member.id()) < needed)
+            .map(member -> state.membership().label(member.id()))
+            .toList();
+    String remedy =
+        missing.isEmpty()
+            ? "it rises " + (state.delaysUpgrades() ? "after the upgrade-delay" : "in a moment")
+            : Text.format(
+                "start %s on this release, or remove a member that is lost%s",
+                String.join(", ", missing),
+                state.delaysUpgrades() ? ", and wait for the upgrade-delay" : "");
+    return Text.format(
+        "%s needs cluster version %d, but the cluster is at version %d: %s",
+        feature, needed, state.cluster().version(), remedy);
   }
 
   /** The highest version that a member is known to have in this term. */
-  int versionOf(long member) {
+  private int versionOf(long member) {
     Reported reported = releases.get(member);
     int agreed = state.cluster().version();
     return reported == null || reported.term() != state.view().term()

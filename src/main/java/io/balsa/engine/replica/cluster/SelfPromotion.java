@@ -17,15 +17,13 @@ public final class SelfPromotion {
   private static final Logger LOG = LoggerFactory.getLogger(SelfPromotion.class);
 
   private final ReplicaState state;
-  private final ClusterDuties cluster;
   private final Promotion promotion;
   private final Resend resend = new Resend();
   private boolean wasLearner;
   private String logged = "";
 
-  public SelfPromotion(ReplicaState state, ClusterDuties cluster) {
+  public SelfPromotion(ReplicaState state) {
     this.state = state;
-    this.cluster = cluster;
     this.promotion = new Promotion(state.options());
   }
 
@@ -47,12 +45,7 @@ public final class SelfPromotion {
     wasLearner = true;
     ChangeDecision changeDecision =
         promotion
-            .decide(
-                membership,
-                state.cluster().version(),
-                cluster.versionOf(state.view().leader()),
-                state.view().term(),
-                state.nowNanos())
+            .decide(membership, state.cluster().version(), state.view().term(), state.nowNanos())
             .orElse(null);
     if (changeDecision instanceof ChangeDecision.Refuse refuse) {
       notPromoted(refuse.refusal().detail());

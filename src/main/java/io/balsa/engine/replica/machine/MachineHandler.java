@@ -5,18 +5,18 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MachineEntry.Submission.Kind;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.legacy.Stamping;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.cluster.Resend;
 import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Proposals;
-import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.Admission;
@@ -29,7 +29,6 @@ import io.balsa.engine.replica.store.StateReader;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
-import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.message.Entry;
@@ -57,12 +56,14 @@ import java.util.stream.Stream;
  * do.
  *
  * <p>A machine becomes active once every member has installed it. Requests wait until then, for
- * example just after a cluster's first start.
+ * example just after a cluster's first start. Requests and timers also wait while the cluster is
+ * below {@link ClusterVersion#OUTCOMES}.
  */
 public final class MachineHandler implements ReplicaPart {
   private static final WriteKind REMOVAL = new WriteKind(WriteKind.Type.DELETE, false, null, null);
 
   private final ReplicaState state;
+  private final ClusterDuties cluster;
   private final AnswerBatches answers;
   private final SlowRequests slow;
   private final Admission admission;
@@ -72,7 +73,6 @@ public final class MachineHandler implements ReplicaPart {
   private final RandomGenerator random;
   private final BooleanSupplier mayRun;
   private final MachineVersions versions;
-  private final Stamping stamping;
   private final Resend abdication = new Resend();
   private final SortedMap<String, ServedMachine> served = new TreeMap<>();
   private final List<ClientRequest> awaitingActivation = new ArrayList<>();
@@ -85,6 +85,7 @@ public final class MachineHandler implements ReplicaPart {
    */
   public MachineHandler(
       ReplicaState state,
+      ClusterDuties cluster,
       AnswerBatches answers,
       SlowRequests slow,
       Admission admission,
@@ -94,6 +95,7 @@ public final class MachineHandler implements ReplicaPart {
       RandomGenerator random,
       BooleanSupplier mayRun) {
     this.state = state;
+    this.cluster = cluster;
     this.answers = answers;
     this.slow = slow;
     this.admission = admission;
@@ -103,7 +105,6 @@ public final class MachineHandler implements ReplicaPart {
     this.random = random;
     this.mayRun = mayRun;
     this.versions = new MachineVersions(state);
-    this.stamping = new Stamping(random, state::clockMillis, admission::ceiling);
   }
 
   private ServedMachine served(String machine) {
@@ -172,7 +173,7 @@ public final class MachineHandler implements ReplicaPart {
     } else if (request instanceof Request.MachineRemove remove) {
       reply =
           state.cluster().isVersioned()
-              ? propose(clientRequest, new MachineEntry.Removal(remove.machine()), REMOVAL)
+              ? remove(clientRequest, remove.machine())
               : notFound(remove.machine());
     } else {
       reply = request instanceof Request.MachineList ? list() : call(clientRequest);
@@ -188,7 +189,7 @@ public final class MachineHandler implements ReplicaPart {
     if (isUnknown(machine)) {
       return notFound(machine);
     }
-    if (!active().contains(machine) || state.clockMillis() == 0) {
+    if (!active().contains(machine) || !state.cluster().hasOutcomes() || state.clockMillis() == 0) {
       if (awaitingActivation.size() >= state.options().readsMax) {
         return inactive(machine);
       }
@@ -196,29 +197,14 @@ public final class MachineHandler implements ReplicaPart {
       return null;
     }
     if (clientRequest.request() instanceof Request.MachineCommand command) {
-      return command(clientRequest, command);
+      return submit(clientRequest, Kind.COMMAND, command.command(), command.once());
     }
     if (clientRequest.request() instanceof Request.MachineUnpark unpark) {
-      return state.cluster().hasOutcomes()
-          ? submit(
-              clientRequest,
-              unpark.retry() ? Kind.RETRY_TIMER : Kind.DROP_TIMER,
-              unpark.timer(),
-              null)
-          : new Reply.Refused(Refusal.KEY_NOT_FOUND, "no timer is parked");
+      return submit(
+          clientRequest, unpark.retry() ? Kind.RETRY_TIMER : Kind.DROP_TIMER, unpark.timer(), null);
     }
     served(machine).queries().add(clientRequest);
     return null;
-  }
-
-  private Reply command(ClientRequest clientRequest, Request.MachineCommand command) {
-    Once once = command.once();
-    if (state.cluster().hasOutcomes()) {
-      return submit(clientRequest, Kind.COMMAND, command.command(), once);
-    }
-    Credentials by = admission.inLog(clientRequest.by());
-    return propose(
-        clientRequest, stamping.call(command.machine(), command.command(), once, by), kind(once));
   }
 
   private Reply submit(ClientRequest clientRequest, Kind kind, Bytes input, Once once) {
@@ -241,9 +227,13 @@ public final class MachineHandler implements ReplicaPart {
     return admission.propose(clientRequest, submission, kind(once), sequence.proposals(), bytesMax);
   }
 
-  private Reply propose(ClientRequest clientRequest, MachineEntry entry, WriteKind kind) {
+  private Reply remove(ClientRequest clientRequest, String machine) {
     return admission.propose(
-        clientRequest, entry, kind, proposals, state.options().pendingBytesMax);
+        clientRequest,
+        new MachineEntry.Removal(machine),
+        REMOVAL,
+        proposals,
+        state.options().pendingBytesMax);
   }
 
   private static WriteKind kind(Once once) {
@@ -264,6 +254,11 @@ public final class MachineHandler implements ReplicaPart {
   }
 
   private Reply inactive(String machine) {
+    if (!state.cluster().hasOutcomes()) {
+      return new Reply.Refused(
+          Refusal.MACHINE_INACTIVE,
+          cluster.explainBelow(ClusterVersion.OUTCOMES, "machine " + machine));
+    }
     List<String> members = versions.waitingFor(machine);
     return new Reply.Refused(
         Refusal.MACHINE_INACTIVE,
@@ -504,17 +499,12 @@ public final class MachineHandler implements ReplicaPart {
 
   /** Proposes the reports and activations that are due. A leader must be known. */
   public void propose(Consumer<Envelope.Payload> own) {
-    ClusterState cluster = state.cluster();
-    if (!cluster.isVersioned()
-        || cluster.awaitsHistory()
-        || state.machines().legacy().stuck().isPresent()) {
+    if (!state.cluster().hasOutcomes() || state.cluster().awaitsHistory()) {
       return;
     }
     versions.propose(own);
     for (String machine : state.view().isLeader() ? active() : Set.<String>of()) {
-      if (!cluster.hasOutcomes()) {
-        stamping.timers(machine, state.store(), state.nowNanos()).forEach(own);
-      } else if (!served(machine).canLead() && abdication.isDue(state)) {
+      if (!served(machine).canLead() && abdication.isDue(state)) {
         own.accept(new MachineEntry.Abdication(machine));
       }
     }

@@ -67,7 +67,7 @@ public final class ClusterState {
     return version;
   }
 
-  /** Whether every member runs release 0.3.0 or a later one. */
+  /** Whether the version has risen above {@link ClusterVersion#FIRST}. */
   public boolean isVersioned() {
     return version > ClusterVersion.FIRST;
   }

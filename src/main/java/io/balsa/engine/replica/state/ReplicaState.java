@@ -1,5 +1,6 @@
 package io.balsa.engine.replica.state;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberConditions;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftView;
@@ -22,6 +23,8 @@ import java.util.concurrent.TimeUnit;
  * installed snapshot replaces both.
  */
 public final class ReplicaState {
+  private static final long EMPTY_REVISION = 1;
+
   private final ReplicaOptions options;
   private final Outbox out;
   private final Counts counts = new Counts();
@@ -219,12 +222,23 @@ public final class ReplicaState {
     return !isCatchingUp() && applied().term() == view.term();
   }
 
-  /** Whether it is the only member, and so is about to raise the cluster version to its own. */
-  public boolean isRaisingVersionAlone() {
-    return cluster().version() < options.release
-        && view.isLeader()
-        && membership().members().size() == 1
-        && !delaysUpgrades();
+  /**
+   * Whether the cluster is new, and its founders have yet to agree on its version. Clients' writes
+   * wait meanwhile, so that none is applied by the rules of {@link ClusterVersion#FIRST}.
+   */
+  public boolean awaitsFirstVersion() {
+    return !cluster().isVersioned()
+        && cluster().version() < options.release
+        && store().revision() == EMPTY_REVISION;
+  }
+
+  /** Whether the cluster is new or has one member, and so is about to raise its version. */
+  public boolean isRaisingVersion() {
+    return (awaitsFirstVersion() && knowsLeader())
+        || (cluster().version() < options.release
+            && view.isLeader()
+            && membership().members().size() == 1
+            && !delaysUpgrades());
   }
 
   /** A managed cluster gives its team time to take a release of the application back. */

@@ -264,8 +264,7 @@ public final class StateMachine {
         voters.votersOutgoing(),
         store.revision(),
         pendingIndex,
-        service.map(ServiceRecord::wroteMillis).orElse(0L),
-        /* recoversFromBackups= */ true);
+        service.map(ServiceRecord::wroteMillis).orElse(0L));
   }
 
   public EntryId applied() {
@@ -505,7 +504,7 @@ public final class StateMachine {
 
   private Bytes header(SortedMap<Long, Long> segments) {
     ByteWriter writer = new ByteWriter(1024);
-    // The oldest format that holds the state, so that members of earlier releases read it.
+    // The oldest format that holds the state: a loader takes the cluster version from it.
     int version =
         auth.stateHash() == 0
             ? ContentFrames.FORMAT_VERSION

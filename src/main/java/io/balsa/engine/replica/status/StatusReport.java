@@ -325,7 +325,7 @@ public final class StatusReport {
     if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
       reasons.add(Code.CATCHING_UP.because("the member's client URLs are not published yet"));
     }
-    if (state.isRaisingVersionAlone()) {
+    if (state.isRaisingVersion()) {
       reasons.add(Code.CATCHING_UP.because("the cluster version is not raised yet"));
     }
     if (state

@@ -30,7 +30,6 @@ import io.balsa.raft.message.ConfChange;
 import io.balsa.storage.DiskUse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -82,18 +81,11 @@ public final class Admission {
     }
     if (command instanceof Command.RaiseRevision
         && state.cluster().version() < ClusterVersion.RAISED_REVISIONS) {
-      return needsVersion(
-          ClusterVersion.RAISED_REVISIONS,
-          "raising the revision needs cluster version 7: upgrade every member to 0.11.0, and in a managed cluster wait for the upgrade-delay");
+      return cluster.refusalBelow(ClusterVersion.RAISED_REVISIONS, "raising the revision");
     }
     return command instanceof Command.LeaseGrant grant
         ? grant(asked, grant)
         : add(asked, command, 0, Cost.NONE, null);
-  }
-
-  private Reply needsVersion(int version, String advice) {
-    return Objects.requireNonNullElseGet(
-        cluster.refusalUntilRaised(version), () -> new Reply.Refused(Refusal.CONFLICT, advice));
   }
 
   public Reply auth(ClientRequest asked, Request.Auth auth) {
@@ -112,9 +104,7 @@ public final class Admission {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
     }
     if (write.op() instanceof Op.Put put && put.adds() && !state.cluster().hasOutcomes()) {
-      return needsVersion(
-          ClusterVersion.OUTCOMES,
-          "additions need cluster version 4: upgrade every member to 0.4.0");
+      return cluster.refusalBelow(ClusterVersion.OUTCOMES, "adding to a number");
     }
     Op op = write.onlyIf().guard(write.op());
     Optional<Ops.Violation> violation = Ops.check(op, state.options().txnOpsMax);
@@ -129,7 +119,7 @@ public final class Admission {
       return new Reply.Refused(Refusal.INVALID, fault);
     }
     Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
-    // Members of an earlier release would not refuse it when they apply it.
+    // At the first cluster version, applying the entry would not refuse it.
     Result.Refused reserved =
         state.cluster().isVersioned() ? null : state.machines().check(command);
     if (reserved != null) {
@@ -241,15 +231,6 @@ public final class Admission {
     return indexBytes == 0 || index.hasRoom(indexBytes + proposals.indexBytes())
         ? null
         : index.check(Math.max(0, growth.indexBytes()), indexBytes, proposals.indexBytes());
-  }
-
-  /** Returns the size up to which the quotas let the live keys grow. */
-  public Footprint ceiling() {
-    Footprint now = state.store().footprint();
-    long freeBytes = state.options().quotaBytes - state.store().liveBytes();
-    return new Footprint(
-        Math.max(0, now.bytes() + Math.min(freeBytes, Long.MAX_VALUE / 2)),
-        Math.max(0, now.indexBytes() + index.freeKeyBytes()));
   }
 
   private static Reply diskFull() {

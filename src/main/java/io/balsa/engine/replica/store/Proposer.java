@@ -58,7 +58,9 @@ public final class Proposer implements ReplicaPart {
     RaftView view = state.view();
     // A new member's first snapshot would leave the outcome of its proposals unknown.
     boolean takesClients =
-        !state.cluster().awaitsHistory() && !state.membership().members().isEmpty();
+        !state.cluster().awaitsHistory()
+            && !state.awaitsFirstVersion()
+            && !state.membership().members().isEmpty();
     if (!state.knowsLeader() || view.transferring()) {
       proposals.dropOwn();
     } else if (proposals.canSend(takesClients)) {

@@ -5,6 +5,7 @@ import static io.balsa.engine.membership.identity.TlsTransition.Stage.SEALED;
 import static io.balsa.engine.membership.identity.TlsTransition.Stage.STRICT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.membership.identity.TlsTransition.Caller;
@@ -39,7 +40,8 @@ class TlsTransitionTest {
             .toList(),
         learners,
         Set.of(),
-        absent);
+        absent,
+        ClusterVersion.LATEST);
   }
 
   private static PeerInput.Members threeVoters() {

@@ -192,8 +192,7 @@ class BootstrapObstaclesTest implements BackupView {
         new DiscoveryResult(
             List.of(new DiscoveryResult.Peer("", List.of(url(1), url(2)))), "", false);
     instances.get(0).next(Map.of(), seeds, 0);
-    LogSummary upgraded =
-        new LogSummary(8, Lineage.NONE, List.of(1L, 2L), List.of(), 1, 0, 0, true);
+    LogSummary upgraded = new LogSummary(8, Lineage.NONE, List.of(1L, 2L), List.of(), 1, 0, 0);
 
     JoinStep step =
         instances

@@ -98,7 +98,7 @@ class RestartCheckTest {
             false,
             new EntryId(1, 9),
             MEMBERS,
-            new LogSummary(CLUSTER, Lineage.NONE, VOTERS, List.of(), 1, 0, 0, true),
+            new LogSummary(CLUSTER, Lineage.NONE, VOTERS, List.of(), 1, 0, 0),
             Optional.of(new ServiceRecord(servedWith, 0, Optional.of(""))),
             "",
             ""),

@@ -20,8 +20,7 @@ class BootstrapPlanTest {
     "/x /x /y /y /z, 1 3 5",
     "a/x a/x a/y b/z b/z, 1 3 4",
     "a/x a/y a/z b/v c/w, 1 4 5",
-    // An instance that names no node may run release 0.5.0, so the choice must match that
-    // release's.
+    // Nodes count only if all instances name one.
     "/x /x /y /z /, 1 2 3"
   })
   void theZonesTakeTurnsAndWithinThemTheNodes(String places, String voters) {

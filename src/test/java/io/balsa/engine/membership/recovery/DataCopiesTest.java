@@ -75,8 +75,7 @@ class DataCopiesTest {
 
     LogSummary summary() {
       long pendingIndex = index > writes ? index : 0;
-      return new LogSummary(
-          CLUSTER, Lineage.NONE, VOTERS, List.of(), writes, pendingIndex, 0, true);
+      return new LogSummary(CLUSTER, Lineage.NONE, VOTERS, List.of(), writes, pendingIndex, 0);
     }
   }
 
@@ -221,7 +220,7 @@ class DataCopiesTest {
     long id = peer.id();
     Log log = peer.state().log;
     LogSummary successor =
-        new LogSummary(SUCCESSOR, RECOVERED, List.of(id), List.of(), 1_000, 0, 0, true);
+        new LogSummary(SUCCESSOR, RECOVERED, List.of(id), List.of(), 1_000, 0, 0);
     return Optional.ofNullable(
         switch (peer.state()) {
           case STALE, UNCOMMITTED_TAIL, CURRENT ->

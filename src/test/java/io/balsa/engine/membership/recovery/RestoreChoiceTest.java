@@ -144,11 +144,11 @@ class RestoreChoiceTest {
   }
 
   @Test
-  void besideAnInstanceOfTheLastReleaseTheHighestRevisionDecides() {
+  void anOfferThatCannotBeComparedBlocksTheRestore() {
     ready(order("a.db", 0), 1, 9, 9);
     ready(order("b.db", 1), 1, 5, 5);
     add(ClusterVersion.MANAGED, BackupOffer.ready("c.db", 1, 7));
 
-    assertThat(choice()).isEqualTo("n1");
+    assertThat(choice()).isEqualTo("n3 runs a release that is too old: upgrade it");
   }
 }

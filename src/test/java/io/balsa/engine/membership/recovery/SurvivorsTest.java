@@ -35,10 +35,7 @@ class SurvivorsTest {
   private BackupListing backups = BackupListing.NONE;
 
   private void member(long id, long lastIndex, List<Long> voters, List<Long> outgoing) {
-    member(
-        id,
-        lastIndex,
-        Optional.of(new LogSummary(7, Lineage.NONE, voters, outgoing, 1, 0, 0, true)));
+    member(id, lastIndex, Optional.of(new LogSummary(7, Lineage.NONE, voters, outgoing, 1, 0, 0)));
   }
 
   private void member(long id, long lastIndex, Optional<LogSummary> log) {
@@ -142,19 +139,6 @@ class SurvivorsTest {
     member(2, 0, List.of(), List.of());
 
     assertThat(advice()).contains("member.replaced").doesNotContain("empty");
-  }
-
-  @Test
-  void besideTheLastReleaseARecoveredClusterKeepsItsVersion() {
-    member(4, 9, THREE, List.of());
-    assertThat(survivors().commonVersion(ClusterVersion.LATEST))
-        .as("a survivor may run 0.10.0")
-        .isEqualTo(6);
-
-    member(1, 5, Optional.empty());
-
-    assertThat(survivors().commonVersion(ClusterVersion.LATEST)).isEqualTo(ClusterVersion.MANAGED);
-    assertRecovers(true);
   }
 
   private static ListedBackup backup(long clusterId, long term, long index, Lineage.Link... links) {
@@ -277,17 +261,6 @@ class SurvivorsTest {
   }
 
   @Test
-  void aSurvivorThatCannotRecoverFromBackupsIsAdvisedToRestore() {
-    member(1, 9, Optional.of(new LogSummary(7, Lineage.NONE, THREE, List.of(), 1, 0, 0, false)));
-
-    assertThat(adviceBeside(backup(7, 1, 10)))
-        .contains("restore a backup, because it is newer", "restore-from=/b/7-10.db@1970-01-02")
-        .contains("safe place", "out of the seeds", "min-instances")
-        .doesNotContain("recover=");
-    assertThat(choice("7-1-1-10")).isEmpty();
-  }
-
-  @Test
   void aRequestForABackupIsVoidOnceTheLogHasCaughtUpOrANewerBackupExists() {
     member(1, 9, THREE, List.of());
     adviceBeside(backup(7, 1, 10), backup(7, 1, 12));
@@ -392,7 +365,7 @@ class SurvivorsTest {
 
   @Test
   void aClusterThatWentOnBesideItsSuccessorIsRecoveredWithACaveat() {
-    member(1, 9, Optional.of(new LogSummary(7, Lineage.NONE, THREE, List.of(), 2, 0, 1_001, true)));
+    member(1, 9, Optional.of(new LogSummary(7, Lineage.NONE, THREE, List.of(), 2, 0, 1_001)));
 
     assertThat(adviceBeside(backup(8, 1, 20, recoveredBy("7-4-1-9"))))
         .contains("recover=7-1-1-9", "this gives up the writes that only /b/8-20.db has");
@@ -407,7 +380,7 @@ class SurvivorsTest {
         new Candidate.StoredLog(
             7,
             new EntryId(1, lastIndex),
-            new LogSummary(7, Lineage.NONE, THREE, List.of(), 1, 0, 0, true),
+            new LogSummary(7, Lineage.NONE, THREE, List.of(), 1, 0, 0),
             isStarting);
     others.add(
         Candidate.decode(
