@@ -3,12 +3,14 @@ package io.balsa.discovery;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.ListenerConfig;
 import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.config.SerializationConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.BuildInfoProvider;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.core.LifecycleListener;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A Hazelcast member for one Balsa member, whose name and addresses are its attributes. They appear
@@ -66,14 +69,19 @@ final class HazelcastNode implements Presence {
    */
   static HazelcastNode start(HazelcastOptions options, Sighting self) throws FileNotFoundException {
     Config config = config(options, self);
+    // Hazelcast checks its configuration, reports STARTING, and then joins.
+    AtomicBoolean isJoining = new AtomicBoolean();
+    LifecycleListener listener =
+        event -> isJoining.compareAndSet(false, event.getState() == LifecycleState.STARTING);
+    config.addListenerConfig(new ListenerConfig(listener));
     try {
       return new HazelcastNode(Hazelcast.newHazelcastInstance(config));
     } catch (RuntimeException e) {
-      throw explained(e, config.getNetworkConfig().getPort());
+      throw explained(e, config.getNetworkConfig().getPort(), isJoining.get());
     }
   }
 
-  private static RuntimeException explained(RuntimeException failure, int port) {
+  private static RuntimeException explained(RuntimeException failure, int port, boolean isJoining) {
     if (failure.getCause() instanceof BindException refused) {
       return new IllegalStateException(
           Text.format(
@@ -82,12 +90,9 @@ final class HazelcastNode implements Presence {
           failure);
     }
     // Hazelcast tells the reason only to its log.
-    return String.valueOf(failure.getMessage()).startsWith("Node failed to start")
+    return isJoining && failure instanceof IllegalStateException
         ? new NotAdmittedException(
-            Text.format(
-                "the other Hazelcast members did not admit this one; if their version is not %s,"
-                    + " finish the upgrade",
-                BuildInfoProvider.getBuildInfo().getVersion()),
+            "the other Hazelcast members did not admit this one; if they run another minor version of Hazelcast, finish the upgrade",
             failure)
         : failure;
   }

@@ -49,6 +49,7 @@ class HazelcastNodeTest {
   private static final String LOOPBACK = "127.0.0.1";
   private static final String PUBLIC_URL = "http://192.0.2.1:2380"; // Nothing connects to it.
 
+  private static String clusterName;
   private static int port;
   private static HazelcastNode first;
   private static HazelcastNode second;
@@ -62,6 +63,7 @@ class HazelcastNodeTest {
   static void start() throws Exception {
     port = Ports.free();
     int other = Ports.free();
+    clusterName = "node-test-" + port;
     FutureTask<HazelcastNode> starting = new FutureTask<>(() -> start("n1", port, other));
     new Thread(starting).start();
     second = start("n2", other, port);
@@ -74,7 +76,7 @@ class HazelcastNodeTest {
             Flag.INSECURE_PEERS,
             "true",
             Flag.INITIAL_CLUSTER_TOKEN,
-            "node-test-" + Math.min(port, other),
+            clusterName,
             Flag.LISTEN_PEER_URLS,
             "http://0.0.0.0:2380",
             Flag.INITIAL_ADVERTISE_PEER_URLS,
@@ -95,7 +97,7 @@ class HazelcastNodeTest {
   private static HazelcastNode start(String name, int port, int other) throws IOException {
     HazelcastOptions options =
         new HazelcastOptions(
-            "node-test-" + Math.min(port, other),
+            clusterName,
             port,
             Optional.of(LOOPBACK),
             Optional.empty(),
@@ -177,6 +179,30 @@ class HazelcastNodeTest {
         .isInstanceOf(ConnectException.class);
     assertThatThrownBy(() -> new Socket(another, thirdPort).close())
         .isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void aRefusalOfTheOthersIsToldApartFromABadConfiguration(@TempDir Path directory) {
+    String otherPartitions = "properties: {hazelcast.partition.count: 7}";
+    String ofThePaidEdition = "security: {enabled: true}";
+
+    assertThatThrownBy(() -> startWithFile(directory, otherPartitions))
+        .isInstanceOf(NotAdmittedException.class);
+    assertThatThrownBy(() -> startWithFile(directory, ofThePaidEdition))
+        .isExactlyInstanceOf(IllegalStateException.class);
+  }
+
+  private static void startWithFile(Path directory, String yaml) throws IOException {
+    Path file = Files.writeString(directory.resolve("hazelcast.yaml"), "hazelcast:\n  " + yaml);
+    HazelcastOptions options =
+        new HazelcastOptions(
+            clusterName,
+            Ports.free(),
+            Optional.of(LOOPBACK),
+            Optional.of(file),
+            Optional.of(new HazelcastOptions.TcpIp(List.of(LOOPBACK + ":" + port))),
+            false);
+    HazelcastNode.start(options, sighting("n4")).leave();
   }
 
   @Test
