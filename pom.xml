@@ -133,12 +133,6 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Only for jetcd, in tests. That of Vert.x is too old for it. -->
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>33.8.0-jre</version>
-      </dependency>
-      <dependency>
         <!-- That of Vert.x is older than Gson needs. -->
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
@@ -181,23 +175,17 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-server</artifactId>
-      <exclusions>
-        <exclusion>
-          <!-- Vert.x's gRPC modules declare it, but none of their classes uses it. -->
-          <groupId>com.google.guava</groupId>
-          <artifactId>guava</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-client</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>guava</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- No class uses it, but the module of vertx-grpc-client requires it. Declared, because
+           dependent projects would get the older version of Vert.x. -->
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>33.8.0-jre</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -1473,9 +1461,9 @@
               <skipAddThirdParty>${libraries.skip}</skipAddThirdParty>
               <thirdPartyFilename>THIRD-PARTY-shaded.txt</thirdPartyFilename>
               <includeOptional>false</includeOptional>
-              <!-- The application's SLF4J, the libraries of the RxJava API and the command line, and
-                   annotations. OpenTelemetry is optional, but Maven forgets that when a test needs it. -->
-              <excludedArtifacts>slf4j-api|opentelemetry-.*|vertx-rx-.*|rxjava|reactive-streams|picocli|vertx-codegen-.*|jsr305|error_prone_annotations</excludedArtifacts>
+              <!-- The application's SLF4J, the libraries of the RxJava API and the command line, Guava,
+                   and annotations. OpenTelemetry is optional, but Maven forgets that when a test needs it. -->
+              <excludedArtifacts>slf4j-api|opentelemetry-.*|vertx-rx-.*|rxjava|reactive-streams|picocli|vertx-codegen-.*|guava|failureaccess|listenablefuture|jsr305|jspecify|.*annotations</excludedArtifacts>
             </configuration>
           </execution>
         </executions>

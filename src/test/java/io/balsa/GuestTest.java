@@ -49,7 +49,8 @@ class GuestTest {
   private static final String MEMBER =
       CLIENT
           + "|vertx-(web|web-common|auth-common|(eventbus-)?bridge-common|grpc-.*)"
-          + "|protobuf-java(-util)?|gson|spring-security-crypto|jose4j|HdrHistogram|uplot";
+          + "|protobuf-java(-util)?|guava|failureaccess|gson|spring-security-crypto"
+          + "|jose4j|HdrHistogram|uplot";
   private static final String JUNIT = "|junit-jupiter-api|junit-platform-commons";
   private static final String RX = "|rxjava|reactive-streams|vertx-rx-.*";
 
@@ -269,7 +270,7 @@ class GuestTest {
     // An empty automatic module, patched with the classes, stands for the jar.
     Path balsa = directory.resolve("io.balsa.jar");
     new JarOutputStream(Files.newOutputStream(balsa), new Manifest()).close();
-    List<Path> libraries = libraries(MEMBER + LOGGING + "|vertx-codegen-api");
+    List<Path> libraries = libraries(MEMBER + LOGGING + "|vertx-codegen-api|jspecify");
     List<String> options = new ArrayList<>();
     options.add("--module-path=" + joined(Stream.concat(Stream.of(balsa), libraries.stream())));
     options.add("--patch-module=io.balsa=" + joined(classes()));
