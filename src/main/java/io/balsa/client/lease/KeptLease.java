@@ -291,9 +291,17 @@ public final class KeptLease implements Lease, Expiring {
     if (!isOver()) {
       lose(failure);
       if (use != Use.BORROWED) {
-        scheduler.after(marginMillis(), () -> link.send(LinkCalls.revokeLease(info.id())));
+        scheduler.after(marginMillis(), this::revokeUntilAnswered);
       }
     }
+  }
+
+  /**
+   * Revokes the lease however long an outage lasts. A renewal that the outage has delayed could
+   * otherwise keep the lease's keys, and so its locks, for another TTL after the outage.
+   */
+  private void revokeUntilAnswered() {
+    clientContext.retry(() -> link.send(LinkCalls.revokeLease(info.id())), () -> true);
   }
 
   /** Marks the lease as lost in this client, without contacting the cluster. */
@@ -312,8 +320,8 @@ public final class KeptLease implements Lease, Expiring {
   }
 
   /**
-   * Revokes the lease, retrying until the request timeout. Must be called on the client's
-   * scheduler.
+   * Revokes the lease. After the request timeout, the result fails, but the attempts continue while
+   * the client is open. Must be called on the client's scheduler.
    */
   public Future<Void> end() {
     if (isDetached) {
@@ -328,9 +336,15 @@ public final class KeptLease implements Lease, Expiring {
       stop();
       givenUp.complete();
       usable.tryFail(clientContext.closedError());
-      revocation().send().onComplete(ended);
+      revocation().send().onFailure(this::onRevocationFailed).onComplete(ended);
     }
     return revoked;
+  }
+
+  private void onRevocationFailed(Throwable failure) {
+    if (ClientErrors.isTemporary(failure) && !clientContext.isClosed()) {
+      revokeUntilAnswered();
+    }
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeptLeaseTest {
   private final ClientCluster cluster = new ClientCluster(Seed.of(KeptLeaseTest.class));
@@ -122,6 +123,25 @@ class KeptLeaseTest {
 
     cluster.await(lease.ended());
     assertThat(link.sent(LEASE_REVOKE)).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void isRevokedAfterAnOutageThoughLateRenewalsHaveKeptItAlive(boolean isRevokedByItsOwner) {
+    KeptLease lease = leaseOfKey(30);
+    link.renewals = FaultyLink.Fault.NO_ANSWER; // The cluster applies them.
+    link.allWrites(FaultyLink.Fault.NOT_SENT);
+    cluster.failure(isRevokedByItsOwner ? lease.revoke() : lease.ended());
+    cluster.advance(10_000);
+    assertThat(cluster.await(client.get("balsa/timed"))).isNotNull();
+
+    link.allWrites(FaultyLink.Fault.NONE);
+
+    cluster.advance(2_500);
+    assertThat(cluster.await(client.get("balsa/timed"))).isNull();
+    int revocations = link.sent(LEASE_REVOKE);
+    cluster.advance(10_000);
+    assertThat(link.sent(LEASE_REVOKE)).isEqualTo(revocations);
   }
 
   @Test
