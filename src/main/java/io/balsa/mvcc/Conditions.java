@@ -53,7 +53,8 @@ final class Conditions {
       } else if (effort.isSpent()) {
         return false;
       } else if (queue.isEmpty()) {
-        walk.visit(effort, queue::add);
+        // The first key often decides, as when a lock asks whether its queue is empty.
+        walk.visit(effort, version -> queue.add(version) && walk.count() > 1);
       } else if (!compareFirst(effort)) {
         return false;
       }
