@@ -443,7 +443,7 @@ class LayeringTest {
                   "client",
                   "client.core",
                   "client.job",
-                  "client.lock.HolderLimit",
+                  "client.lock.Holders",
                   "client.recipe.RecipeKeys",
                   "client.spi",
                   "client.watch.PageReader",

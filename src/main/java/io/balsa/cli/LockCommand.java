@@ -6,7 +6,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
-import io.balsa.client.lock.HolderLimit;
+import io.balsa.client.lock.Holders;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Names;
 import io.balsa.data.Text;
@@ -74,7 +74,7 @@ final class LockCommand {
       locks(cluster, root, name)
           .forEach(
               (lock, keys) -> {
-                int holders = HolderLimit.holders(keys);
+                int holders = new Holders(keys).count();
                 for (int i = 0; i < keys.size(); i++) {
                   KeyValue key = keys.get(i);
                   String state = i < holders ? "holds" : "waits";

@@ -23,6 +23,11 @@ final class KeyTree {
     /** Whether to go on. */
     boolean visit(Version version);
 
+    /** Whether it has dealt with the key at this slot, so that the version need not be unpacked. */
+    default boolean takesPacked(Leaf leaf, int slot) {
+      return false;
+    }
+
     /** Whether to pass over a part of the range with so many live keys, none of them newer. */
     default boolean skips(long live, long newestRevision) {
       return false;
@@ -373,6 +378,7 @@ final class KeyTree {
         int slot = backwards ? last - n : first + n;
         // Unpacking a version is costly, and the queue of a lock is mostly deleted keys.
         if (!visitor.skips(leaf.isLive(slot) ? 1 : 0, leaf.modRevision(slot))
+            && !visitor.takesPacked(leaf, slot)
             && !visitor.visit(leaf.version(slot))) {
           return false;
         }

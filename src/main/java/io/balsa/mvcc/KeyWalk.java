@@ -95,6 +95,17 @@ final class KeyWalk {
           }
 
           @Override
+          public boolean takesPacked(Leaf leaf, int slot) {
+            boolean isSeen = leaf.isLive(slot) && leaf.modRevision(slot) < view.revision();
+            if (!goesOn || effort.isSpent() || !isSeen || !visitor.takesPacked(leaf, slot)) {
+              return false;
+            }
+            effort.spend(0);
+            count++;
+            return true;
+          }
+
+          @Override
           public boolean skips(long live, long newestRevision) {
             boolean skips = newestRevision < view.revision() && (onlyCounts || live == 0);
             count += skips ? live : 0;

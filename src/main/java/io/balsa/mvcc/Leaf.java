@@ -142,6 +142,26 @@ final class Leaf extends KeyTree.Node {
     return get(row(slot), MOD_REVISION);
   }
 
+  /** The create revision of the live key at a slot. */
+  long createRevision(int slot) {
+    return modRevision(slot) - get(row(slot), AGE);
+  }
+
+  /**
+   * Fills {@code end} with the last bytes of the key at a slot, after zeros if the key is shorter.
+   */
+  void copyKeyEnd(int slot, byte[] end) {
+    int row = row(slot);
+    int restLength = (int) get(row, REST_LENGTH);
+    int ofRest = Math.min(restLength, end.length);
+    int ofPrefix = Math.min(prefixLength, end.length - ofRest);
+    int zeros = end.length - ofRest - ofPrefix;
+    int restEnd = (int) get(row, REST_START) + restLength;
+    Arrays.fill(end, 0, zeros, (byte) 0);
+    System.arraycopy(data, prefixLength - ofPrefix, end, zeros, ofPrefix);
+    System.arraycopy(data, restEnd - ofRest, end, zeros + ofPrefix, ofRest);
+  }
+
   /** Puts another version in the place of the one at a slot. */
   void set(int slot, Version version) {
     long wanted = widthsFor(version);

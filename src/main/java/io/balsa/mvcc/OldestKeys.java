@@ -3,7 +3,6 @@ package io.balsa.mvcc;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.View;
-import java.util.Comparator;
 import java.util.TreeSet;
 
 /**
@@ -16,7 +15,18 @@ public final class OldestKeys {
   private static final int KEY_BYTES = 112; // Beside its own.
 
   /** A key from its creation to its deletion. */
-  public record Key(Bytes name, long createRevision) {
+  public record Key(Bytes name, long createRevision) implements Comparable<Key> {
+    /** Orders keys as in a queue: by age, and by name if one transaction has created both. */
+    @Override
+    public int compareTo(Key other) {
+      return compareTo(other.createRevision, other.name);
+    }
+
+    int compareTo(long otherCreateRevision, Bytes otherName) {
+      int order = Long.compare(createRevision, otherCreateRevision);
+      return order != 0 ? order : name.compareTo(otherName);
+    }
+
     /** Whether it has not been deleted since. */
     public boolean existsIn(Store store) {
       Version newest = store.tree().locate(name);
@@ -27,8 +37,7 @@ public final class OldestKeys {
   private final Store store;
   private final KeyWalk walk;
   private final long bytesMax;
-  private final TreeSet<Key> keys =
-      new TreeSet<>(Comparator.comparingLong(Key::createRevision).thenComparing(Key::name));
+  private final TreeSet<Key> keys = new TreeSet<>();
   private long createRevisionMax; // Of a younger key, an older one may have been missed.
   private long bytes;
 

@@ -31,6 +31,7 @@ final class Selection {
   private ValueQueue queue; // The next items to be read.
   private boolean isKept = true; // Whether the queue gets all of them while they are measured.
   private long candidates;
+  private long lowestCreateRevision = Long.MAX_VALUE; // Of the ranked candidates.
   private long count = -1; // Until it is measured.
 
   private long pageBytesLeft;
@@ -78,7 +79,7 @@ final class Selection {
       return false;
     }
     if (candidates < candidatesMax && !walk.isAtEnd()) {
-      walk.visit(effort, version -> consider(version) && memoryBytes <= roomBytes);
+      walk.visit(effort, measuring(roomBytes));
     } else if (range.isCounted()) {
       walk.pass(effort);
     }
@@ -92,12 +93,28 @@ final class Selection {
     return true;
   }
 
+  private KeyTree.Visitor measuring(long roomBytes) {
+    boolean wantsOldest = range.isOldest();
+    return new KeyTree.Visitor() {
+      @Override
+      public boolean visit(Version version) {
+        return consider(version) && memoryBytes <= roomBytes;
+      }
+
+      @Override
+      public boolean takesPacked(Leaf leaf, int slot) {
+        return wantsOldest && leaf.createRevision(slot) >= lowestCreateRevision;
+      }
+    };
+  }
+
   private boolean consider(Version version) {
     if (!passes(version)) {
       return true;
     }
     candidates++;
     if (ranking != null) {
+      lowestCreateRevision = Math.min(lowestCreateRevision, version.createRevision);
       return ranking.add(version) && candidates < candidatesMax;
     }
     pageBytesLeft -= version.key.length() + valueLength(version);

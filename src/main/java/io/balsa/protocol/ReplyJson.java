@@ -95,6 +95,23 @@ public final class ReplyJson {
     return parts;
   }
 
+  /**
+   * Writes the oldest key of a queue as a list of at most one item.
+   *
+   * @param revision the revision that was read, or 0 for the present
+   */
+  static List<Consumer<JsonWriter>> oldest(Reply.Done reply, long revision) {
+    List<Consumer<JsonWriter>> parts = new ArrayList<>();
+    parts.add(
+        json -> {
+          json.object();
+          json.number("revision", revision > 0 ? revision : reply.revision());
+        });
+    ItemArray.add(((OpResult.Ranged) reply.result()).items(), false, parts);
+    parts.add(JsonWriter::endObject);
+    return parts;
+  }
+
   static List<Consumer<JsonWriter>> txn(Reply reply) {
     Reply.Done done = (Reply.Done) reply;
     List<Consumer<JsonWriter>> parts = new ArrayList<>();

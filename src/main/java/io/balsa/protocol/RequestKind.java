@@ -29,6 +29,7 @@ public enum RequestKind {
   LEASE_KEEP_ALIVE("leaseKeepAlive", "POST", "/v1/leases/{id}/keepalive", Body.NONE),
   LEASE_REVOKE("leaseRevoke", "DELETE", "/v1/leases/{id}", Body.NONE),
   LOCK_WAIT("lockWait", "POST", "/v1/locks/wait", Body.DOCUMENT),
+  LOCK_OLDEST("lockOldest", "GET", "/v1/locks/oldest", Body.NONE),
   WHO_AM_I("whoAmI", "GET", "/v1/whoami", Body.NONE),
   COMMAND("command", "POST", "/v1/machines/{machine}/commands", Body.ENCODED),
   QUERY("query", "POST", "/v1/machines/{machine}/queries", Body.ENCODED),

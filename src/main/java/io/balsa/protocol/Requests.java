@@ -14,6 +14,7 @@ import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.WatchedKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,6 +31,7 @@ public final class Requests {
 
   private static final int URLS_MAX = 16;
   private static final List<String> CONSISTENCIES = List.of("linearizable", "serializable");
+  private static final List<String> WAIT_ENDS = List.of("first", "held", "known", "gone");
 
   private Requests() {}
 
@@ -124,6 +126,7 @@ public final class Requests {
           change(new Command.LeaseKeepAlive(fields.id("id")), ReplyJson::lease);
       case LEASE_REVOKE -> change(new Command.LeaseRevoke(fields.id("id")), ReplyJson::leaseEnded);
       case LOCK_WAIT -> new Asked(lockWait(fields), ReplyJson::lockPlace);
+      case LOCK_OLDEST -> oldest(prefix(fields), revision(fields));
       case WHO_AM_I -> new Asked(new Request.WhoAmI(), ReplyJson::identity);
       case COMMAND, QUERY -> machineCall(kind, fields, once, limits);
       case MACHINES -> new Asked(new Request.MachineList(), ReplyJson::machines);
@@ -268,7 +271,19 @@ public final class Requests {
       throw ProblemException.invalid("key: has no '/', expected the lock's name and a '/' first");
     }
     long createRevision = fields.number("createRevision", 1, Long.MAX_VALUE);
-    return new Request.LockWait(key.slice(0, end), key, createRevision, true);
+    String until = fields.has("until") ? fields.choice("until", WAIT_ENDS) : "first";
+    return new Request.LockWait(
+        key.slice(0, end),
+        key,
+        createRevision,
+        Request.LockWait.Until.valueOf(until.toUpperCase(Locale.ROOT)),
+        true);
+  }
+
+  private static Asked oldest(Bytes prefix, long revision) {
+    return new Asked(
+        new Request.Read(Op.Range.oldest(KeyRange.prefix(prefix), revision), false),
+        reply -> ReplyJson.oldest((Reply.Done) reply, revision));
   }
 
   private static KeyRange writablePrefix(Fields fields) {

@@ -42,7 +42,7 @@ final class V1Loads {
       case GET -> JsonObject.of("key", BIG);
       case DELETE -> JsonObject.of("key", KEY);
       case DELETE_PREFIX -> JsonObject.of("prefix", KEY);
-      case RANGE -> JsonObject.of("prefix", BIG);
+      case RANGE, LOCK_OLDEST -> JsonObject.of("prefix", BIG);
       case TXN ->
           JsonObject.of(
               "then",

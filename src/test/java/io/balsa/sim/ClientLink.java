@@ -1,6 +1,5 @@
 package io.balsa.sim;
 
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
@@ -32,7 +31,6 @@ import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.json.JsonArray;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -94,7 +92,8 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   /**
    * Creates a link that is not yet connected to a cluster.
    *
-   * @param meetsOldMembers whether the requests introduced after release 0.2.0 are rejected
+   * @param meetsOldMembers whether most calls reach a member of 0.10.0, which refuses newer
+   *     requests
    */
   ClientLink(
       Timeline timeline,
@@ -279,8 +278,8 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
-    if (meetsOldMembers && isNew(call)) {
-      return Future.failedFuture(ClientErrors.refused(404, ErrorKinds.ROUTE_NOT_FOUND, "too old"));
+    if (meetsOldMembers && isNew(call) && random.nextInt(4) > 0) {
+      return Future.failedFuture(ClientErrors.invalid("unknown to a member of 0.10.0"));
     }
     OnceKey key = call.once();
     Once once =
@@ -306,14 +305,9 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   }
 
   private static boolean isNew(LinkCall<?> call) {
-    return call.kind() == RequestKind.LOCK_WAIT
-        || (call.kind() == RequestKind.TXN
-            && call.remote()
-                .document()
-                .get()
-                .getJsonArray("compare", new JsonArray())
-                .encode()
-                .contains("\"prefix\""));
+    return call.kind() == RequestKind.LOCK_OLDEST
+        || (call.kind() == RequestKind.LOCK_WAIT
+            && call.remote().document().get().containsKey("until"));
   }
 
   @Override

@@ -40,13 +40,13 @@ final class JobInstance {
   private SimVerticle verticle;
   private boolean isGone; // It has crashed, or its client is being closed.
 
-  JobInstance(JobWorld world, String name, long seed, boolean meetsOldMembers) {
+  JobInstance(JobWorld world, String name, long seed) {
     this.world = world;
     this.name = name;
     this.random = new Random(seed);
     this.troubles = world.troubles.ofClient();
     this.scheduler = new ClientScheduler(world.timeline, random.nextLong());
-    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), meetsOldMembers);
+    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), false);
     this.client = InternalClient.over(scheduler, world.flaw.plant(link));
   }
 

@@ -227,9 +227,7 @@ final class JobWorld {
 
   private void replenish() {
     while (instances.size() < INSTANCES) {
-      boolean meetsOldMembers = seed % 5 == 0 && random.nextBoolean();
-      JobInstance instance =
-          new JobInstance(this, "j" + links.size(), random.nextLong(), meetsOldMembers);
+      JobInstance instance = new JobInstance(this, "j" + links.size(), random.nextLong());
       instance.scheduler.offsetWall(random.nextInt(skewMillis));
       instance.link.connectTo(cluster);
       instance.scheduler.later(instance::deploy);

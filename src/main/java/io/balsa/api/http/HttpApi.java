@@ -67,6 +67,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.route(DELETE, Route.LEASE, document(RequestKind.LEASE_REVOKE));
     router.route(POST, Route.LEASE_KEEPALIVE, document(RequestKind.LEASE_KEEP_ALIVE));
     router.route(POST, Route.LOCK_WAIT, document(RequestKind.LOCK_WAIT));
+    router.get(Route.LOCK_OLDEST, document(RequestKind.LOCK_OLDEST));
     router.get(Route.JOBS, JobsResource::serve);
     router.route(POST, Route.JOB_RUN, JobActionResource::run);
     router.route(POST, Route.JOB_PAUSE, JobActionResource::pause);

@@ -217,7 +217,8 @@ public abstract class FailoverLink<C> extends RemoteLink {
         || kind == RequestKind.GET
         || kind == RequestKind.RANGE
         || kind == RequestKind.QUERY
-        || kind == RequestKind.LOCK_WAIT;
+        || kind == RequestKind.LOCK_WAIT
+        || kind == RequestKind.LOCK_OLDEST;
   }
 
   // ---- The leader

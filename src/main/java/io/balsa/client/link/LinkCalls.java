@@ -18,6 +18,7 @@ import io.balsa.client.link.LinkCall.Local;
 import io.balsa.client.link.LinkCall.Remote;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request.LockWait.Until;
 import io.balsa.protocol.JsonField;
 import io.balsa.protocol.RangePage;
 import io.balsa.protocol.ReplyJson;
@@ -190,20 +191,55 @@ public final class LinkCalls {
   }
 
   /**
-   * Waits up to a few seconds for a key to become the oldest in its lock's queue. The caller
-   * retries if the outcome is unknown.
+   * Waits up to a few seconds for a key's turn in its lock's queue. The caller retries if the
+   * outcome is unknown. Members of 0.10.0 refuse any end but {@link Until#FIRST}.
    */
-  public static LinkCall<Reply.LockPlace.State> waitForLock(String key, long createRevision) {
+  public static LinkCall<Reply.LockPlace> waitForLock(
+      String key, long createRevision, Until until) {
+    String end = until.name().toLowerCase(Locale.ROOT);
     return of(
         RequestKind.LOCK_WAIT,
         Effect.WAIT,
         new Remote<>(
-            () -> JsonObject.of("key", key, "createRevision", createRevision),
+            () -> {
+              JsonObject wait = JsonObject.of("key", key, "createRevision", createRevision);
+              return until == Until.FIRST ? wait : wait.put("until", end);
+            },
             json ->
-                Reply.LockPlace.State.valueOf(json.getString("state").toUpperCase(Locale.ROOT))),
+                new Reply.LockPlace(
+                    Reply.LockPlace.State.valueOf(json.getString("state").toUpperCase(Locale.ROOT)),
+                    json.getLong("revision"))),
         new Local<>(
-            () -> LocalFields.of("key", key).with("createRevision", createRevision),
-            reply -> ((Reply.LockPlace) reply).state()));
+            () ->
+                LocalFields.of("key", key)
+                    .with("createRevision", createRevision)
+                    .with("until", end),
+            Reply.LockPlace.class::cast));
+  }
+
+  /**
+   * Reads the oldest key of a lock's queue. Members of 0.10.0 refuse this call.
+   *
+   * @param revision the revision to read at, or 0 for now
+   */
+  public static LinkCall<OldestKey> oldest(String prefix, long revision) {
+    return of(
+        RequestKind.LOCK_OLDEST,
+        Effect.READ,
+        new Remote<>(
+            () -> JsonObject.of("prefix", prefix, "revision", revision), LinkCalls::oldestKey),
+        new Local<>(
+            () -> LocalFields.of("prefix", prefix).with("revision", revision),
+            reply ->
+                new OldestKey(
+                    revision > 0 ? revision : ((Reply.Done) reply).revision(),
+                    LocalResults.found(reply))));
+  }
+
+  private static OldestKey oldestKey(JsonObject json) {
+    JsonArray items = json.getJsonArray("items");
+    return new OldestKey(
+        json.getLong("revision"), items.isEmpty() ? null : new KeyValue(items.getJsonObject(0)));
   }
 
   // ---- Machines

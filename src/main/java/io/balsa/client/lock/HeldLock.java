@@ -12,6 +12,7 @@ import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCalls;
+import io.balsa.data.HolderLimit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 

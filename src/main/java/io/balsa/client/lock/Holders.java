@@ -1,6 +1,7 @@
 package io.balsa.client.lock;
 
 import io.balsa.client.KeyValue;
+import io.balsa.data.HolderLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,18 +14,19 @@ import java.util.TreeMap;
  * deleted. Read locks and semaphores can have several holders; {@link HolderLimit} defines the
  * rule. Each change takes constant time.
  */
-final class Holders {
+public final class Holders {
   // These two maps give each key's holder limit, by the key's name.
   private final Map<String, Integer> holding = new HashMap<>();
   private final Map<String, Integer> waiting = new LinkedHashMap<>();
   private final TreeMap<Integer, Integer> holdersByLimit = new TreeMap<>();
 
   /** Starts from the given queue, which has the oldest key first. */
-  Holders(List<KeyValue> queue) {
+  public Holders(List<KeyValue> queue) {
     queue.forEach(key -> add(key.keyText()));
   }
 
-  int count() {
+  /** Returns how many keys hold the lock. They are the oldest keys of the queue. */
+  public int count() {
     return holding.size();
   }
 

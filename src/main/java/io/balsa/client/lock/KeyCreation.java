@@ -34,7 +34,7 @@ final class KeyCreation {
   enum Position {
     FIRST,
     BEHIND,
-    /** An earlier attempt created the key, so the queue must be read to find its position. */
+    /** An earlier attempt created the key, so its position must be looked up. */
     UNKNOWN,
     /** The key was not created, because it would have had to wait. */
     NONE
@@ -77,26 +77,25 @@ final class KeyCreation {
    */
   Future<Result> start(Buffer value, boolean mayWait) {
     Operation put = Operation.put(name, value, lease.id());
-    if (mayWait && shared.hasOldMembers()) {
-      return createIfMissing(put);
-    }
     Txn txn = new Txn().then(put).otherwise(mayWait ? put : Operation.get(name));
-    return send(LinkCalls.txnIfNone(prefix, txn))
+    return create(LinkCalls.txnIfNone(prefix, txn), put);
+  }
+
+  private Future<Result> create(LinkCall<TxnResult> call, Operation put) {
+    return Retry.until(
+            channel.scheduler(), Deadline.NEVER, this::isWorthRepeating, () -> attempt(call))
+        .map(this::read)
         .recover(
-            failure -> {
-              if (ClientErrors.isUnsupported(failure)) {
-                shared.noteOldMember();
-              } else if (!ClientErrors.isForgotten(failure)) {
-                return Future.failedFuture(failure);
-              }
-              return createIfMissing(put);
-            });
+            failure ->
+                ClientErrors.isForgotten(failure)
+                    ? createIfMissing(put)
+                    : Future.failedFuture(failure));
   }
 
   /**
-   * Creates the key unless it exists. This fallback serves members before 0.4.0. It is also used
-   * when later keys have overtaken an attempt, so that the cluster has forgotten its outcome. The
-   * next attempt then has a new idempotency key, and may find that the key exists.
+   * Creates the key unless it exists. This is needed when later keys have overtaken an attempt, so
+   * that the cluster has forgotten its outcome. The next attempt then has a new idempotency key,
+   * and may find that the key exists.
    */
   private Future<Result> createIfMissing(Operation put) {
     Txn txn =
@@ -105,18 +104,7 @@ final class KeyCreation {
             .then(put)
             .then(Operation.getPrefix(prefix, 1))
             .otherwise(Operation.get(name));
-    return send(LinkCalls.txn(txn))
-        .recover(
-            failure ->
-                ClientErrors.isForgotten(failure)
-                    ? createIfMissing(put)
-                    : Future.failedFuture(failure));
-  }
-
-  private Future<Result> send(LinkCall<TxnResult> call) {
-    return Retry.until(
-            channel.scheduler(), Deadline.NEVER, this::isWorthRepeating, () -> attempt(call))
-        .map(this::read);
+    return create(LinkCalls.txn(txn), put);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.link.OldestKey;
 import io.balsa.client.watch.LazyStream;
 import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.StreamRecovery;
@@ -75,7 +76,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
     return hasBegun && (isPersistent || !hasExceptionHandler());
   }
 
-  private void found(LockQueue.First first) {
+  private void found(OldestKey first) {
     if (isOver) {
       return;
     }

@@ -38,6 +38,8 @@ import java.util.stream.Collectors;
  */
 final class LocalQueue {
   private static final int ENTERED_MAX = 1_024;
+  // Beyond this number of entries, one view of the queue costs less than a long poll for each.
+  private static final int LONG_POLLS_MAX = 16;
   // After this many entries in a row were dropped, a compatible request may overtake requests of
   // another kind to inherit an entry.
   private static final int DROPPED_IN_A_ROW_MAX = 2;
@@ -63,6 +65,8 @@ final class LocalQueue {
   private int droppedInARow;
   private boolean isRunning;
   private boolean isLookingForRoom;
+  private boolean
+      isCrowded; // From when there are too many entries for long polls until none is left.
 
   /**
    * Creates an empty queue.
@@ -89,9 +93,9 @@ final class LocalQueue {
     return waiter.outcome();
   }
 
-  /** Returns whether the members have no room for a watch, and so for a long poll. */
-  boolean mustPoll() {
-    return watches.mustPoll();
+  /** Returns whether an entry may long-poll a member. Otherwise it must use the {@link #view}. */
+  boolean mayLongPoll() {
+    return !isCrowded && !watches.mustPoll(); // Long polls and watches share the member's limit.
   }
 
   QueueView view() {
@@ -243,6 +247,7 @@ final class LocalQueue {
   private void open(Waiter waiter) {
     LockQueueEntry entry = new LockQueueEntry(channel, this, waiter.request());
     entries.add(entry);
+    isCrowded |= entries.size() > LONG_POLLS_MAX;
     long lastRequestNumber = lastNumber;
     boolean mayWait = waiter.request().isShared() || !waiter.hasWaitEnded();
     entry.open(mayWait ? null : () -> ifPresent(entry, () -> onOccupied(entry, lastRequestNumber)));
@@ -251,7 +256,8 @@ final class LocalQueue {
   /**
    * Reads the cluster's queue to find out which non-waiting requests can share the lock now. One
    * read serves all requests made so far. Reading first avoids creating keys that cannot succeed,
-   * and that would cause other requests to be refused.
+   * and that would cause other requests to be refused. The read may overestimate the room in a long
+   * queue. The request then creates a key, and is refused when that key turns out to be behind.
    */
   private void lookForRoom(LockRequest like) {
     if (isLookingForRoom) {
@@ -261,14 +267,14 @@ final class LocalQueue {
     long lastRequestNumber = lastNumber;
     Predicate<Waiter> isServed =
         each -> each.number() <= lastRequestNumber && each.request().isCompatibleWith(like);
-    LockQueue.read(channel, prefix, 0)
+    LockQueue.sample(channel, prefix)
         .onComplete(
             read ->
                 run(
                     () -> {
                       isLookingForRoom = false;
                       if (read.succeeded()) {
-                        shareRoom(new Holders(read.result().keys()), like.limit(), isServed);
+                        shareRoom(read.result(), like.limit(), isServed);
                       } else {
                         queued.stream()
                             .filter(each -> each.hasWaitEnded() && isServed.test(each))
@@ -278,13 +284,12 @@ final class LocalQueue {
                     }));
   }
 
-  private void shareRoom(Holders holders, int limit, Predicate<Waiter> isServed) {
-    long coming =
-        entries.stream().filter(each -> !each.hasName() || !holders.contains(each.name())).count();
+  private void shareRoom(LockQueue sample, int limit, Predicate<Waiter> isServed) {
+    long coming = entries.stream().filter(each -> !sample.mayInclude(each)).count();
     Set<Waiter> fitting =
         queued.stream()
             .filter(isServed)
-            .limit(Math.max(0, holders.room(limit) - coming))
+            .limit(Math.max(0, sample.room(limit) - coming))
             .collect(Collectors.toSet());
     withRoom.addAll(fitting);
     refuseIfWaitEnded(
@@ -355,8 +360,8 @@ final class LocalQueue {
   }
 
   private void tidyUp() {
-    boolean mayNeedView = !entries.isEmpty() && entries.get(0).request().isShared();
-    if (view != null && view.isEmpty() && !mayNeedView) {
+    isCrowded &= !entries.isEmpty();
+    if (view != null && view.isEmpty() && !isCrowded) {
       view.close();
       view = null;
     }

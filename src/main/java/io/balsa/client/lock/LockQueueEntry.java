@@ -7,6 +7,7 @@ import io.balsa.client.core.Retry;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.data.Checks;
+import io.balsa.engine.request.Request.LockWait.Until;
 import io.vertx.core.Future;
 
 /**
@@ -14,10 +15,13 @@ import io.vertx.core.Future;
  * holds the lock. An entry waits on behalf of one caller. If that caller gives up, {@link
  * LocalQueue} can pass the entry to another caller of the same client.
  *
- * <p>An entry waits in one of two ways. For an exclusive lock, it long-polls a member, which
- * responds when the key is first in the queue. For a read lock or semaphore, it watches the whole
- * queue through a {@link QueueView}. It also falls back to watching if the member refuses the long
- * poll, as members before 0.3.0 do, or has no room for it.
+ * <p>An entry long-polls a member, which responds when the key holds the lock. For a read lock or
+ * semaphore, it first asks whether the key has to wait at all, because a caller may be unwilling
+ * to.
+ *
+ * <p>The fallback is to watch the whole queue through a {@link QueueView}. An entry does so if the
+ * member has no room for the long poll, or refuses a shared one as members of 0.10.0 do. It also
+ * does so if its client has very many entries in this queue.
  */
 final class LockQueueEntry {
   private enum State {
@@ -123,20 +127,24 @@ final class LockQueueEntry {
     }
     switch (created.position()) {
       case FIRST -> onTurn();
-      case UNKNOWN -> enterView();
+      case UNKNOWN -> waitUntil(Until.KNOWN);
       case NONE -> {
         become(State.DECIDED);
         ifOccupied.run();
       }
       case BEHIND -> {
-        if (request.isShared() || queue.mustPoll()) {
-          enterView();
+        if (request.isShared()) { // The older keys may leave room for this key.
+          waitUntil(Until.KNOWN);
         } else {
-          onBehind();
-          waitAtMember();
+          waitForTurn();
         }
       }
     }
+  }
+
+  private void waitForTurn() {
+    onBehind();
+    waitUntil(request.isShared() ? Until.HELD : Until.FIRST);
   }
 
   private void enterView() {
@@ -146,21 +154,26 @@ final class LockQueueEntry {
     }
   }
 
-  private void waitAtMember() {
+  private void waitUntil(Until until) {
     if (!isWaiting()) {
+      return;
+    }
+    if (!queue.mayLongPoll()) {
+      enterView();
       return;
     }
     Retry.until(
             channel.scheduler(),
             Deadline.NEVER,
             failure -> isWaiting() && !ClientErrors.isOverload(failure),
-            () -> channel.link().send(LinkCalls.waitForLock(name(), revision)))
+            () -> channel.link().send(LinkCalls.waitForLock(name(), revision, until)))
         .onComplete(
             answer -> {
-              switch (answer) {
-                case FIRST -> onTurn();
+              switch (answer.state()) {
+                case FIRST, HELD -> onTurn();
+                case BEHIND -> waitForTurn();
+                case WAITING -> waitUntil(until);
                 case GONE -> lost();
-                case WAITING -> waitAtMember();
               }
             },
             failure -> enterView());

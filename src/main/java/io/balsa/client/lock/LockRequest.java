@@ -1,5 +1,6 @@
 package io.balsa.client.lock;
 
+import io.balsa.data.HolderLimit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Supplier;

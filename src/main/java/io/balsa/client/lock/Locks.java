@@ -10,8 +10,10 @@ import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
 import io.balsa.client.lease.Session;
 import io.balsa.client.link.Channel;
+import io.balsa.client.link.OldestKey;
 import io.balsa.client.lock.LockRequest.Kind;
 import io.balsa.client.watch.Watches;
+import io.balsa.data.HolderLimit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -109,7 +111,7 @@ public final class Locks {
 
   /** Reads the key and value of the election's leader. The result is null if there is no leader. */
   public Future<KeyValue> leader(String prefix) {
-    return LockQueue.first(channel, prefix, 0).map(LockQueue.First::holder);
+    return LockQueue.first(channel, prefix, 0).map(OldestKey::holder);
   }
 
   /** Streams the leaders of an election; see {@link Election#observe}. */

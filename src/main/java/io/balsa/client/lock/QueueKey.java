@@ -14,6 +14,7 @@ import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.data.Checks;
+import io.balsa.data.HolderLimit;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -16,6 +16,9 @@ import java.util.Map;
  * acquires the lock, has to wait, or has lost its key. The view reads the queue once and then
  * watches it until closed, so many entries cost little more than one. While the members refuse
  * watches, it polls the queue.
+ *
+ * <p>Each client with a view receives every change of the queue, so this class is only the fallback
+ * for entries that cannot wait at a member.
  */
 final class QueueView {
   private final Watches watches;

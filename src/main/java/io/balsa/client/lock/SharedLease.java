@@ -38,7 +38,6 @@ final class SharedLease {
   private HolderCheck holders; // Null until a key is held.
   private boolean isRetired;
   private boolean isBorrowed;
-  private boolean hasOldMembers;
 
   /**
    * Shares a lease that may not be granted yet.
@@ -70,15 +69,6 @@ final class SharedLease {
     return !isRetired
         && keys.size() < KEYS_MAX
         && (!granted.succeeded() || granted.result().isFresh());
-  }
-
-  /** Whether a member has refused a condition on a prefix, as those before 0.4.0 do. */
-  boolean hasOldMembers() {
-    return hasOldMembers;
-  }
-
-  void noteOldMember() {
-    hasOldMembers = true;
   }
 
   /** A number that is unique for this lease, from 1 on. */

@@ -7,6 +7,7 @@ import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
+import io.balsa.data.HolderLimit;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 

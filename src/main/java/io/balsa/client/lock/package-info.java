@@ -1,7 +1,7 @@
 /**
  * Implements locks and elections like etcd's v3lock and v3election: each holder and waiter has a
  * key, and the oldest key holds the lock. Read locks and semaphores use the same queue with a
- * higher {@link io.balsa.client.lock.HolderLimit}. All state is confined to the client's scheduler.
+ * higher {@link io.balsa.data.HolderLimit}. All state is confined to the client's scheduler.
  *
  * <p>Start with {@link io.balsa.client.lock.Locks}. A request passes through these steps:
  *

@@ -10,16 +10,17 @@ import java.util.Map;
 
 /**
  * Creates a client's distributed counters and countdown latches, each of which is a number stored
- * in one key. Concurrent additions to the same key are batched. The public methods are thread-safe.
+ * in one key. Concurrent additions to the same key are batched. The factory methods are
+ * thread-safe.
  */
 public final class Numbers {
-  private final Watches watches;
+  private final LatchWaits latchWaits;
   private final Channel channel;
   // Confined to the scheduler.
   private final Map<String, AdditionBatcher> additions = new HashMap<>();
 
   public Numbers(Watches watches) {
-    this.watches = watches;
+    this.latchWaits = new LatchWaits(watches);
     this.channel = watches.channel();
   }
 
@@ -30,7 +31,12 @@ public final class Numbers {
 
   /** Returns the latch that is stored in the given key. */
   public KeyLatch latch(String key) {
-    return new KeyLatch(this, watches, new NumberKey(channel, key, true));
+    return new KeyLatch(this, latchWaits, new NumberKey(channel, key, true));
+  }
+
+  /** Ends all waits for latches, because the client is closed. Call this on the scheduler. */
+  public void cut() {
+    latchWaits.cut();
   }
 
   /** Adds to a number, and returns the new value. */

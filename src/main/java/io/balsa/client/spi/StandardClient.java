@@ -49,7 +49,6 @@ import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.Sender;
-import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.lock.Locks;
 import io.balsa.client.lock.StandingLease;
 import io.balsa.client.recipe.KeyLatch;
@@ -64,6 +63,7 @@ import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.scope.Scopes;
 import io.balsa.client.watch.ItemStream;
 import io.balsa.client.watch.Watches;
+import io.balsa.data.HolderLimit;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -563,6 +563,7 @@ final class StandardClient implements InternalClient {
       lose(clientContext.closedError());
     }
     commands.end();
+    numbers.cut();
     List<Future<?>> ending = new ArrayList<>(watches.cut());
     List.copyOf(sessions).forEach(session -> ending.add(session.close()));
     return Leases.settled(ending)

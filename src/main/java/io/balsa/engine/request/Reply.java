@@ -207,9 +207,13 @@ public sealed interface Reply {
    * @param revision of this member's store
    */
   record LockPlace(State state, long revision) implements Reply {
-    /** A key that is first stays so until it is deleted. */
+    /** A key that is first, or holds the lock, stays so until it is deleted. */
     public enum State {
       FIRST,
+      HELD,
+      /** Other keys keep this key from holding the lock. */
+      BEHIND,
+      /** The wait has ended without a result, and must be repeated. */
       WAITING,
       GONE
     }

@@ -208,18 +208,40 @@ public sealed interface Request {
   }
 
   /**
-   * Waits until a key is the oldest with its prefix, or is deleted; answered by {@link
-   * Reply.LockPlace}, at the latest after half of the call's time. It changes nothing.
+   * Waits for the turn of a key in the queue of all keys with a prefix. It is answered by {@link
+   * Reply.LockPlace}, at the latest after half of the call's time, and changes nothing.
    *
    * @param key begins with {@code prefix}
    * @param needsLeader whether it is refused when the member is cut off from its cluster
    */
-  record LockWait(Bytes prefix, Bytes key, long createRevision, boolean needsLeader)
+  record LockWait(Bytes prefix, Bytes key, long createRevision, Until until, boolean needsLeader)
       implements Request {
+    /** The event that ends a wait. The deletion of the key ends every wait. */
+    public enum Until {
+      /** The key is the oldest in its queue, whatever its name is. */
+      FIRST,
+      /** The key holds the lock by the rule of {@link io.balsa.data.HolderLimit}. */
+      HELD,
+      /** The member knows whether the key holds the lock by that rule, or is behind other keys. */
+      KNOWN,
+      /** Only the deletion ends the wait, so the rest of the queue does not matter. */
+      GONE
+    }
+
+    /** Creates a wait until the key is the oldest. */
+    public LockWait(Bytes prefix, Bytes key, long createRevision, boolean needsLeader) {
+      this(prefix, key, createRevision, Until.FIRST, needsLeader);
+    }
+
     public LockWait {
       if (!key.startsWith(prefix)) {
         throw new IllegalArgumentException("the key is not in its queue");
       }
+    }
+
+    /** Returns the keys that the caller must be permitted to read. */
+    public KeyRange keys() {
+      return until == Until.GONE ? KeyRange.of(key) : KeyRange.prefix(prefix);
     }
 
     @Override

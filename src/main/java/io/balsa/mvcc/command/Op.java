@@ -110,6 +110,28 @@ public sealed interface Op {
           0,
           false);
     }
+
+    /** Reads the key with the lowest create revision at {@code revision}, and counts no keys. */
+    public static Range oldest(KeyRange keys, long revision) {
+      return new Range(
+          keys,
+          revision,
+          1,
+          SortOrder.ASCEND,
+          SortTarget.CREATE_REVISION,
+          false,
+          false,
+          0,
+          0,
+          0,
+          0,
+          false);
+    }
+
+    /** Whether this is a read of {@link #oldest}. No logged write contains such a range. */
+    public boolean isOldest() {
+      return !isCounted && target == SortTarget.CREATE_REVISION && equals(oldest(keys, revision));
+    }
   }
 
   /**

@@ -221,6 +221,75 @@ class CrowdsTest {
     cluster.await(other.lock("rw", within(1_000)));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWaiterForAPermitWatchesTheQueueOnlyIfItsLongPollIsRefused(boolean isRefused) {
+    link.isOld = isRefused;
+    List<Future<BalsaLock>> holders = burst(3, () -> other.permit("s", 3, PLAIN));
+    assertThat(outcomes(holders)).containsOnly("held");
+    assertThat(kind(client.permit("s", 3, within(100)))).isEqualTo("lock-timeout");
+    Future<BalsaLock> waiter = client.permit("s", 3, PLAIN);
+    cluster.advance(10_000);
+    assertThat(waiter.isComplete()).isFalse();
+    assertThat(link.openWatches()).isEqualTo(isRefused ? 1 : 0);
+
+    cluster.await(holders.get(1).result().unlock());
+
+    assertThat(cluster.millisUntil(waiter)).isLessThan(100);
+    assertThat(waiter.succeeded()).isTrue();
+    assertThat(link.sent(RequestKind.RANGE) > 0).isEqualTo(isRefused);
+  }
+
+  @Test
+  void aWaitingReaderLearnsAtOnceThatItsKeyWasDeleted() {
+    cluster.await(other.lock("rw"));
+    Future<BalsaLock> reader = client.readLock("rw", PLAIN);
+    cluster.advance(100);
+
+    keys().stream()
+        .filter(key -> key.keyText().endsWith("-read"))
+        .forEach(key -> cluster.await(other.delete(key.keyText())));
+
+    assertThat(cluster.millisUntil(reader)).isLessThan(100);
+    assertThat(kind(reader)).isEqualTo("lock-lost");
+  }
+
+  @Test
+  void manyReadersOfOneClientShareOneWatch() {
+    cluster.await(other.lock("rw"));
+
+    burst(100, () -> client.readLock("rw", PLAIN));
+    cluster.advance(1_000);
+
+    assertThat(link.sent(RequestKind.LOCK_WAIT)).isZero();
+    assertThat(link.openWatches()).isEqualTo(1);
+  }
+
+  @Test
+  void attemptsBesideManyHoldersTakeExactlyTheFreePermits() {
+    assertThat(outcomes(burst(97, () -> other.permit("s", 100, PLAIN)))).containsOnly("held");
+
+    assertThat(outcomes(burst(5, () -> client.permit("s", 100, PLAIN, NOW))))
+        .containsExactly("held", "held", "held", "lock-timeout", "lock-timeout");
+  }
+
+  /** The attempt reads only some keys of the queue, so each position of the writer is tried. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30, 31, 32, 40})
+  void anAttemptBesideManyReadersSeesWhetherTheWriterHasDowngraded(int readersBeforeByName) {
+    cluster.await(other.put("balsa/lock/rw/m", Buffer.buffer()));
+    for (int i = 0; i < 40; i++) {
+      String name = (i < readersBeforeByName ? "a" : "z") + i + "-read";
+      cluster.await(other.put("balsa/lock/rw/" + name, Buffer.buffer()));
+    }
+    assertThat(kind(client.readLock("rw", PLAIN, NOW))).isEqualTo("lock-timeout");
+    assertThat(keys()).hasSize(41);
+
+    cluster.await(other.put("balsa/lock/rw/m-read", Buffer.buffer()));
+
+    cluster.await(client.readLock("rw", PLAIN, NOW));
+  }
+
   @Test
   void aPermitCannotBeDowngraded() {
     assertThat(kind(cluster.await(client.permit("s", 1, PLAIN)).downgrade())).isEqualTo("invalid");

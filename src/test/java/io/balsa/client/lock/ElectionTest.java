@@ -14,15 +14,27 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.link.OldestKey;
 import io.balsa.kit.Seed;
+import io.balsa.protocol.RequestKind;
 import io.balsa.sim.ClientCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ElectionTest {
   private final ClientCluster cluster = new ClientCluster(Seed.of(ElectionTest.class));
@@ -234,5 +246,54 @@ class ElectionTest {
     assertThatThrownBy(() -> client.election(""))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("election name: found ''");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readsAllCandidatesOnlyIfTheReadOfTheOldestIsRefused(boolean isRefused) {
+    FaultyLink link = cluster.faultyLink();
+    link.isOld = isRefused;
+    Election observed = cluster.client(link).election("oldest");
+    for (String name : List.of("z", "a", "m")) {
+      cluster.await(client.put("balsa/election/oldest/" + name, Buffer.buffer(name)));
+    }
+    Queue<String> leaders = values(observed.observe());
+    assertThat(next(leaders)).isEqualTo("z");
+
+    cluster.await(client.delete("balsa/election/oldest/z"));
+
+    assertThat(next(leaders)).isEqualTo("a");
+    assertThat(cluster.await(observed.leader()).text()).isEqualTo("a");
+    assertThat(link.sent(RequestKind.RANGE)).isEqualTo(isRefused ? 3 : 0);
+  }
+
+  @Test
+  void theLeaderAtAnyRevisionIsTheOldestKeyThen() {
+    Random random = Seed.random(ElectionTest.class);
+    List<String> queue = new ArrayList<>();
+    Map<Long, Optional<String>> leaders = new TreeMap<>();
+    for (int step = 0; step < 150; step++) {
+      String key = "balsa/election/e/" + random.nextInt(12);
+      long revision;
+      if (queue.contains(key) && random.nextBoolean()) {
+        queue.remove(key);
+        revision = cluster.await(client.delete(key)).revision();
+      } else {
+        if (!queue.contains(key)) {
+          queue.add(key);
+        }
+        revision = cluster.await(client.put(key, Buffer.buffer())).revision();
+      }
+      leaders.put(revision, queue.stream().findFirst());
+    }
+
+    Link link = cluster.link();
+    leaders.forEach(
+        (revision, leader) -> {
+          OldestKey oldest =
+              cluster.await(link.send(LinkCalls.oldest("balsa/election/e/", revision)));
+          assertThat(Optional.ofNullable(oldest.holder()).map(KeyValue::keyText)).isEqualTo(leader);
+          assertThat(oldest.revision()).isEqualTo(revision);
+        });
   }
 }

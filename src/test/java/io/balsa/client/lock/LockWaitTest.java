@@ -9,6 +9,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
+import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
 import io.balsa.client.RangeOptions;
@@ -22,6 +23,7 @@ import io.balsa.kit.TestUsers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,6 +91,55 @@ class LockWaitTest {
 
       assertThat(metric(member, "balsa_proposals_applied_total")).isEqualTo(entries + 8);
     }
+  }
+
+  @Test
+  void theMemberDecidesForReadersLatchesAndLeadersOverEveryLink() {
+    TestMember member = TestMember.start(vertx, TestMember.small(directory));
+    for (BalsaClient client :
+        List.of(http(7_000, member.url()), BalsaClient.onEventBus(vertx, 7_000), member.client())) {
+      BalsaLock writer = await(client.lock("rw", HOURS));
+      await(client.latch("l").trySet(1));
+      Future<BalsaLock> first = client.readLock("rw", HOURS);
+      Future<BalsaLock> second = client.readLock("rw", HOURS);
+      Future<Void> opened =
+          Future.all(client.latch("l").await(), client.latch("l").await()).mapEmpty();
+      untilHeld(member, 1, 3); // With one watch for both readers, there would be one less.
+      await(writer.unlock());
+      await(Future.all(first, second));
+      await(Future.all(first.result().unlock(), second.result().unlock()));
+      await(client.latch("l").countDown());
+      await(opened);
+
+      assertThat(await(client.election("a%/ä").leader())).isNull();
+      Leadership leader = await(client.election("a%/ä").campaign(Buffer.buffer("me"), HOURS));
+      assertThat(await(client.election("a%/ä").leader()).text()).isEqualTo("me");
+      await(leader.resign());
+    }
+  }
+
+  @Test
+  void theOldestKeyIsReadAtAnyRevisionAndWithAValueOfAnySize() {
+    TestMember member = TestMember.start(vertx, TestMember.options(directory));
+    String value = "v".repeat(1_100_000); // The member sends it in parts.
+    await(member.client().put("q/z", Buffer.buffer(value)));
+    long both = await(member.client().put("q/a", Buffer.buffer("next"))).revision();
+    await(member.client().delete("q/z"));
+
+    JsonObject then =
+        new JsonObject(
+            Http.get(member.port(), "/v1/locks/oldest?prefix=q/&revision=" + both).body());
+    JsonObject now = new JsonObject(Http.get(member.port(), "/v1/locks/oldest?prefix=q/").body());
+
+    assertThat(then.fieldNames()).containsExactly("revision", "items");
+    assertThat(then.getLong("revision")).isEqualTo(both);
+    assertThat(onlyValue(then)).isEqualTo(value);
+    assertThat(onlyValue(now)).isEqualTo("next");
+  }
+
+  private static String onlyValue(JsonObject response) {
+    assertThat(response.getJsonArray("items")).hasSize(1);
+    return new KeyValue(response.getJsonArray("items").getJsonObject(0)).text();
   }
 
   @Test

@@ -1,10 +1,14 @@
 package io.balsa.engine.replica;
 
+import static io.balsa.engine.request.Reply.LockPlace.State.BEHIND;
 import static io.balsa.engine.request.Reply.LockPlace.State.FIRST;
 import static io.balsa.engine.request.Reply.LockPlace.State.GONE;
+import static io.balsa.engine.request.Reply.LockPlace.State.HELD;
 import static io.balsa.engine.request.Reply.LockPlace.State.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.KeyValue;
+import io.balsa.client.lock.Holders;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.MemoryBudget;
@@ -12,13 +16,18 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.engine.request.Request.LockWait.Until;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +59,21 @@ class ReplicaLockWaitsTest {
 
   private long enqueue(String key) {
     return solo.ask(waitFor(key, put(key), true), HOUR);
+  }
+
+  private long ask(String key, long created, Until until) {
+    Bytes prefix = Bytes.utf8(key.substring(0, key.lastIndexOf('/') + 1));
+    return solo.ask(new Request.LockWait(prefix, Bytes.utf8(key), created, until, true), HOUR);
+  }
+
+  private long enqueue(String key, Until until) {
+    return ask(key, put(key), until);
+  }
+
+  private long putAtOnce(List<String> keys) {
+    List<Op> puts = keys.stream().<Op>map(key -> SoloReplica.put(key, "")).toList();
+    solo.commitForeign(new Command.Write(new Op.Txn(List.of(), puts, List.of())));
+    return ++revision;
   }
 
   private Reply.LockPlace.State place(long call) {
@@ -159,6 +183,129 @@ class ReplicaLockWaitsTest {
       for (int i = 0; i < queue.size(); i++) {
         if (queue.get(i).call() != 0) {
           assertThat(place(queue.get(i).call())).isEqualTo(i == 0 ? FIRST : null);
+        }
+      }
+    }
+    assertThat(solo.replica.hasMoreWork()).isFalse();
+  }
+
+  @Test
+  void aWaitIsSharedOnlyIfItSaysSo() {
+    put("q/a-read");
+    long created = put("q/b-read");
+
+    assertThat(place(ask("q/b-read", created, Until.FIRST))).isNull();
+    assertThat(place(ask("q/b-read", created, Until.HELD))).isEqualTo(HELD);
+  }
+
+  @Test
+  void theLowestNumberOfPermitsAheadApplies() {
+    put("q/a-of-2");
+    assertThat(place(enqueue("q/b-of-5", Until.KNOWN))).isEqualTo(HELD);
+    assertThat(place(enqueue("q/c-of-5", Until.KNOWN))).isEqualTo(BEHIND);
+    long third = ask("q/c-of-5", revision, Until.HELD);
+    long fourth = enqueue("q/d-of-5", Until.HELD);
+    assertThat(solo.replies).doesNotContainKeys(third, fourth);
+
+    delete("q/a-of-2");
+
+    assertThat(List.of(place(third), place(fourth))).containsOnly(HELD);
+  }
+
+  @Test
+  void keysOfOneTransactionQueueByName() {
+    long created = putAtOnce(List.of("q/c-of-2", "q/a-of-2", "q/b-of-2"));
+
+    assertThat(place(ask("q/b-of-2", created, Until.KNOWN))).isEqualTo(HELD);
+    assertThat(place(ask("q/c-of-2", created, Until.KNOWN))).isEqualTo(BEHIND);
+  }
+
+  @Test
+  void aReleaseReachesEveryQueueThatHasTheKey() {
+    put("q/r/s/writer");
+    long outer = enqueue("q/a-read", Until.HELD);
+    long inner = enqueue("q/r/a-read", Until.HELD);
+    put("q/r/e/writer");
+    long between = enqueue("q/r/e/a-read", Until.HELD);
+
+    delete("q/r/s/writer");
+
+    assertThat(List.of(place(outer), place(inner))).containsOnly(HELD);
+    assertThat(place(between)).isNull();
+  }
+
+  @Test
+  void aQueueThatTakesSeveralStepsIsCountedExactly() {
+    for (int i = 0; i < 100; i++) {
+      String name = "q/" + i + "-%d-of-10000";
+      putAtOnce(IntStream.range(0, 100).mapToObj(name::formatted).toList());
+    }
+    long last = enqueue("q/last-of-10000", Until.HELD);
+    finishSteps();
+    assertThat(place(last)).isNull();
+
+    put("q/later-of-10000"); // Starts a scan, which counts the following key in its first step.
+    delete("q/0-0-of-10000");
+    finishSteps();
+
+    assertThat(place(last)).isEqualTo(HELD);
+  }
+
+  private void finishSteps() {
+    while (solo.replica.hasMoreWork()) {
+      solo.give();
+    }
+  }
+
+  @Test
+  void aWaitForTheDeletionHearsOfNothingElse() {
+    long wait = enqueue("q/latch", Until.GONE);
+    put("q/latch");
+    assertThat(solo.replies).isEmpty();
+
+    delete("q/latch");
+
+    assertThat(place(wait)).isEqualTo(GONE);
+    put("q/latch");
+    assertThat(place(ask("q/latch", 2, Until.GONE))).as("set again").isEqualTo(GONE);
+  }
+
+  /** Clients that watch the queue decide with {@link Holders}, and must never disagree. */
+  @Test
+  void sharedWaitsEndExactlyWhenAClientWouldGrantTheLock() {
+    List<String> suffixes = List.of("", "-read", "-read", "-read", "-of-2", "-of-3", "-of-5");
+    Random random = Seed.random(ReplicaLockWaitsTest.class);
+    List<KeyValue> queue = new ArrayList<>();
+    Map<String, Long> calls = new HashMap<>();
+    for (int step = 0; step < 3_000; step++) {
+      if (random.nextInt(16) >= queue.size()) {
+        String key = "q/" + random.nextInt(1_000) + "." + step;
+        key += suffixes.get(random.nextInt(suffixes.size()));
+        if (queue.size() > 1 && random.nextInt(8) == 0) {
+          key = queue.get(0).keyText() + "-read"; // Downgrades the first key.
+        }
+        if (queue.stream().map(KeyValue::keyText).noneMatch(key::equals)) {
+          queue.add(new KeyValue(Buffer.buffer(key), Buffer.buffer(), put(key), revision, 1, null));
+          boolean holds = new Holders(queue).count() == queue.size();
+          if (random.nextBoolean()) { // Other keys wait at other members.
+            assertThat(place(ask(key, revision, Until.KNOWN))).isEqualTo(holds ? HELD : BEHIND);
+            calls.put(key, ask(key, revision, Until.HELD));
+          }
+        }
+      } else {
+        int index = random.nextBoolean() ? 0 : random.nextInt(queue.size());
+        String left = queue.remove(index).keyText();
+        delete(left);
+        if (calls.containsKey(left)) {
+          assertThat(place(calls.remove(left))).isEqualTo(GONE);
+        }
+      }
+      int holders = new Holders(queue).count();
+      for (int i = 0; i < queue.size(); i++) {
+        String key = queue.get(i).keyText();
+        if (calls.containsKey(key)) {
+          long call = i < holders ? calls.remove(key) : calls.get(key);
+          assertThat(place(call)).as("step %d, %s", step, key).isEqualTo(i < holders ? HELD : null);
         }
       }
     }

@@ -10,6 +10,7 @@ import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.OnceKey;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Reply.LockPlace.State;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -35,7 +36,7 @@ public enum ClientFlaw {
   IGNORES_ITS_KEY("does not know"),
   /** A lock request mistakes the response "waiting" for "first". */
   STOPS_WAITING("was not told|token"),
-  /** A reader, or a request for a permit, overlooks the first key that it reads. */
+  /** A reader, or a request for a permit, overlooks a key that is ahead of it. */
   OVERLOOKS_A_KEY("was not told|token"),
   /** Each attempt of a session gets a deadline of its own. */
   RESTARTS_ITS_DEADLINE("took"),
@@ -86,14 +87,10 @@ public enum ClientFlaw {
         return Future.succeededFuture();
       }
       if (flaw == STOPS_WAITING && kind == RequestKind.LOCK_WAIT) {
-        return link.send(call)
-            .map(
-                place ->
-                    place == Reply.LockPlace.State.WAITING
-                        ? call.local()
-                            .result()
-                            .apply(new Reply.LockPlace(Reply.LockPlace.State.FIRST, 0))
-                        : place);
+        return mistaking(call, State.WAITING);
+      }
+      if (flaw == OVERLOOKS_A_KEY && kind == RequestKind.LOCK_WAIT) {
+        return mistaking(call, State.BEHIND);
       }
       if (flaw == OVERLOOKS_A_KEY && document.encode().contains("keysOnly")) {
         return link.send(call).map(page -> withoutFirst(call, (RangeResult) page));
@@ -107,6 +104,13 @@ public enum ClientFlaw {
         return Future.succeededFuture(call.remote().result().apply(lease.toJson()));
       }
       return answer;
+    }
+
+    /** Sends a wait for a lock, and takes one kind of response for the key's turn. */
+    private <T> Future<T> mistaking(LinkCall<T> wait, State state) {
+      T turn = wait.local().result().apply(new Reply.LockPlace(State.FIRST, 0));
+      return link.send(wait)
+          .map(place -> ((Reply.LockPlace) place).state() == state ? turn : place);
     }
 
     private static <T> T withoutFirst(LinkCall<T> call, RangeResult page) {

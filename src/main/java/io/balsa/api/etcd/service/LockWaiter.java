@@ -273,11 +273,11 @@ final class LockWaiter {
     }
     Reply.LockPlace place = (Reply.LockPlace) reply;
     switch (place.state()) {
-      case FIRST -> {
+      case FIRST, HELD -> {
         state = State.FRONT;
         inFront.accept(place.revision());
       }
-      case WAITING -> waitAtReplica(inFront);
+      case BEHIND, WAITING -> waitAtReplica(inFront);
       case GONE -> throw lost;
     }
   }

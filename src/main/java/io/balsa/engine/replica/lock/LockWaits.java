@@ -9,9 +9,12 @@ import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Reply.LockPlace.State;
 import io.balsa.engine.request.Request;
+import io.balsa.engine.request.Request.LockWait.Until;
 import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.Effort;
+import io.balsa.mvcc.HolderScan;
 import io.balsa.mvcc.OldestKeys;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.KeyRange;
@@ -21,22 +24,29 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The {@link Request.LockWait}s that this member holds, each until its key is first or gone.
+ * The {@link Request.LockWait}s that this member holds, each until its key has its turn or is gone.
  *
  * <p>No read index is needed: once the member has applied a key's creation, no key can get ahead of
- * it. The waiters of a queue share one view of its {@link OldestKeys}, and only a change of the
- * first key or of a waiter's own key causes work.
+ * it. The waits for one lock share their work:
+ *
+ * <ul>
+ *   <li>Exclusive waits share one view of the queue's {@link OldestKeys}. Only a change of the
+ *       first key or of a waiter's own key causes work.
+ *   <li>Shared waits depend on all keys ahead of them. One {@link HolderScan} serves all of them,
+ *       and covers all changes of the queue since the previous scan.
+ * </ul>
  */
 public final class LockWaits implements ReplicaPart {
   private static final long WAIT_BYTES = 512; // Beside its key and prefix.
   private static final long OLDEST_BYTES_PER_WAIT = 768; // Others wait at other members.
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final Comparator<Wait> BY_AGE =
-      Comparator.<Wait>comparingLong(wait -> wait.key.createRevision())
+      Comparator.<Wait, OldestKeys.Key>comparing(wait -> wait.key)
           .thenComparingLong(wait -> wait.number);
 
   /** What is looked at again when a key changes. */
@@ -49,11 +59,13 @@ public final class LockWaits implements ReplicaPart {
   private final LeaderContact contact;
   private final long bytesMax;
   private final Set<Wait> waits = new LinkedHashSet<>();
-  private final TreeSet<Wait> arriving = new TreeSet<>(BY_AGE); // In no queue yet.
-  private final Map<Bytes, Queue> queues = new HashMap<>(); // By prefix.
+  private final TreeSet<Wait> arriving =
+      new TreeSet<>(BY_AGE); // Their keys may not be applied yet.
+  private final Map<Bytes, Queue> exclusive = new HashMap<>(); // By prefix.
+  private final TreeMap<Bytes, Queue> shared = new TreeMap<>(); // By prefix.
   private final Set<Queue> due = new LinkedHashSet<>();
   private final Map<Bytes, Set<Observer>> observers = new HashMap<>();
-  private ChangeReader changes; // Null without queues.
+  private ChangeReader changes; // Null while no key is observed.
   private int changesLeft; // Of the reader's revision.
   private long lastNumber;
   private long bytes;
@@ -159,6 +171,20 @@ public final class LockWaits implements ReplicaPart {
     if (ofKey != null) {
       List.copyOf(ofKey).forEach(Observer::keyChanged);
     }
+    notifySharedQueues(key);
+  }
+
+  /** Notifies the shared queues whose prefix the key has. One prefix may extend another. */
+  private void notifySharedQueues(Bytes key) {
+    Bytes prefix = shared.floorKey(key);
+    while (prefix != null) {
+      if (key.startsWith(prefix)) {
+        shared.get(prefix).keyChanged();
+        prefix = shared.lowerKey(prefix);
+      } else {
+        prefix = shared.floorKey(key.slice(0, key.commonLength(prefix)));
+      }
+    }
   }
 
   private void observe(Bytes key, Observer observer) {
@@ -171,6 +197,9 @@ public final class LockWaits implements ReplicaPart {
     if (ofKey.isEmpty()) {
       observers.remove(key);
     }
+    if (observers.isEmpty()) {
+      changes = null;
+    }
   }
 
   /** Answers the waits whose time is over, and those that must go to another member. */
@@ -181,7 +210,7 @@ public final class LockWaits implements ReplicaPart {
           if (wait.request.needsLeader() && contact.isCutOff()) {
             return cutOff();
           }
-          return wait.asked.isLate(state.nowNanos()) ? place(Reply.LockPlace.State.WAITING) : null;
+          return wait.asked.isLate(state.nowNanos()) ? place(State.WAITING) : null;
         });
   }
 
@@ -190,8 +219,8 @@ public final class LockWaits implements ReplicaPart {
   public void authChanged() {
     end(
         wait -> {
-          KeyRange keys = KeyRange.prefix(wait.request.prefix());
-          Refusal refusal = state.machine().access().checkOpenWatch(wait.asked.by(), keys);
+          Refusal refusal =
+              state.machine().access().checkOpenWatch(wait.asked.by(), wait.request.keys());
           return refusal == null ? null : new Reply.Refused(refusal);
         });
   }
@@ -199,7 +228,7 @@ public final class LockWaits implements ReplicaPart {
   /** All callers ask again. */
   @Override
   public void storeReplaced(Replacement why) {
-    end(wait -> place(Reply.LockPlace.State.WAITING));
+    end(wait -> place(State.WAITING));
   }
 
   @Override
@@ -226,7 +255,7 @@ public final class LockWaits implements ReplicaPart {
     }
   }
 
-  private Reply place(Reply.LockPlace.State place) {
+  private Reply place(State place) {
     return new Reply.LockPlace(place, state.store().revision());
   }
 
@@ -239,7 +268,7 @@ public final class LockWaits implements ReplicaPart {
     private final ClientRequest asked;
     private final Request.LockWait request;
     private final OldestKeys.Key key;
-    private Queue queue; // Null while it is arriving.
+    private Queue queue; // Null while it is arriving, or if it waits only for the deletion.
 
     Wait(ClientRequest asked, Request.LockWait request) {
       this.asked = asked;
@@ -257,18 +286,29 @@ public final class LockWaits implements ReplicaPart {
         changes = store.changesAfter(store.revision());
         changesLeft = 0;
       }
-      queue = queues.computeIfAbsent(request.prefix(), Queue::new);
-      queue.held.add(this);
-      due.add(queue);
       observe(key.name(), this);
+      queue =
+          switch (request.until()) {
+            case FIRST -> exclusive.computeIfAbsent(request.prefix(), ExclusiveQueue::new);
+            case HELD, KNOWN -> shared.computeIfAbsent(request.prefix(), SharedQueue::new);
+            case GONE -> null;
+          };
+      if (queue != null) {
+        queue.add(this);
+      }
       keyChanged();
     }
 
     @Override
     public void keyChanged() {
       if (!key.existsIn(state.store())) {
-        answer(place(Reply.LockPlace.State.GONE));
+        answer(place(State.GONE));
       }
+    }
+
+    /** Answers that the key has its turn, unless its deletion has not been noticed yet. */
+    void grant(State turn) {
+      answer(place(key.existsIn(state.store()) ? turn : State.GONE));
     }
 
     void answer(Reply reply) {
@@ -279,24 +319,53 @@ public final class LockWaits implements ReplicaPart {
     void remove() {
       waits.remove(this);
       bytes -= bytes();
-      if (queue == null) {
-        arriving.remove(this);
-      } else {
+      if (!arriving.remove(this)) {
         ignore(key.name(), this);
+      }
+      if (queue != null) {
         queue.remove(this);
       }
     }
   }
 
-  private final class Queue implements Observer {
-    private final Bytes prefix;
-    private final TreeSet<Wait> held = new TreeSet<>(BY_AGE);
+  /** The waits for one lock that follow the same rule. It exists while it has waits. */
+  private abstract class Queue implements Observer {
+    final Bytes prefix;
+    final TreeSet<Wait> held = new TreeSet<>(BY_AGE);
+
+    Queue(Bytes prefix) {
+      this.prefix = prefix;
+    }
+
+    abstract void add(Wait wait);
+
+    /** Does a part of the work that is due, and makes the queue due again if some is left. */
+    abstract void advance(Effort effort);
+
+    abstract void close();
+
+    final void remove(Wait wait) {
+      held.remove(wait);
+      if (held.isEmpty()) {
+        due.remove(this);
+        close();
+      }
+    }
+  }
+
+  private final class ExclusiveQueue extends Queue {
     private OldestKeys oldest; // Null if the queue must be read.
     private Bytes observed; // Null for none.
     private long counted; // Of the bytes.
 
-    Queue(Bytes prefix) {
-      this.prefix = prefix;
+    ExclusiveQueue(Bytes prefix) {
+      super(prefix);
+    }
+
+    @Override
+    void add(Wait wait) {
+      held.add(wait);
+      due.add(this);
     }
 
     @Override
@@ -306,6 +375,7 @@ public final class LockWaits implements ReplicaPart {
       }
     }
 
+    @Override
     void advance(Effort effort) {
       Store store = state.store();
       effort.spend(0);
@@ -324,9 +394,7 @@ public final class LockWaits implements ReplicaPart {
         return;
       }
       while (!held.isEmpty() && held.first().key.createRevision() <= first.createRevision()) {
-        boolean exists = held.first().key.existsIn(store);
-        held.first()
-            .answer(place(exists ? Reply.LockPlace.State.FIRST : Reply.LockPlace.State.GONE));
+        held.first().grant(State.FIRST);
       }
     }
 
@@ -343,14 +411,71 @@ public final class LockWaits implements ReplicaPart {
       counted = oldestBytes;
     }
 
-    void remove(Wait wait) {
-      held.remove(wait);
-      if (held.isEmpty()) {
-        hold(null, 0);
-        due.remove(this);
-        queues.remove(prefix);
-        changes = queues.isEmpty() ? null : changes;
+    @Override
+    void close() {
+      hold(null, 0);
+      exclusive.remove(prefix);
+    }
+  }
+
+  private final class SharedQueue extends Queue {
+    private HolderScan scan; // Null between two scans.
+    private List<Wait> scanned = List.of(); // The waits whose keys are the scan's candidates.
+    private boolean isStale; // Whether another scan must follow.
+
+    SharedQueue(Bytes prefix) {
+      super(prefix);
+    }
+
+    @Override
+    void add(Wait wait) {
+      held.add(wait);
+      // A wait that is merely repeated needs no scan while an older wait is known to be blocked.
+      if (wait.request.until() == Until.KNOWN || scan != null || held.first().equals(wait)) {
+        keyChanged();
       }
+    }
+
+    @Override
+    public void keyChanged() {
+      isStale = true;
+      due.add(this);
+    }
+
+    @Override
+    void advance(Effort effort) {
+      effort.spend(0);
+      if (scan == null) {
+        isStale = false;
+        scanned = List.copyOf(held);
+        List<OldestKeys.Key> keys = scanned.stream().map(wait -> wait.key).toList();
+        scan = new HolderScan(state.store(), KeyRange.prefix(prefix), keys);
+      }
+      boolean isComplete = scan.read(effort);
+      if (!isComplete || isStale) {
+        due.add(this);
+      }
+      if (isComplete) {
+        answerScanned(scan.holders());
+        scan = null;
+        scanned = List.of();
+      }
+    }
+
+    private void answerScanned(int holders) {
+      for (int i = 0; i < scanned.size(); i++) {
+        Wait wait = scanned.get(i);
+        if (i < holders && waits.contains(wait)) {
+          wait.grant(State.HELD);
+        } else if (wait.request.until() == Until.KNOWN && waits.contains(wait)) {
+          wait.answer(place(State.BEHIND));
+        }
+      }
+    }
+
+    @Override
+    void close() {
+      shared.remove(prefix);
     }
   }
 }

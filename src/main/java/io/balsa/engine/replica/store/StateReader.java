@@ -14,7 +14,6 @@ import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
 import io.balsa.mvcc.lease.LeaseClock;
@@ -153,7 +152,7 @@ public final class StateReader {
       return state.machine().access().checkQuery(by, query.machine());
     }
     if (request instanceof Request.LockWait wait) {
-      return state.machine().access().checkWatch(by, KeyRange.prefix(wait.prefix()));
+      return state.machine().access().checkWatch(by, wait.keys());
     }
     return request instanceof Request.LeaseGet get && get.keys()
         ? state.machine().access().checkLook(by, get.id())

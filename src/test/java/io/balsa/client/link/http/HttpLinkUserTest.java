@@ -16,6 +16,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.LinkCalls;
+import io.balsa.engine.request.Request.LockWait.Until;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempVertx;
@@ -200,7 +201,7 @@ class HttpLinkUserTest {
     List<Function<HttpLink, Future<?>>> ways =
         List.of(
             link -> link.send(LinkCalls.put(VALUE, VALUE, new PutOptions())),
-            link -> link.send(LinkCalls.waitForLock("balsa/lock/a/1", 1)),
+            link -> link.send(LinkCalls.waitForLock("balsa/lock/a/1", 1, Until.FIRST)),
             link -> link.send(LinkCalls.keepAlive("7a")),
             link -> link.watch(WatchOptions.ofKey("k"), new TestSink()));
     for (Function<HttpLink, Future<?>> way : ways) {
