@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
-"""Balsa beside etcd: lists, mirrors, large ranges and puts, transactions, watches and lease renewals.
+"""Balsa beside etcd: lists, mirrors, large gets, ranges and puts, backups, transactions, watches and lease renewals.
 
     src/test/run --build
-    src/test/bench/compare-bulk.py                      # three rounds, about 8 minutes
+    src/test/bench/compare-bulk.py                      # three rounds, about 12 minutes
     src/test/bench/compare-bulk.py --rows put-10k,put-100k --warm-up 60 --rounds 5
     src/test/bench/compare-bulk.py --rows list-large,distant-list-large --only balsa --jar old/balsa.jar
 
-Needs etcd and h2load (Debian: etcd-server, nghttp2-client), and python3 3.8 or later. The distant rows also need root
+Needs etcd, etcdctl and h2load (Debian: etcd-server, etcd-client, nghttp2-client), and python3 3.8 or later. The distant rows also need root
 on Linux, cc, ip, nsenter and setpriv (Debian: gcc, iproute2, util-linux); see links.py.
 
-There are four groups of rows. Each group gets a new cluster of Balsa and a new cluster of etcd, and warms each up for
+There are six groups of rows. Each group gets a new cluster of Balsa and a new cluster of etcd, and warms each up for
 --warm-up seconds, which its chosen rows share. Then the clusters take turns, in an order that changes in every round.
 
   reads            "large" means 40 values of 500 kB, and "small" means 10,000 values of 256 bytes.
@@ -17,6 +17,10 @@ There are four groups of rows. Each group gets a new cluster of Balsa and a new 
     first-list-large, first-list-small  a warm JVM creates a Java client, which connects and lists the keys once
     mirror-large, mirror-small          one Java client starts a mirror; jetcd gets the keys and creates a watch
     range                               one gRPC range returns the large values
+  large values     "medium" means 400 values of 25 kB. The store also holds the large values.
+    gets-medium, gets-large             one Java client gets each key, one after another
+    events-medium, events-large         one Java client watches from revision 1, until it has the put of each key
+    backup                              one Java client downloads a backup of both sets of keys, and discards it
   small calls
     txn                                 transactions that compare a key's value and put the key, 64 in flight
     watch-1, watch-1000                 puts, one at a time, to a key with so many watchers, each on its own stream
@@ -25,6 +29,9 @@ There are four groups of rows. Each group gets a new cluster of Balsa and a new 
     put-10k, put-100k                   puts of one key, 64 in flight
   distant reads    The client is a round trip of 40 ms away from the members.
     distant-list-large and so on        the six rows of the Java client
+  distant commands The command line is 40 ms away: balsa, with its class archive, or etcdctl. The time includes its start.
+    distant-command-get                 get --prefix prints the large values into a file
+    distant-command-save                snapshot save writes them into a file
 
 "The Java client" is the client in --jar for Balsa, and jetcd for etcd. The other rows send the same gRPC calls to both.
 All calls go to the leader. A time is the median of the calls, or of the events, in one run. A wrong or missing answer
@@ -41,6 +48,7 @@ import contextlib
 import math
 import os
 import statistics
+import subprocess
 import sys
 import time
 import zlib
@@ -74,6 +82,7 @@ class Keys(NamedTuple):
 
 
 LARGE = Keys("large", 40, 500_000, "40 values of 500 kB")
+MEDIUM = Keys("medium", 400, 25_000, "400 values of 25 kB")
 SMALL = Keys("small", 10_000, 256, "10,000 values of 256 bytes")
 
 
@@ -123,7 +132,27 @@ class Trial:
 def read_millis(op: str, keys: Keys, trial: Trial, seconds: int) -> float:
     checksum = trial.store(keys)
     application = trial.application("TimedLists", trial.cluster.name, trial.url)
-    return statistics.median(application.request(op, keys.prefix, checksum, seconds)) / 1e6
+    return statistics.median(application.request(op, keys.prefix, keys.count, checksum, seconds)) / 1e6
+
+
+def backup_millis(trial: Trial, seconds: int) -> float:
+    trial.store(MEDIUM)
+    return read_millis("backup", LARGE, trial, seconds)
+
+
+def command_millis(is_save: bool, trial: Trial, _seconds: int) -> float:
+    """Runs the command once."""
+    trial.store(LARGE)
+    program = "etcdctl" if trial.cluster.name == "etcd" else trial.programs.launcher
+    printed, saved = (os.path.join(trial.cluster.directory, name) for name in ("printed", "saved"))
+    words = ["snapshot", "save", saved] if is_save else ["get", "--prefix", LARGE.prefix]
+    with open(printed, "wb") as output:
+        began = time.monotonic()
+        subprocess.run([program, *words, "--endpoints", trial.url], stdout=output, stderr=output, check=True, timeout=300)
+        millis = (time.monotonic() - began) * 1000
+    if os.path.getsize(saved if is_save else printed) < LARGE.count * LARGE.value_bytes:
+        raise SystemExit("%s: the result of %s is too short" % (trial.cluster.name, " ".join(words)))
+    return millis
 
 
 def range_millis(trial: Trial, seconds: int) -> float:
@@ -188,15 +217,23 @@ JAVA_ROWS = [
 
 GROUPS = [
     Group([*JAVA_ROWS, Row("range", "a gRPC range of " + LARGE.label, "ms", range_millis)]),
+    Group([*(Row("%s-%s" % (op, keys.name), label % keys.label, "ms", partial(read_millis, op, keys))
+             for op, label in (("gets", "the Java client gets %s, one after another"),
+                               ("events", "the Java client's watch catches up on %s"))
+             for keys in (MEDIUM, LARGE)),
+           Row("backup", "the Java client downloads a backup of 30 MB of values", "ms", backup_millis)]),
     Group([Row("txn", "compare-and-put transactions, %d in flight" % IN_FLIGHT, "ops/s", txn_rate),
            Row("watch-1", "latency from a put to its event, 1 watcher", "ms", partial(event_millis, 1)),
            Row("watch-1000", "latency from a put to its event, 1,000 watchers", "ms", partial(event_millis, 1000)),
            Row("renew", "renewals of 1,000 leases on one stream", "ops/s", renewal_rate)]),
     Group([Row("put-%dk" % size, "gRPC puts of %d kB, %d in flight" % (size, IN_FLIGHT), "MB/s",
                partial(put_megabytes, size * 1000)) for size in (10, 100)], has_large_puts=True),
-    # This group is last, because links.connected never returns this process to the machine's network.
+    # These groups are last, because links.connected never returns this process to the machine's network.
     Group([row._replace(name="distant-" + row.name, label="%s, %d ms away" % (row.label, ROUND_TRIP_MILLIS))
            for row in JAVA_ROWS], is_distant=True),
+    Group([Row("distant-command-" + name, "%s %s, %d ms away" % (label, LARGE.label, ROUND_TRIP_MILLIS), "ms",
+               partial(command_millis, name == "save"))
+           for name, label in (("get", "the command line prints"), ("save", "the command line saves"))], is_distant=True),
 ]
 
 
@@ -256,9 +293,11 @@ def parse_arguments() -> argparse.Namespace:
     chosen = (group._replace(rows=[row for row in group.rows if row.name in args.rows]) for group in GROUPS)
     args.groups = [group for group in chosen if group.rows]
     args.systems = [args.only] if args.only else ["balsa", "etcd"]
-    require(parser, "h2load", "nghttp2-client")
+    if {"range", "txn", "put-10k", "put-100k"} & set(args.rows):
+        require(parser, "h2load", "nghttp2-client")
     if "etcd" in args.systems:
         require(parser, "etcd", "etcd-server")
+        require(parser, "etcdctl", "etcd-client")
     if any(group.is_distant for group in args.groups):
         if os.geteuid():
             parser.error("the distant rows need root: run as root, or choose other --rows")

@@ -275,6 +275,7 @@ class LayeringTest {
           entry("port.netty", List.of("data", "bus.Steps", "net", "protocol")),
           entry("port", callsAnd("port.netty")),
           entry("api.http", callsAnd("api", "logging")),
+          entry("api.http.Batch", callsAnd("port.netty.JoinedBuffers")),
           entry("api.http.ItemEncoding", callsAnd("port.netty.JoinedBuffers")),
           entry(
               "api.http.JobsResource",
@@ -299,8 +300,11 @@ class LayeringTest {
           entry("client.core", client()),
           entry("client.rx", List.of("client", "client.core", "Balsa")),
           entry("client.link.http.Attempt", linkWithChannels()),
+          entry("client.link.http.BatchAttempt", linkWithChannels()),
+          entry("client.link.http.BinaryDocumentParser", linkWithChannels()),
           entry("client.link.http.Connections", linkWithChannels()),
           entry("client.link.http.EndpointPool", linkWithChannels()),
+          entry("client.link.http.HttpCallCodec", linkWithChannels()),
           entry(
               "client.link.http.SeedOptions",
               List.of(

@@ -97,12 +97,14 @@ final class GetCommand implements Callable<Integer> {
             .setPrefix(key)
             .setRevision(revision)
             .setConsistency(serializable ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE)
-            .setKeysOnly(keysOnly || countOnly)
-            .setLimit((int) Math.max(1, Math.min(wanted, RangeOptions.LIMIT_MAX)));
+            .setKeysOnly(keysOnly || countOnly);
+    if (wanted <= RangeOptions.LIMIT_MAX) {
+      range.setLimit((int) Math.max(1, wanted));
+    }
     try (Cluster cluster = options.open(spec)) {
       PageReader pages =
           revision == 0 && isPrefix
-              ? new PageReader(cluster.commands()::page, range)
+              ? cluster.commands().pages(range)
               : PageReader.byKeys(page -> read(cluster, key, end, page), range);
       print(cluster, pages, wanted);
     }

@@ -65,7 +65,7 @@ final class ParkedTimers {
   private long read(Bytes prefix, RangeOptions range, BiConsumer<String, KeyValue> reader)
       throws CommandException, InterruptedException {
     range.setPrefix(Buffer.buffer(prefix.toArray())).setLimit(RangeOptions.LIMIT_MAX);
-    PageReader pages = new PageReader(cluster.commands()::page, range);
+    PageReader pages = cluster.commands().pages(range);
     RangeResult page;
     do {
       page = cluster.read(pages::next);

@@ -1,13 +1,16 @@
 package io.balsa.cli;
 
 import io.balsa.data.Bytes;
-import io.balsa.data.Text;
 import io.balsa.net.ForeignText;
 import io.vertx.core.json.JsonObject;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /** Text of users as a terminal may show it: what it would obey or hide is escaped as in Java. */
 final class SafeText {
+  // A format string would take seconds for a value of some megabytes.
+  private static final HexFormat HEX = HexFormat.of();
+
   private SafeText() {}
 
   /** One line; bytes that are not UTF-8 are escaped one by one. */
@@ -56,13 +59,13 @@ final class SafeText {
     if (text.isPresent()) {
       return escaped(text.get(), keepsLines);
     }
-    StringBuilder shown = new StringBuilder();
+    StringBuilder shown = new StringBuilder(bytes.length());
     for (int i = 0; i < bytes.length(); i++) {
       int b = bytes.at(i);
       if (b >= ' ' && b < 0x7f || keepsLines && b == '\n') {
         shown.append((char) b);
       } else {
-        shown.append(Text.format("\\x%02x", b));
+        shown.append('\\').append('x').append(HEX.toHighHexDigit(b)).append(HEX.toLowHexDigit(b));
       }
     }
     return shown.toString();
@@ -87,7 +90,9 @@ final class SafeText {
       case '\n' -> "\\n";
       case '\r' -> "\\r";
       case '\t' -> "\\t";
-      default -> Text.format("\\u%04x", c);
+      default ->
+          "\\u"
+              + (Character.isBmpCodePoint(c) ? HEX.toHexDigits((char) c) : Integer.toHexString(c));
     };
   }
 }

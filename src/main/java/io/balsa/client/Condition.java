@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.protocol.JsonField;
 import io.balsa.protocol.TxnJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -64,6 +65,6 @@ public record Condition(Buffer key, String target, String op, Object operand) {
 
   /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
-    return TxnJson.condition(key, target, op, operand);
+    return JsonField.encoded(TxnJson.condition(key, target, op, operand));
   }
 }

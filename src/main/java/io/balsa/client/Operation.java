@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.protocol.JsonField;
 import io.balsa.protocol.TxnJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -92,7 +93,8 @@ public record Operation(
 
   /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
-    return TxnJson.operation(
-        kind, key, prefix, value, leaseId, limit, txn == null ? null : txn.toJson());
+    return JsonField.encoded(
+        TxnJson.operation(
+            kind, key, prefix, value, leaseId, limit, txn == null ? null : txn.toJson()));
   }
 }

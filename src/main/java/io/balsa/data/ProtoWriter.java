@@ -17,8 +17,8 @@ public final class ProtoWriter {
   private static final int DELIMITED = 2;
   private static final int FIXED32 = 5;
 
-  // To copy a shorter value costs less than to keep track of it.
-  private static final int SHARED_BYTES_MIN = 4 << 10;
+  /** A shorter value is copied, which costs less than to keep track of it. */
+  public static final int SHARED_BYTES_MIN = 4 << 10;
 
   /** A value that belongs in front of the last {@code bytesBehind} bytes of the buffer. */
   private record Shared(Bytes value, int bytesBehind) {}

@@ -3,21 +3,21 @@ package io.balsa.protocol;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Once;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * A batch: independent calls in one HTTP request, and their answers in any order, each a line of
- * JSON. A call has the fields that {@link Requests} reads, beside those that say what it is.
+ * JSON or a document in {@link BinaryJson}. A call has the fields that {@link Requests} reads,
+ * beside those that say what it is.
  */
 public final class BatchJson {
   public static final String PATH = "/v1/batch";
-  public static final String CONTENT_TYPE = "application/x-ndjson";
 
   /** Of a response to a write or to an empty batch: whether the member is the leader. */
   public static final String LEADER_HEADER = "Balsa-Leader";
@@ -27,7 +27,7 @@ public final class BatchJson {
   /** Of the body of a request. */
   public static final int BYTES_MAX = 256 << 10;
 
-  /** The most that {@link #append} adds to a call. */
+  /** The most that {@link #timeout} adds to a call. */
   public static final int CALL_END_BYTES_MAX = 40;
 
   private static final String OP = "op";
@@ -64,47 +64,54 @@ public final class BatchJson {
   // ---- Clients
 
   /**
-   * Encodes a call but for its timeout, which each attempt has to {@link #append}.
+   * Returns the fields of a call, without its timeout.
    *
    * @param idempotencyKey null for none
-   * @return null if a batch does not carry the call, or if it takes more than {@code bytesMax}
+   * @return null if a batch does not carry the call
    */
-  public static Buffer call(
-      RequestKind kind, JsonObject document, String idempotencyKey, int bytesMax) {
-    if (!carries(kind) || kind == RequestKind.TXN && TxnJson.hasGet(document)) {
+  public static JsonObject call(RequestKind kind, JsonObject document, String idempotencyKey) {
+    if (!carries(kind) || (kind == RequestKind.TXN && TxnJson.hasGet(document))) {
       return null;
     }
-    JsonObject call = new JsonObject().put(OP, kind.busName());
-    for (String name : document.fieldNames()) {
-      Object value = document.getMap().get(name);
-      if (!(value instanceof Buffer bytes)) {
-        call.put(name, value);
-      } else if (bytes.length() <= bytesMax) {
-        call.put(name + JsonField.BASE64, Base64.getEncoder().encodeToString(bytes.getBytes()));
-      } else {
-        return null;
-      }
-    }
-    if (idempotencyKey != null) {
-      call.put(IDEMPOTENCY_KEY, idempotencyKey);
-    }
-    Buffer json = call.toBuffer();
-    return json.length() <= bytesMax ? json : null;
-  }
-
-  /** Adds a {@link #call} to the body of a request. */
-  public static void append(Buffer body, Buffer call, long timeoutMillis) {
-    body.appendBuffer(call, 0, call.length() - 1) // Without its closing brace.
-        .appendString(",\"" + TIMEOUT + "\":" + timeoutMillis + "}\n");
+    JsonObject call = new JsonObject().put(OP, kind.busName()).mergeIn(document);
+    return idempotencyKey == null ? call : call.put(IDEMPOTENCY_KEY, idempotencyKey);
   }
 
   /**
-   * Reads a line of a response.
+   * Encodes a {@link #call} up to its end, which each attempt writes with {@link #timeout}.
+   *
+   * @throws ProblemException if a text in the call is not well-formed
+   */
+  public static List<ByteBuffer> encode(JsonObject call, DocumentFormat format) {
+    if (format == DocumentFormat.JSON) {
+      ByteBuffer json = format.encode(call).get(0);
+      return List.of(json.limit(json.limit() - 1)); // Without its closing brace.
+    }
+    return format.encode(
+        start -> {
+          start.object();
+          JsonField.writeFields(start, call);
+        });
+  }
+
+  /** Encodes the end of a call, which says how long the member may wait. */
+  public static List<ByteBuffer> timeout(long millis, DocumentFormat format) {
+    if (format == DocumentFormat.JSON) {
+      return List.of(Bytes.utf8(",\"" + TIMEOUT + "\":" + millis + "}\n").unsafeBuffer());
+    }
+    return format.encode(
+        end -> {
+          end.number(TIMEOUT, millis);
+          end.endObject();
+        });
+  }
+
+  /**
+   * Reads a document of a response.
    *
    * @throws RuntimeException if it is no answer
    */
-  public static Answer answer(Buffer line) {
-    JsonObject json = new JsonObject(line);
+  public static Answer answer(JsonObject json) {
     JsonObject result = json.getJsonObject(RESULT);
     JsonObject problem = json.getJsonObject(PROBLEM);
     if (result == null && problem == null && !json.getBoolean(ALONE, false)) {
@@ -117,12 +124,32 @@ public final class BatchJson {
   // ---- Members
 
   /**
-   * Splits a request into its calls. Blank lines are none.
+   * Splits a request into its calls. A malformed line of JSON fails only its own call, whose
+   * supplier throws.
    *
-   * @throws ProblemException if there are too many
+   * @throws ProblemException if there are too many calls, or if a binary body is malformed
    */
-  public static List<Bytes> lines(Bytes body) {
-    List<Bytes> lines = new ArrayList<>();
+  public static List<Supplier<Fields>> calls(Bytes body, DocumentFormat format) {
+    List<Supplier<Fields>> calls = new ArrayList<>();
+    if (format == DocumentFormat.JSON) {
+      forEachLine(body, line -> add(calls, () -> Fields.of(line)));
+    } else {
+      BinaryJsonReader.readAll(body, StrictJson.VALUES_MAX)
+          .forEach(call -> add(calls, () -> new Fields("", call)));
+    }
+    return calls;
+  }
+
+  private static void add(List<Supplier<Fields>> calls, Supplier<Fields> call) {
+    if (calls.size() == CALLS_MAX) {
+      throw new ProblemException(
+          Problem.tooLarge("body: a batch may have at most " + CALLS_MAX + " calls"));
+    }
+    calls.add(call);
+  }
+
+  /** Skips blank lines. */
+  private static void forEachLine(Bytes body, Consumer<Bytes> action) {
     int from = 0;
     boolean isBlank = true;
     for (int at = 0; at <= body.length(); at++) {
@@ -132,22 +159,17 @@ public final class BatchJson {
         continue;
       }
       if (!isBlank) {
-        if (lines.size() == CALLS_MAX) {
-          throw new ProblemException(
-              Problem.tooLarge("body: a batch may have at most " + CALLS_MAX + " calls"));
-        }
-        lines.add(body.slice(from, at - from));
+        action.accept(body.slice(from, at - from));
       }
       from = at + 1;
       isBlank = true;
     }
-    return lines;
   }
 
   /**
    * Reads a call.
    *
-   * @param fields of its line; they are ended
+   * @param fields of its document; they are ended
    * @param timeoutMillisMax also for a call that names no timeout
    * @throws ProblemException if the call breaks a rule
    */
@@ -164,26 +186,43 @@ public final class BatchJson {
     return new Call(kind, asked, Math.min(timeoutMillis, timeoutMillisMax));
   }
 
-  /** The line of a call that was done. */
-  public static Buffer result(int call, Requests.Asked asked, Reply reply) {
-    return line(call, RESULT, json -> asked.write(reply, json));
+  /** Encodes the answer to a call that was done. */
+  public static List<ByteBuffer> result(
+      int call, Requests.Asked asked, Reply reply, DocumentFormat format) {
+    return answer(
+        call,
+        format,
+        json -> {
+          json.name(RESULT);
+          asked.write(reply, json);
+        });
   }
 
-  /** The line of a call that was refused, or whose outcome is unknown. */
-  public static Buffer problem(int call, Problem problem) {
-    return line(call, PROBLEM, problem::write);
+  /** Encodes the answer to a call that was refused, or whose outcome is unknown. */
+  public static List<ByteBuffer> problem(int call, Problem problem, DocumentFormat format) {
+    return answer(
+        call,
+        format,
+        json -> {
+          json.name(PROBLEM);
+          problem.write(json);
+        });
   }
 
-  /** The line of a call that had no effect, and must be sent as a request of its own. */
-  public static Buffer alone(int call) {
-    return line(call, ALONE, json -> json.raw("true"));
+  /** Encodes the answer to a call that had no effect, and must be sent as a request of its own. */
+  public static List<ByteBuffer> alone(int call, DocumentFormat format) {
+    return answer(call, format, json -> json.flag(ALONE, true));
   }
 
-  private static Buffer line(int call, String field, Consumer<JsonText> value) {
-    JsonText json = new JsonText();
-    json.raw("{\"" + CALL + "\":" + call + ",\"" + field + "\":");
-    value.accept(json);
-    json.raw("}\n");
-    return json.take();
+  private static List<ByteBuffer> answer(
+      int call, DocumentFormat format, Consumer<DocumentWriter> field) {
+    return format.encode(
+        json -> {
+          json.object();
+          json.number(CALL, call);
+          field.accept(json);
+          json.endObject();
+          json.endLine();
+        });
   }
 }

@@ -1,9 +1,7 @@
 package io.balsa.protocol;
 
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Defines the binary encoding of a range's pages over HTTP, and how a client requests it.
@@ -16,8 +14,8 @@ import java.util.Optional;
  * Accept: application/vnd.balsa.page+protobuf;limit=16384;maxBytes=8388608, application/json;q=0.9
  * </pre>
  *
- * <p>Members before 0.10.0 ignore the header, and send the query's smaller page as JSON. The client
- * therefore needs no second request for them, and never has to parse a large page as JSON.
+ * <p>If a proxy drops the header, the member sends the query's smaller page as JSON. The client
+ * therefore never has to parse a large page as JSON.
  *
  * <p>A page is the following protobuf message, whose items are those of etcd's API. The revision is
  * never 0 and always comes last, so that a reader notices a page that was cut off between items.
@@ -59,42 +57,20 @@ public final class BinaryPages {
   }
 
   /**
-   * Returns the read for a binary page, or empty if the response must be JSON. JSON is the default,
-   * and also wins if the client gives the binary type a quality below 1.
+   * Returns the read for a binary page.
    *
-   * @param accept the request's {@code Accept} header; null if it has none
-   * @throws ProblemException if a size in the header is not a positive number
+   * @param parameters those of the media type in the request's {@code Accept} header
+   * @throws ProblemException if a size among them is not a positive number
    */
-  public static Optional<PageRead> negotiate(String accept, PageRead query) {
-    for (String type : accept == null ? new String[0] : accept.split(",", -1)) {
-      if (isMediaType(type)) {
-        Map<String, String> parameters = parameters(type);
-        if (parameters.getOrDefault("q", "1").startsWith("1")) {
-          long limit = Math.min(size(parameters, LIMIT, query.limit()), ITEMS_MAX);
-          long maxBytes = size(parameters, RangePage.MAX_BYTES, query.maxBytes());
-          return Optional.of(query.withSize((int) limit, maxBytes));
-        }
-      }
-    }
-    return Optional.empty();
+  public static PageRead resize(PageRead query, Map<String, String> parameters) {
+    Map<String, String> sizes = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    sizes.putAll(parameters);
+    long limit = Math.min(size(sizes, LIMIT, query.limit()), ITEMS_MAX);
+    return query.withSize((int) limit, size(sizes, RangePage.MAX_BYTES, query.maxBytes()));
   }
 
-  /** Returns the parameters of a media type by their names in lower case. */
-  private static Map<String, String> parameters(String type) {
-    Map<String, String> parameters = new HashMap<>();
-    for (String parameter : type.split(";", -1)) {
-      String[] nameAndValue = parameter.split("=", 2);
-      if (nameAndValue.length == 2) {
-        parameters.put(
-            nameAndValue[0].strip().toLowerCase(Locale.ROOT),
-            nameAndValue[1].strip().replace("\"", ""));
-      }
-    }
-    return parameters;
-  }
-
-  private static long size(Map<String, String> parameters, String name, long otherwise) {
-    String text = parameters.get(name.toLowerCase(Locale.ROOT));
+  private static long size(Map<String, String> sizes, String name, long otherwise) {
+    String text = sizes.get(name);
     return text == null
         ? otherwise
         : Fields.wholeNumber("Accept: " + name, text, 1, Long.MAX_VALUE);

@@ -2,7 +2,6 @@ package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.Precondition;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -45,6 +44,16 @@ public class Fields {
     return of("body", "", StrictJson.parse(body, Math.max(valuesMax, StrictJson.VALUES_MAX)));
   }
 
+  /** The fields of a body in the encoding of {@link BinaryJson}, with the same limit. */
+  public static Fields ofBinary(Bytes body, int valuesMax) {
+    List<Map<String, Object>> documents =
+        BinaryJsonReader.readAll(body, Math.max(valuesMax, StrictJson.VALUES_MAX));
+    if (documents.size() != 1) {
+      throw ProblemException.invalid("body: " + documents.size() + " documents, expected one");
+    }
+    return new Fields("", documents.get(0));
+  }
+
   /** The fields of a body that came over the event bus. */
   public static Fields of(JsonObject body) {
     return of("body", "", body);
@@ -52,16 +61,7 @@ public class Fields {
 
   /** The fields of a document of this process, in which bytes may be buffers. */
   public static Fields local(JsonObject document) {
-    return new Fields("", new LinkedHashMap<>(document.getMap())) {
-      @Override
-      public Bytes bytes(String name) {
-        if (peek(name) instanceof Buffer bytes) {
-          take(name);
-          return Bytes.wrap(bytes.getBytes());
-        }
-        return super.bytes(name);
-      }
-    };
+    return of(JsonField.encoded(document));
   }
 
   private static Fields of(String what, String path, Object value) {
@@ -103,9 +103,17 @@ public class Fields {
     return has(name) || has(name + JsonField.BASE64);
   }
 
-  /** Text. */
+  /** Whether bytes of this name are there in a form that is not text. */
+  boolean hasExactBytes(String name) {
+    return peek(name) instanceof Bytes || has(name + JsonField.BASE64);
+  }
+
+  /** Text. It may be given as its bytes, as a client may give the lease of a condition. */
   public String text(String name) {
     Object value = take(name);
+    if (value instanceof Bytes bytes) {
+      return bytes.asUtf8().orElseThrow(() -> wrong(path(name), value, "a string"));
+    }
     if (value instanceof String text) {
       return text;
     }
@@ -136,7 +144,7 @@ public class Fields {
   }
 
   /** Null if it is none. Some languages write every number with a fraction, as in 1500.0. */
-  private static Long whole(Object value) {
+  static Long whole(Object value) {
     if (value instanceof Integer || value instanceof Long) {
       return ((Number) value).longValue();
     }
@@ -202,8 +210,11 @@ public class Fields {
         has("ifExists") ? (Boolean) flag("ifExists") : null);
   }
 
-  /** Bytes: text, or base64 in the field of that name with Base64 behind it. */
+  /** Bytes: as they are, as text, or as base64 in the field of that name with Base64 behind it. */
   public Bytes bytes(String name) {
+    if (peek(name) instanceof Bytes) {
+      return (Bytes) take(name);
+    }
     String encoded = name + JsonField.BASE64;
     if (has(name) && has(encoded)) {
       throw ProblemException.invalid(
@@ -221,7 +232,7 @@ public class Fields {
   }
 
   /** Any JSON value, as JSON text. */
-  protected Bytes json(String name) {
+  Bytes json(String name) {
     Object value = take(name);
     try {
       return Bytes.wrap(Json.encodeToBuffer(value).getBytes());
@@ -314,8 +325,13 @@ public class Fields {
     return unread.remove(name);
   }
 
-  /** The UTF-8 form, refusing half a surrogate pair, which has none and would become a '?'. */
   private static Bytes utf8(String text, String what) {
+    checkWellFormed(text, what);
+    return Bytes.utf8(text);
+  }
+
+  /** Refuses half a surrogate pair, which has no UTF-8 form and would become a '?'. */
+  static void checkWellFormed(String text, String what) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Character.isSurrogate(c)) {
@@ -330,7 +346,6 @@ public class Fields {
         i++;
       }
     }
-    return Bytes.utf8(text);
   }
 
   /** Refuses a value. */
@@ -344,6 +359,9 @@ public class Fields {
     }
     if (value instanceof List || value instanceof JsonArray) {
       return "an array";
+    }
+    if (value instanceof Bytes) {
+      return "bytes";
     }
     if (value == null || value instanceof Number || value instanceof Boolean) {
       return String.valueOf(value);

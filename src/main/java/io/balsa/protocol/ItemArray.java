@@ -36,7 +36,7 @@ final class ItemArray implements Consumer<JsonWriter> {
   void write(JsonWriter json, List<KeyValue> next) {
     for (KeyValue item : next) {
       json.object();
-      ItemJson.write(json, item, keysOnly);
+      json.item(item, keysOnly);
       json.endObject();
       lastKey = item.key();
     }

@@ -5,9 +5,12 @@ import io.balsa.mvcc.command.KeyValue;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 
 /** Items, which are keys with their values, and changes of them, as JSON. */
 public final class ItemJson {
+  static final int FIELDS_MAX = 6; // Of an item.
+
   private static final String KEY = "key";
   private static final String VALUE = "value";
   private static final String CREATE_REVISION = "createRevision";
@@ -38,7 +41,7 @@ public final class ItemJson {
 
   /** Writes the fields of an item into the open object. */
   public static void write(JsonWriter json, KeyValue item) {
-    write(json, item, false);
+    json.item(item, false);
   }
 
   static void write(JsonWriter json, KeyValue item, boolean keysOnly) {
@@ -53,6 +56,20 @@ public final class ItemJson {
     json.number(VERSION, item.version());
     if (item.lease() != 0) {
       json.id(LEASE, item.lease());
+    }
+  }
+
+  /** Adds the fields of an item that has arrived in binary to an object. */
+  static void put(Map<String, Object> fields, ItemProto.Item<?> item) {
+    fields.put(KEY, item.key());
+    fields.put(CREATE_REVISION, item.createRevision());
+    fields.put(MOD_REVISION, item.modRevision());
+    fields.put(VERSION, item.version());
+    if (item.value() != null) {
+      fields.put(VALUE, item.value());
+    }
+    if (item.lease() != null) {
+      fields.put(LEASE, item.lease());
     }
   }
 

@@ -2,14 +2,20 @@ package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Bytes as a field of a JSON object: text where they are UTF-8, else base64 (RFC 4648 §4) in a
- * field of that name with {@code Base64} behind it. In a document that stays in this process they
- * may be a {@link Buffer}.
+ * field of that name with {@code Base64} behind it. In a document that is not encoded yet, or has
+ * arrived in {@link BinaryJson}, they may be a {@link Buffer}. There, a {@code byte[]} stands for
+ * bytes that JSON must carry as base64 even if they are UTF-8, such as a machine's command.
  */
 public final class JsonField {
   public static final String BASE64 = "Base64";
@@ -23,9 +29,11 @@ public final class JsonField {
 
   /** Adds {@code value} under {@code name}. */
   public static void put(JsonObject json, String name, Bytes value) {
-    Optional<String> text = value.asUtf8();
-    if (text.isPresent()) {
-      json.put(name, text.get());
+    if (JsonText.isText(value)) {
+      ByteBuffer utf8 = value.unsafeBuffer();
+      json.put(
+          name,
+          new String(utf8.array(), utf8.position(), utf8.remaining(), StandardCharsets.UTF_8));
     } else {
       json.put(name + BASE64, base64(value));
     }
@@ -40,11 +48,82 @@ public final class JsonField {
             (name, value) -> {
               if (value instanceof Buffer bytes) {
                 put(encoded, name, Bytes.wrap(bytes.getBytes()));
+              } else if (value instanceof byte[] bytes) {
+                encoded.put(name + BASE64, base64(Bytes.wrap(bytes)));
               } else {
-                encoded.put(name, value);
+                encoded.put(name, encodedElement(value));
               }
             });
     return encoded;
+  }
+
+  private static Object encodedElement(Object value) {
+    if (value instanceof JsonArray array) {
+      JsonArray encoded = new JsonArray();
+      array.forEach(each -> encoded.add(encodedElement(each)));
+      return encoded;
+    }
+    return value instanceof JsonObject object ? encoded(object) : value;
+  }
+
+  /** Returns the buffers in a document, at any depth. */
+  public static List<Buffer> buffers(JsonObject document) {
+    List<Buffer> buffers = new ArrayList<>();
+    addBuffers(document, buffers);
+    return buffers;
+  }
+
+  private static void addBuffers(Object value, List<Buffer> buffers) {
+    if (value instanceof Buffer bytes) {
+      buffers.add(bytes);
+    } else if (value instanceof JsonObject object) {
+      object.getMap().forEach((name, field) -> addBuffers(field, buffers));
+    } else if (value instanceof JsonArray array) {
+      array.forEach(element -> addBuffers(element, buffers));
+    }
+  }
+
+  /**
+   * Writes a document that is not encoded yet. Its arrays must hold only objects.
+   *
+   * @throws ProblemException if a text in it is not well-formed
+   */
+  public static void write(JsonWriter json, JsonObject document) {
+    json.object();
+    writeFields(json, document);
+    json.endObject();
+  }
+
+  /** Writes the fields of such a document into the open object. */
+  static void writeFields(JsonWriter json, JsonObject document) {
+    document.getMap().forEach((name, value) -> write(json, name, value));
+  }
+
+  private static void write(JsonWriter json, String name, Object value) {
+    if (value instanceof Buffer bytes) {
+      json.bytes(name, Bytes.wrap(bytes.getBytes()));
+    } else if (value instanceof byte[] bytes) {
+      json.base64(name, Bytes.wrap(bytes));
+    } else if (value instanceof String text) {
+      Fields.checkWellFormed(text, name);
+      json.text(name, text);
+    } else if (value instanceof JsonObject object) {
+      json.object(name);
+      writeFields(json, object);
+      json.endObject();
+    } else if (value instanceof JsonArray array) {
+      json.array(name);
+      array.forEach(element -> write(json, (JsonObject) element));
+      json.endArray();
+    } else if (value instanceof Boolean flag) {
+      json.flag(name, flag);
+    } else if (value == null) {
+      json.absent(name);
+    } else if (Fields.whole(value) != null) {
+      json.number(name, Fields.whole(value));
+    } else {
+      json.value(name, value);
+    }
   }
 
   static String base64(Bytes value) {
@@ -65,8 +144,12 @@ public final class JsonField {
 
   /** Finds the bytes of {@code name}, in any form. */
   public static Optional<Buffer> find(JsonObject json, String name) {
-    if (json.getMap().get(name) instanceof Buffer bytes) { // getValue would encode it.
+    Object raw = json.getMap().get(name); // getValue would encode it.
+    if (raw instanceof Buffer bytes) {
       return Optional.of(bytes);
+    }
+    if (raw instanceof byte[] bytes) {
+      return Optional.of(Buffer.buffer(bytes));
     }
     Object text = json.getValue(name);
     Object base64 = json.getValue(name + BASE64);

@@ -4,25 +4,26 @@ import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
-import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The text of a page or a transaction whose items come in parts: the same as in one piece. */
+/** Encodes a page or a transaction whose items come in parts: the same as in one piece. */
 public final class JsonInParts {
   private static final int FIELD_BYTES = 128; // Of an item, beside its key and value.
 
   private final Iterator<Consumer<JsonWriter>> pieces;
   private final Deque<Long> counts = new ArrayDeque<>(); // The items of each range to come.
-  private final JsonText json = new JsonText();
+  private final DocumentWriter json;
   private ItemArray array;
   private long left; // Of its items.
 
   /** Begins the answer to {@code asked}, in which only ranges have items. */
-  public JsonInParts(Requests.Asked asked, Result.InParts answer) {
+  public JsonInParts(Requests.Asked asked, Result.InParts answer, DocumentFormat format) {
+    this.json = format.newWriter();
     this.pieces =
         asked.answer().apply(new Reply.Done(answer.revision(), answer.outline())).iterator();
     List<OpResult> leaves = answer.outline().leaves();
@@ -38,15 +39,15 @@ public final class JsonInParts {
     return FIELD_BYTES + withoutValue.key().length() + valueLength;
   }
 
-  /** The text of the next items, which are of one range, with what stands around them. */
-  public Buffer part(List<KeyValue> items) {
+  /** Encodes the next items, which are of one range, with what stands around them. */
+  public List<ByteBuffer> part(List<KeyValue> items) {
     writeUpToItems();
     if (!items.isEmpty()) {
       array.write(json, items);
       left -= items.size();
       writeUpToItems();
     }
-    return json.take();
+    return json.takePieces();
   }
 
   private void writeUpToItems() {

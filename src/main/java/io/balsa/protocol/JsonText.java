@@ -1,29 +1,51 @@
 package io.balsa.protocol;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.data.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Writes JSON text in UTF-8, and raw text between documents. The text can be taken away at any
- * time, also in the middle of a document, so that a long one can be sent in parts.
+ * Writes JSON text in UTF-8 with Jackson's generator, and raw text between documents.
  *
- * <p>Jackson's generator keeps 16 KiB of buffers while it is open, and there is one writer for each
- * response or watch event that is being sent in parts.
+ * <p>The generator has 16 KiB of buffers. It returns them to Jackson's pool when the text is taken
+ * between two documents, so a stream that may stay idle must not stop within a document.
  */
-public final class JsonText implements JsonWriter {
-  private static final int ROOM_BYTES = 256;
-  private static final int KEPT_BYTES_MAX = 64 << 10;
-  private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-  private static final Base64.Encoder BASE64 = Base64.getEncoder();
+public final class JsonText implements DocumentWriter {
+  private static final JsonFactory FACTORY =
+      new JsonFactoryBuilder().rootValueSeparator("").build();
 
-  private byte[] bytes = new byte[ROOM_BYTES];
-  private int size;
-  private boolean comma; // Whether a value stands before this place in its object or array.
+  private final Output text = new Output();
+  private JsonGenerator generator; // Null until something is written.
+
+  private interface Step {
+    void writeTo(JsonGenerator json) throws IOException;
+  }
+
+  /** Keeps no array after a part has been taken, because no memory budget would cover it. */
+  private static final class Output extends ByteArrayOutputStream {
+    private static final byte[] EMPTY = {};
+
+    Output() {
+      super(0);
+    }
+
+    byte[] take() {
+      byte[] taken = count == buf.length ? buf : toByteArray();
+      buf = EMPTY;
+      count = 0;
+      return taken;
+    }
+  }
 
   /** One document. */
   public static Buffer of(Consumer<JsonWriter> document) {
@@ -34,121 +56,128 @@ public final class JsonText implements JsonWriter {
 
   /** The number of bytes that {@link #take} would give. */
   public int size() {
-    return size;
+    return text.size() + (generator == null ? 0 : generator.getOutputBuffered());
   }
 
   /** What was written since the last time. */
   public Buffer take() {
-    Buffer taken = Buffer.buffer(size).appendBytes(bytes, 0, size);
-    size = 0;
-    if (bytes.length > KEPT_BYTES_MAX) {
-      bytes = new byte[ROOM_BYTES]; // One long value must not stay behind in every open stream.
+    return Buffer.buffer(takeArray());
+  }
+
+  @Override
+  public List<ByteBuffer> takePieces() {
+    return List.of(ByteBuffer.wrap(takeArray()));
+  }
+
+  private byte[] takeArray() {
+    write(JsonGenerator::flush);
+    if (generator.getOutputContext().inRoot()) {
+      write(JsonGenerator::close);
+      generator = null;
     }
-    return taken;
+    return text.take();
   }
 
   /** Text as it is, outside of any document. */
-  public void raw(String text) {
-    append(text.getBytes(StandardCharsets.UTF_8));
-    comma = false;
+  public void raw(String raw) {
+    write(json -> json.writeRaw(raw));
+  }
+
+  @Override
+  public void endLine() {
+    raw("\n");
+  }
+
+  @Override
+  public void name(String name) {
+    write(json -> json.writeFieldName(name));
   }
 
   @Override
   public void object() {
-    open('{');
-  }
-
-  @Override
-  public void object(String name) {
-    field(name);
-    open('{');
+    write(JsonGenerator::writeStartObject);
   }
 
   @Override
   public void endObject() {
-    close('}');
+    write(JsonGenerator::writeEndObject);
   }
 
   @Override
   public void array(String name) {
-    field(name);
-    open('[');
+    write(json -> json.writeArrayFieldStart(name));
   }
 
   @Override
   public void endArray() {
-    close(']');
+    write(JsonGenerator::writeEndArray);
   }
 
   @Override
   public void number(String name, long value) {
-    field(name);
-    append(Long.toString(value).getBytes(StandardCharsets.ISO_8859_1));
-    comma = true;
+    write(json -> json.writeNumberField(name, value));
   }
 
   @Override
   public void flag(String name, boolean value) {
-    field(name);
-    append((value ? "true" : "false").getBytes(StandardCharsets.ISO_8859_1));
-    comma = true;
+    write(json -> json.writeBooleanField(name, value));
   }
 
   @Override
   public void value(String name, Object value) {
-    field(name);
-    append(Json.encodeToBuffer(value).getBytes());
-    comma = true;
+    name(name);
+    write(json -> json.writeRawValue(Json.encode(value)));
   }
 
   @Override
   public void absent(String name) {
-    field(name);
-    append("null".getBytes(StandardCharsets.ISO_8859_1));
-    comma = true;
+    write(json -> json.writeNullField(name));
   }
 
   @Override
   public void text(String name, String value) {
-    field(name);
-    quoted(Bytes.utf8(value));
-    comma = true;
+    name(name);
+    text(value);
   }
 
   /** An element of an array. */
   public void text(String value) {
-    separate();
-    quoted(Bytes.utf8(value));
-    comma = true;
+    text(Bytes.utf8(value));
   }
 
   @Override
   public void text(Bytes value) {
-    separate();
-    quoted(value);
-    comma = true;
+    ByteBuffer utf8 = value.unsafeBuffer();
+    write(json -> json.writeUTF8String(utf8.array(), utf8.position(), utf8.remaining()));
   }
-
-  @Override
-  public void unread(String name) {}
 
   @Override
   public void bytes(String name, Bytes value) {
     if (isText(value)) {
-      field(name);
-      quoted(value);
+      name(name);
+      text(value);
     } else {
-      field(name + "Base64");
-      quotedBase64(value);
+      name(name + JsonField.BASE64);
+      base64(value);
     }
-    comma = true;
   }
 
   @Override
   public void base64(Bytes value) {
-    separate();
-    quotedBase64(value);
-    comma = true;
+    // The JDK's encoder is several times as fast as Jackson's.
+    ByteBuffer encoded = Base64.getEncoder().encode(value.unsafeBuffer());
+    write(json -> json.writeRawUTF8String(encoded.array(), 0, encoded.remaining()));
+  }
+
+  private void write(Step step) {
+    try {
+      if (generator == null) {
+        generator = FACTORY.createGenerator(text);
+      }
+      step.writeTo(generator);
+    } catch (IOException e) { // Only for calls in the wrong order: the output is in memory.
+      throw new UncheckedIOException(e);
+    }
   }
 
   public static boolean isText(Bytes value) {
@@ -171,88 +200,5 @@ public final class JsonText implements JsonWriter {
       length += b == '"' || b == '\\' || b == '\n' || b == '\r' || b == '\t' ? 2 : b < ' ' ? 6 : 1;
     }
     return length;
-  }
-
-  private void quotedBase64(Bytes value) {
-    reserve(value.length() / 3 * 4 + 6);
-    bytes[size++] = '"';
-    append(BASE64.encode(value.toArray()));
-    reserve(1);
-    bytes[size++] = '"';
-  }
-
-  /** Well-formed UTF-8 in quotes: only controls, quotes and backslashes need an escape. */
-  private void quoted(Bytes utf8) {
-    reserve(utf8.length() + 2);
-    bytes[size++] = '"';
-    for (int i = 0; i < utf8.length(); i++) {
-      byte b = (byte) utf8.at(i);
-      if (b >= 0 && b < ' ' || b == '"' || b == '\\') {
-        escape(b);
-      } else {
-        reserve(1);
-        bytes[size++] = b;
-      }
-    }
-    reserve(1);
-    bytes[size++] = '"';
-  }
-
-  private void escape(byte b) {
-    reserve(6);
-    bytes[size++] = '\\';
-    switch (b) {
-      case '"', '\\' -> bytes[size++] = b;
-      case '\n' -> bytes[size++] = 'n';
-      case '\r' -> bytes[size++] = 'r';
-      case '\t' -> bytes[size++] = 't';
-      default -> {
-        bytes[size++] = 'u';
-        bytes[size++] = '0';
-        bytes[size++] = '0';
-        bytes[size++] = HEX[b >> 4];
-        bytes[size++] = HEX[b & 0xf];
-      }
-    }
-  }
-
-  private void field(String name) {
-    separate();
-    quoted(Bytes.utf8(name));
-    reserve(1);
-    bytes[size++] = ':';
-    comma = false;
-  }
-
-  private void open(char bracket) {
-    separate();
-    reserve(1);
-    bytes[size++] = (byte) bracket;
-    comma = false;
-  }
-
-  private void close(char bracket) {
-    reserve(1);
-    bytes[size++] = (byte) bracket;
-    comma = true;
-  }
-
-  private void separate() {
-    if (comma) {
-      reserve(1);
-      bytes[size++] = ',';
-    }
-  }
-
-  private void append(byte[] more) {
-    reserve(more.length);
-    System.arraycopy(more, 0, bytes, size, more.length);
-    size += more.length;
-  }
-
-  private void reserve(int more) {
-    if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size + more));
-    }
   }
 }

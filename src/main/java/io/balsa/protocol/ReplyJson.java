@@ -217,7 +217,7 @@ public final class ReplyJson {
           if (parsed.isPresent()) {
             json.value("result", parsed.get().value());
           } else {
-            json.text("result" + JsonField.BASE64, JsonField.base64(result));
+            json.base64("result", result);
           }
         });
   }

@@ -172,7 +172,7 @@ public final class Requests {
   private static Asked machineCall(RequestKind kind, Fields fields, Once once, Limits limits) {
     String machine = machine(fields);
     String field = kind.busName();
-    boolean isBase64 = fields.has(field + JsonField.BASE64);
+    boolean isBase64 = fields.hasExactBytes(field);
     Bytes input = isBase64 ? fields.bytes(field) : fields.json(field);
     limits.checkBytes(field, input.length());
     return new Asked(

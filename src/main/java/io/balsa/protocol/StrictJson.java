@@ -22,7 +22,7 @@ import java.util.Map;
  * what lenient readers let pass: a field that stands twice, text behind the document.
  */
 final class StrictJson {
-  private static final int DEPTH_MAX = 200; // A transaction at its deepest takes four for each one.
+  static final int DEPTH_MAX = 200; // A transaction at its deepest takes four for each one.
   private static final int NUMBER_CHARS_MAX = 100;
 
   /**

@@ -238,7 +238,7 @@ public final class TxnJson {
   }
 
   /**
-   * A condition.
+   * A condition, whose bytes are not {@linkplain JsonField#encoded encoded} yet.
    *
    * @param operand bytes in a {@link Buffer}, the id of a lease or a number
    */
@@ -252,6 +252,11 @@ public final class TxnJson {
       json.put(VALUE, operand);
     }
     return json;
+  }
+
+  /** A transaction. */
+  public static JsonObject txn(JsonArray conditions, JsonArray then, JsonArray otherwise) {
+    return JsonObject.of(COMPARE, conditions, THEN, then, ELSE, otherwise);
   }
 
   /** Gives a transaction the one condition that no key has this prefix. */
@@ -272,7 +277,7 @@ public final class TxnJson {
     return maker.make(JsonField.get(json, KEY), target, json.getString(OP), operand);
   }
 
-  /** An operation; what its kind does not have is null or 0. */
+  /** An operation, whose bytes are not encoded yet. What its kind does not have is null or 0. */
   public static JsonObject operation(
       String kind,
       Buffer key,
@@ -318,7 +323,7 @@ public final class TxnJson {
 
   private static void put(JsonObject json, String name, Buffer value) {
     if (value != null) {
-      JsonField.put(json, name, Bytes.wrap(value.getBytes()));
+      json.put(name, value);
     }
   }
 }

@@ -7,6 +7,9 @@
  * documents within them, for writers and readers. {@link io.balsa.protocol.RefusalCodes} maps each
  * refusal to the codes of every API.
  *
+ * <p>Over HTTP, a document is JSON text or {@link io.balsa.protocol.BinaryJson}. The code that
+ * reads and writes documents is the same for both.
+ *
  * <p>A new kind of request needs a line in the table, a case in {@code Requests} and a method in
  * {@code ReplyJson}; its route over HTTP is in {@code api.http.HttpRouter}.
  */

@@ -17,7 +17,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class RecordingProxy implements AutoCloseable {
   /** One request to the member, with its response. */
   public record Relayed(
-      String method, String uri, int status, int responseBytes, String contentType) {}
+      String method,
+      String uri,
+      int requestBytes,
+      int status,
+      int responseBytes,
+      String contentType) {}
 
   private record Answer(int status, MultiMap headers, Buffer body) {}
 
@@ -26,7 +31,7 @@ public final class RecordingProxy implements AutoCloseable {
   private final HttpClientAgent upstream;
   private final HttpServer server;
   private volatile boolean repeats;
-  private volatile boolean isOld;
+  private volatile boolean dropsMethodHeader;
   private volatile boolean isJsonOnly;
   private volatile boolean dies;
 
@@ -60,13 +65,13 @@ public final class RecordingProxy implements AutoCloseable {
     return this;
   }
 
-  /** Makes the member ignore {@code Balsa-Method} and refuse {@code maxBytes}, as 0.5.0 does. */
-  public RecordingProxy toOldMember() {
-    isOld = true;
-    return jsonOnly();
+  /** Does not pass on the header {@code Balsa-Method}. */
+  public RecordingProxy droppingMethodHeader() {
+    dropsMethodHeader = true;
+    return this;
   }
 
-  /** Makes the member ignore {@code Accept}, as all releases before 0.10.0 do. */
+  /** Drops {@code Accept}, and makes the member refuse binary bodies as 0.10.0 does. */
   public RecordingProxy jsonOnly() {
     isJsonOnly = true;
     return this;
@@ -100,13 +105,13 @@ public final class RecordingProxy implements AutoCloseable {
   }
 
   private Future<Answer> relay(HttpServerRequest request, Buffer body) {
-    String uri = isOld ? request.uri().replace("maxBytes=", "maxBytes-unknown=") : request.uri();
+    String uri = isJsonOnly ? request.uri().replace("binary=", "binary-unknown=") : request.uri();
     return upstream
         .request(request.method(), target, "127.0.0.1", uri)
         .compose(
             out -> {
               out.headers().setAll(request.headers());
-              if (isOld) {
+              if (dropsMethodHeader) {
                 out.headers().remove("Balsa-Method");
               }
               if (isJsonOnly) {
@@ -122,6 +127,7 @@ public final class RecordingProxy implements AutoCloseable {
                   new Relayed(
                       request.method().name(),
                       uri,
+                      body.length(),
                       answer.status(),
                       answer.body().length(),
                       answer.headers().get("Content-Type")));

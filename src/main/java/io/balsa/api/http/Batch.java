@@ -10,14 +10,20 @@ import io.balsa.mvcc.command.OpResult;
 import io.balsa.port.CarriedCalls;
 import io.balsa.port.LongAnswer;
 import io.balsa.port.UnbufferedResponse;
+import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.DocumentFormat;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -28,12 +34,17 @@ import java.util.stream.Stream;
  * back to come alone; a write only before the replica has seen it. So the result of a command,
  * which is at most 32 KiB, is sent even if there is no room left.
  *
+ * <p>Only a binary response has values above 32 KiB. They follow the answers to the batch's writes,
+ * which would otherwise time out behind them on a slow link.
+ *
  * <p>Each call is authorized, admitted, scheduled and counted in the metrics like a separate
  * request.
  */
 final class Batch {
-  private static final int VALUE_BYTES_MAX = 32 << 10;
-  private static final int ANSWERS_BYTES_MAX = 1 << 20; // Further values come alone.
+  private static final int SMALL_VALUE_BYTES_MAX = 32 << 10;
+  // The most bytes of all answers. Further values come alone.
+  private static final int JSON_BYTES_MAX = 1 << 20;
+  private static final int BINARY_BYTES_MAX = 8 << 20;
   private static final int SHORT_ANSWER_BYTES = 1 << 10; // The admission of its call covers it.
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
@@ -43,10 +54,12 @@ final class Batch {
   private final Requests.Limits limits;
   private final CarriedCalls carried;
   private final long timeoutMillis;
-  private Buffer unsent = Buffer.buffer();
+  private final DocumentFormat bodyFormat;
+  private final DocumentFormat format; // Of the response.
+  private final List<Future<?>> writes = new ArrayList<>();
+  private final List<ByteBuffer> unsent = new ArrayList<>();
   private int unanswered;
   private long answeredBytes;
-  private boolean hasWrite;
   private boolean isSending; // A part is due in this turn, or the socket has yet to take one.
   private boolean isBroken; // The client takes no more.
 
@@ -54,7 +67,10 @@ final class Batch {
     this.exchange = exchange;
     this.limits = documents.limits();
     this.carried = new CarriedCalls(exchange);
-    this.timeoutMillis = documents.end(exchange.query());
+    this.format = exchange.acceptedFormat();
+    Query query = exchange.query();
+    this.bodyFormat = DocumentResource.bodyFormat(query);
+    this.timeoutMillis = documents.end(query);
   }
 
   static void serve(Exchange exchange, DocumentResource documents) {
@@ -62,45 +78,50 @@ final class Batch {
   }
 
   private void begin(Bytes body) {
-    List<Bytes> lines = BatchJson.lines(body);
-    if (lines.isEmpty()) {
+    List<Supplier<Fields>> calls = BatchJson.calls(body, bodyFormat);
+    if (calls.isEmpty()) {
       exchange.loop().replica().ping().onSuccess(none -> exchange.run(this::answerEmpty));
       return;
     }
     Credentials by = exchange.credentials();
     boolean hasRoom = hasRoomFor(SHORT_ANSWER_BYTES);
-    unanswered = lines.size();
+    unanswered = calls.size();
     exchange.markCalled();
-    for (int number = 0; number < lines.size(); number++) {
+    for (int number = 0; number < calls.size(); number++) {
       if (hasRoom) {
-        start(number, lines.get(number), by);
+        start(number, calls.get(number), by);
       } else {
-        answer(BatchJson.alone(number));
+        answer(BatchJson.alone(number, format));
       }
     }
   }
 
   private void answerEmpty() {
     exchange.tellLeadership();
-    exchange.reply(OK, BatchJson.CONTENT_TYPE, unsent);
+    exchange.reply(OK, format.sequenceType(), Buffer.buffer(0));
   }
 
-  private void start(int number, Bytes line, Credentials by) {
+  private void start(int number, Supplier<Fields> fields, Credentials by) {
     BatchJson.Call call;
     try {
-      call = BatchJson.read(Fields.of(line), limits, timeoutMillis);
+      call = BatchJson.read(fields.get(), limits, timeoutMillis);
     } catch (RuntimeException e) {
       refuse(number, null, exchange.problemOf(e, false));
       return;
     }
     Request request = call.asked().request();
     if (call.kind() == RequestKind.TXN && hasGet(txn(request))) {
-      answer(BatchJson.alone(number));
+      answer(BatchJson.alone(number, format));
       return;
     }
     try {
-      carried.ask(request, call.timeoutMillis(), by).onSuccess(reply -> take(number, call, reply));
-      hasWrite |= Requests.writesKeys(request);
+      Future<Reply> taken =
+          carried
+              .ask(request, call.timeoutMillis(), by)
+              .onSuccess(reply -> take(number, call, reply));
+      if (Requests.writesKeys(request)) {
+        writes.add(taken);
+      }
     } catch (ProblemException notAdmitted) {
       refuse(number, call.kind(), notAdmitted.problem());
     }
@@ -112,40 +133,48 @@ final class Batch {
       return;
     }
     try {
-      answer(
-          call.kind() == RequestKind.GET ? item(number, call, reply) : done(number, call, reply));
+      if (call.kind() == RequestKind.GET) {
+        answerGet(number, call, reply);
+      } else {
+        answer(done(number, call, reply));
+      }
     } catch (RuntimeException e) {
       refuse(number, call.kind(), exchange.problemOf(e, true));
     }
   }
 
-  private Buffer item(int number, BatchJson.Call call, Reply reply) {
+  private void answerGet(int number, BatchJson.Call call, Reply reply) {
     OpResult.Ranged found = (OpResult.Ranged) ((Reply.Done) reply).result();
-    if (!found.items().isEmpty() && found.items().get(0).value().length() > VALUE_BYTES_MAX) {
-      return BatchJson.alone(number);
+    if (found.items().isEmpty()) {
+      answer(result(number, call, reply, NOT_FOUND));
+    } else if (found.items().get(0).value().length() <= SMALL_VALUE_BYTES_MAX) {
+      answer(result(number, call, reply, OK));
+    } else if (format == DocumentFormat.JSON) {
+      answer(BatchJson.alone(number, format));
+    } else {
+      List<ByteBuffer> large = hold(result(number, call, reply, OK));
+      Future.join(writes).onComplete(answered -> enqueue(large));
     }
-    return line(number, call, reply, found.items().isEmpty() ? NOT_FOUND : OK);
   }
 
-  private Buffer done(int number, BatchJson.Call call, Reply reply) {
+  private List<ByteBuffer> done(int number, BatchJson.Call call, Reply reply) {
     if (hasItems(((Reply.Done) reply).result())) { // A session has remembered them.
       throw new ProblemException(
           Problem.of(
               Refusal.IDEMPOTENCY_KEY_REUSED,
               "the idempotency key was used for a transaction that reads keys"));
     }
-    return line(number, call, reply, OK);
+    return result(number, call, reply, OK);
   }
 
-  private Buffer line(int number, BatchJson.Call call, Reply reply, int status) {
-    Buffer line = BatchJson.result(number, call.asked(), reply);
-    if (!call.kind().writesKeys()
-        && line.length() > SHORT_ANSWER_BYTES
-        && !hasRoomFor(line.length())) {
-      return BatchJson.alone(number);
+  private List<ByteBuffer> result(int number, BatchJson.Call call, Reply reply, int status) {
+    List<ByteBuffer> result = BatchJson.result(number, call.asked(), reply, format);
+    int bytes = DocumentFormat.length(result);
+    if (!call.kind().writesKeys() && bytes > SHORT_ANSWER_BYTES && !hasRoomFor(bytes)) {
+      return BatchJson.alone(number, format);
     }
     exchange.countCarried(call.kind(), status);
-    return line;
+    return result;
   }
 
   private static Op txn(Request request) {
@@ -165,7 +194,8 @@ final class Batch {
   }
 
   private boolean hasRoomFor(int bytes) {
-    return answeredBytes + bytes <= ANSWERS_BYTES_MAX
+    return answeredBytes + bytes
+            <= (format == DocumentFormat.JSON ? JSON_BYTES_MAX : BINARY_BYTES_MAX)
         && exchange.loop().responses().hasRoomForAnswer(bytes);
   }
 
@@ -173,16 +203,25 @@ final class Batch {
   private void refuse(int number, RequestKind kind, Problem problem) {
     exchange.countCarried(kind, problem.status());
     if (problem.status() == TOO_MANY_REQUESTS) {
-      carried.refuseOverload(() -> answer(BatchJson.problem(number, problem)));
+      carried.refuseOverload(() -> answer(BatchJson.problem(number, problem, format)));
     } else {
-      answer(BatchJson.problem(number, problem));
+      answer(BatchJson.problem(number, problem, format));
     }
   }
 
-  private void answer(Buffer line) {
-    carried.holdAnswer(line.length());
-    unsent.appendBuffer(line);
-    answeredBytes += line.length();
+  private void answer(List<ByteBuffer> answer) {
+    enqueue(hold(answer));
+  }
+
+  private List<ByteBuffer> hold(List<ByteBuffer> answer) {
+    int bytes = DocumentFormat.length(answer);
+    carried.holdAnswer(bytes);
+    answeredBytes += bytes;
+    return answer;
+  }
+
+  private void enqueue(List<ByteBuffer> answer) {
+    unsent.addAll(answer);
     unanswered--;
     if (!isSending) {
       isSending = true;
@@ -192,31 +231,31 @@ final class Batch {
 
   /** The exchange stays open until the last reply, even without a client: it holds the body. */
   private void send() {
-    Buffer part = unsent;
-    unsent = Buffer.buffer();
+    Buffer part = JoinedBuffers.of(unsent);
+    unsent.clear();
     if (isBroken || !exchange.isOpen()) {
       sent(part, false);
       return;
     }
     if (!exchange.response().headWritten()) {
-      if (hasWrite) {
+      if (!writes.isEmpty()) {
         exchange.tellLeadership();
       }
       if (unanswered == 0 && part.length() < LongAnswer.BYTES_MIN) {
         carried.releaseAnswers(part.length());
-        exchange.reply(OK, BatchJson.CONTENT_TYPE, part);
+        exchange.reply(OK, format.sequenceType(), part);
         return;
       }
       UnbufferedResponse.mark(exchange.response());
     }
-    exchange.setPartType(BatchJson.CONTENT_TYPE);
+    exchange.setPartType(format.sequenceType());
     exchange.sendPart(part).onComplete(taken -> sent(part, taken.succeeded()));
   }
 
   private void sent(Buffer part, boolean isTaken) {
     carried.releaseAnswers(part.length());
     isBroken |= !isTaken;
-    if (unsent.length() > 0) {
+    if (!unsent.isEmpty()) {
       exchange.run(this::send);
     } else if (unanswered > 0) {
       isSending = false;

@@ -6,18 +6,20 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Once;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.LongAnswer;
+import io.balsa.protocol.BinaryJson;
 import io.balsa.protocol.BinaryPages;
+import io.balsa.protocol.DocumentFormat;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.JsonInParts;
 import io.balsa.protocol.PageRead;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.web.MIMEHeader;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Every {@link RequestKind} whose answer is a JSON document, or on request a binary page. */
+/** Every {@link RequestKind} whose answer is a document, or on request a binary page. */
 final class DocumentResource {
   /** For a read that must wait for room. */
   static final Request.InParts ALWAYS = new Request.InParts(-1, JsonInParts::itemBytes);
@@ -52,7 +54,12 @@ final class DocumentResource {
   void serve(Exchange exchange, RequestKind kind, Query query) {
     if (kind.body() == RequestKind.Body.DOCUMENT) {
       int valuesMax = options.request().maxTxnOps() * VALUES_PER_OP;
-      serveBody(exchange, kind, end(query), body -> Fields.of(body, valuesMax));
+      boolean isBinary = kind == RequestKind.TXN && bodyFormat(query) == DocumentFormat.BINARY;
+      serveBody(
+          exchange,
+          kind,
+          end(query),
+          body -> isBinary ? Fields.ofBinary(body, valuesMax) : Fields.of(body, valuesMax));
     } else if (kind.body() == RequestKind.Body.OPTIONS) {
       String id = query.text("id");
       serveBody(
@@ -71,15 +78,14 @@ final class DocumentResource {
   private void servePage(Exchange exchange, Query query) {
     PageRead read = Requests.page(query);
     long timeoutMillis = end(query);
-    Optional<PageRead> binary =
-        BinaryPages.negotiate(exchange.request().getHeader(HttpHeaders.ACCEPT), read);
+    Optional<MIMEHeader> binary = exchange.accepted(BinaryPages.MEDIA_TYPE);
     if (binary.isEmpty()) {
       call(exchange, RequestKind.RANGE, Requests.range(read), timeoutMillis);
       return;
     }
-    exchange.response().putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
-    Request request = binary.get().request().with(SHORT_READ);
-    callForItems(exchange, ItemEncoding.binary(binary.get()), request, timeoutMillis);
+    PageRead resized = BinaryPages.resize(read, binary.get().parameters());
+    Request request = resized.request().with(SHORT_READ);
+    callForItems(exchange, ItemEncoding.binaryPage(resized), request, timeoutMillis);
   }
 
   private void serveBody(
@@ -110,6 +116,13 @@ final class DocumentResource {
     return Requests.read(kind, fields, once, limits);
   }
 
+  /** Reads the format of the request's body from its query. */
+  static DocumentFormat bodyFormat(Query query) {
+    return query.flag(BinaryJson.BODY_PARAMETER, false)
+        ? DocumentFormat.BINARY
+        : DocumentFormat.JSON;
+  }
+
   /** Ends a query with how long the request waits, in milliseconds. */
   long end(Query query) {
     long timeoutMillis = query.timeoutMillis(options.timeouts().requestMillis());
@@ -119,11 +132,14 @@ final class DocumentResource {
 
   private static void call(
       Exchange exchange, RequestKind kind, Requests.Asked asked, long timeoutMillis) {
+    DocumentFormat format =
+        kind == RequestKind.TXN ? exchange.acceptedFormat() : DocumentFormat.JSON;
     if (asked.request() instanceof Request.Read read) {
-      callForItems(exchange, ItemEncoding.json(asked), read.with(SHORT_READ), timeoutMillis);
+      callForItems(
+          exchange, ItemEncoding.document(asked, format), read.with(SHORT_READ), timeoutMillis);
     } else if (kind == RequestKind.TXN) {
       Request write = ((Request.Write) asked.request()).with(SHORT_WRITE);
-      callForItems(exchange, ItemEncoding.json(asked), write, timeoutMillis);
+      callForItems(exchange, ItemEncoding.document(asked, format), write, timeoutMillis);
     } else {
       if (kind == RequestKind.LOCK_WAIT) { // It leaves its place to requests that end soon.
         exchange.enterWatch();

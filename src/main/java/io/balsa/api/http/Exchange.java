@@ -10,6 +10,8 @@ import io.balsa.port.EventLoopState;
 import io.balsa.port.InboundCall;
 import io.balsa.port.LongAnswer;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.BinaryJson;
+import io.balsa.protocol.DocumentFormat;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonText;
@@ -24,8 +26,11 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.ext.web.MIMEHeader;
+import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +59,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   private final RequestMetrics metrics;
   private final Route route;
-  private final String pathId;
+  private final RoutingContext routing; // Null if the request is refused before it is routed.
   private final long startNanos = System.nanoTime();
   private Once once; // Null without an idempotency key.
   private boolean called; // The replica may have done what was asked.
@@ -67,23 +72,55 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   /**
    * An exchange that has just begun.
    *
-   * @param pathId the id in the path, null where the route has none
+   * @param routing null if the request is refused before it is routed
    */
   Exchange(
       EventLoopState loop,
       RequestMetrics metrics,
       HttpServerRequest request,
       Route route,
-      String pathId) {
+      RoutingContext routing) {
     super(loop, request);
     this.metrics = metrics;
     this.route = route;
-    this.pathId = pathId;
+    this.routing = routing;
   }
 
-  /** The lease, member or health check that the path names. */
+  /** The lease, member or health check that the path names; null if it names none. */
   String pathId() {
-    return pathId;
+    return routing.pathParam("id");
+  }
+
+  /**
+   * Returns the entry of the {@code Accept} header that asks for a binary media type, and marks the
+   * response as depending on that header if there is one. Text is the default, so a wildcard or a
+   * quality below 1 does not count.
+   */
+  Optional<MIMEHeader> accepted(String mediaType) {
+    Optional<MIMEHeader> found;
+    try {
+      found =
+          routing.parsedHeaders().accept().stream()
+              .filter(type -> type.value().strip().equalsIgnoreCase(mediaType))
+              .filter(type -> type.weight() >= 1)
+              .findFirst();
+    } catch (IndexOutOfBoundsException e) { // Vert.x throws it for a parameter with a lone quote.
+      throw ProblemException.invalid(
+          "Accept: found "
+              + Problem.quote(request.getHeader(HttpHeaders.ACCEPT))
+              + ", expected media types");
+    }
+    if (found.isPresent()) {
+      response.putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
+    }
+    return found;
+  }
+
+  /** Returns the format in which the client wants the documents of the response. */
+  DocumentFormat acceptedFormat() {
+    return accepted(BinaryJson.MEDIA_TYPE).isPresent()
+        ? DocumentFormat.BINARY
+        : DocumentFormat.JSON;
   }
 
   String path() {

@@ -148,6 +148,6 @@ final class HttpRouter implements Handler<HttpServerRequest> {
   }
 
   private Exchange exchange(RoutingContext context, Route route) {
-    return new Exchange(loop, metrics, context.request(), route, context.pathParam("id"));
+    return new Exchange(loop, metrics, context.request(), route, context);
   }
 }

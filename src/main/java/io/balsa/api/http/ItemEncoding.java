@@ -7,8 +7,8 @@ import io.balsa.port.LongAnswer;
 import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.protocol.BinaryPageWriter;
 import io.balsa.protocol.BinaryPages;
+import io.balsa.protocol.DocumentFormat;
 import io.balsa.protocol.JsonInParts;
-import io.balsa.protocol.JsonText;
 import io.balsa.protocol.PageRead;
 import io.balsa.protocol.Requests;
 import io.vertx.core.buffer.Buffer;
@@ -25,17 +25,17 @@ record ItemEncoding(
     Function<Reply, Buffer> whole,
     Function<Result.InParts, LongAnswer.Format> inParts) {
 
-  static ItemEncoding json(Requests.Asked asked) {
+  static ItemEncoding document(Requests.Asked asked, DocumentFormat format) {
     return new ItemEncoding(
-        Exchange.JSON,
-        reply -> JsonText.of(json -> asked.write(reply, json)),
+        format.mediaType(),
+        reply -> JoinedBuffers.of(format.encode(json -> asked.write(reply, json))),
         result -> {
-          JsonInParts json = new JsonInParts(asked, result);
-          return (items, last) -> json.part(items);
+          JsonInParts json = new JsonInParts(asked, result, format);
+          return (items, last) -> JoinedBuffers.of(json.part(items));
         });
   }
 
-  static ItemEncoding binary(PageRead read) {
+  static ItemEncoding binaryPage(PageRead read) {
     return new ItemEncoding(
         BinaryPages.MEDIA_TYPE,
         reply -> {

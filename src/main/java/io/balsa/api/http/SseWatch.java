@@ -4,19 +4,16 @@ import static io.balsa.bus.Steps.ifSucceeded;
 
 import io.balsa.bus.ReplicaClient;
 import io.balsa.bus.WatchHandle;
-import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.mvcc.command.WatchedKeys;
-import io.balsa.port.EncodedEvents;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.ResponseStream;
 import io.balsa.port.UnbufferedResponse;
 import io.balsa.port.WatchPump;
 import io.balsa.protocol.Fields;
-import io.balsa.protocol.ItemJson;
-import io.balsa.protocol.JsonText;
+import io.balsa.protocol.JsonWriter;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
@@ -29,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * {@code /v1/watch}: one watch as a stream of server-sent events, one event per revision.
+ * {@code /v1/watch}: one watch as a stream of events, one event per revision. They are server-sent
+ * events, unless the client asks for the binary {@link EventEncoding}.
  *
  * <p>The parts of a large revision are written as one event. If the watch ends between them, the
  * stream ends within that event: clients drop it, and resume before it.
@@ -41,7 +39,6 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   private static final List<String> PARAMETERS =
       List.of("prefix", "suffix", "key", "from", "previous");
   private static final String LAST_EVENT_ID = "Last-Event-ID";
-  // A header, because members of earlier releases refuse a parameter that they do not know.
   private static final String ALIVE = "Balsa-Alive-Ms";
   private static final long ALIVE_MILLIS_MIN = 250;
   private static final long ALIVE_MILLIS_MAX = 60_000;
@@ -50,17 +47,10 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   // No length is announced. With this the pump notices when a reopened watch lacks previous items.
   private static final ChangeBytes PREVIOUS_ITEMS =
       (change, valueLength, previousLength) -> change.previous() == null ? 0 : 1;
-  private static final EncodedEvents.Form WHOLE =
-      changed -> {
-        JsonText whole = new JsonText();
-        whole.raw(id(changed.revision()));
-        changes(whole, changed, true, true);
-        whole.raw("\n");
-        return whole.take().getBytes();
-      };
 
   private final EventLoopState loop;
   private final Exchange exchange;
+  private final EventEncoding encoding;
   private final WatchedKeys keys;
   private final boolean previous;
   private final long aliveMillis; // The interval of heartbeats; 0 for none.
@@ -68,8 +58,6 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   private final WatchPump pump = new WatchPump(this);
   private final Promise<Void> over = Promise.promise();
   private ReplicaClient.Watch source;
-  // Null between events, because the memory budget does not cover a buffer for each idle watch.
-  private JsonText eventText;
   private long aliveTimer = NO_TIMER;
   private long unwrittenBytes; // The credit of the changes that are sent and not yet written.
   private boolean isPinging;
@@ -88,15 +76,22 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     String alive = exchange.request().getHeader(ALIVE);
     long aliveMillis =
         alive == null ? 0 : Fields.wholeNumber(ALIVE, alive, ALIVE_MILLIS_MIN, ALIVE_MILLIS_MAX);
+    EventEncoding encoding = EventEncoding.of(exchange.acceptedFormat());
     exchange.enterWatch();
-    new SseWatch(exchange, keys, from, previous, aliveMillis).begin();
+    new SseWatch(exchange, encoding, keys, from, previous, aliveMillis).begin();
   }
 
   private SseWatch(
-      Exchange exchange, WatchedKeys keys, long from, boolean previous, long aliveMillis) {
+      Exchange exchange,
+      EventEncoding encoding,
+      WatchedKeys keys,
+      long from,
+      boolean previous,
+      long aliveMillis) {
     super(from);
     this.loop = exchange.loop();
     this.exchange = exchange;
+    this.encoding = encoding;
     this.keys = keys;
     this.previous = previous;
     this.aliveMillis = aliveMillis;
@@ -106,7 +101,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   private void begin() {
     UnbufferedResponse.mark(exchange.response())
         .setChunked(true)
-        .putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream")
+        .putHeader(HttpHeaders.CONTENT_TYPE, encoding.mediaType())
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     pump.open(this);
     exchange.stream(this::serverStops);
@@ -164,9 +159,9 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     if (event instanceof WatchEvent.Changes changes) {
       changes(changes);
     } else if (event instanceof WatchEvent.Progress progress) {
-      text().raw(progress.complete() ? id(progress.revision()) : "");
       event(
           "progress",
+          progress.complete() ? progress.revision() : EventEncoding.NO_ID,
           json -> {
             json.number("revision", progress.revision());
             json.flag("complete", progress.complete());
@@ -184,37 +179,12 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   }
 
   private void changes(WatchEvent.Changes changes) {
-    if (changes instanceof WatchEvent.Part part) {
-      changes(text(), part, part.offset() == 0, part.completes());
-      // Some clients take an id at once: that of an event which may be cut short comes last.
-      if (part.completes()) {
-        text().raw(id(part.revision()) + "\n");
-      }
-      sendText();
-    } else {
-      byte[] event = loop.encoded().of((WatchEvent.Changed) changes, WHOLE);
-      out.send(buffer -> buffer.appendBytes(event));
-    }
+    byte[] event =
+        changes instanceof WatchEvent.Part part
+            ? encoding.changes(part, part.offset() == 0, part.completes())
+            : loop.encoded().of((WatchEvent.Changed) changes, encoding);
+    out.send(buffer -> buffer.appendBytes(event));
     unwrittenBytes += changes.bytes();
-  }
-
-  /** Writes the type and data of an event, or the piece of them that has these changes. */
-  private static void changes(
-      JsonText text, WatchEvent.Changes changes, boolean isFirst, boolean isLast) {
-    if (isFirst) {
-      text.raw("event: change\ndata: ");
-      text.object();
-      text.number("revision", changes.revision());
-      text.array("changes");
-    }
-    for (Change change : changes.changes()) {
-      ItemJson.write(text, change);
-    }
-    if (isLast) {
-      text.endArray();
-      text.endObject();
-      text.raw("\n");
-    }
   }
 
   private void lastEvent(WatchEvent event) {
@@ -242,32 +212,12 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     }
   }
 
-  private static String id(long revision) {
-    return "id: " + revision + "\n";
+  private void event(String type, Consumer<JsonWriter> fields) {
+    event(type, EventEncoding.NO_ID, fields);
   }
 
-  private void event(String type, Consumer<JsonText> fields) {
-    JsonText text = text();
-    text.raw("event: " + type + "\ndata: ");
-    text.object();
-    fields.accept(text);
-    text.endObject();
-    text.raw("\n\n");
-    sendText();
-  }
-
-  private JsonText text() {
-    if (eventText == null) {
-      eventText = new JsonText();
-    }
-    return eventText;
-  }
-
-  private void sendText() {
-    out.send(buffer -> buffer.appendBuffer(eventText.take()));
-    if (!pump.isWithinRevision(this)) {
-      eventText = null;
-    }
+  private void event(String type, long id, Consumer<JsonWriter> fields) {
+    out.send(buffer -> buffer.appendBytes(encoding.event(type, id, fields)));
   }
 
   /**

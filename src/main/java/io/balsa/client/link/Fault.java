@@ -217,10 +217,7 @@ public record Fault(
   /** A member says that nothing has happened, or that something may. */
   public static Fault of(Problem problem) {
     return new Fault(
-        // Members before 0.4.0 call a result that is gone a refusal.
-        problem.unknown() || ClientErrors.isResultGone(problem.kind())
-            ? Certainty.UNKNOWN
-            : Certainty.REFUSED,
+        problem.unknown() ? Certainty.UNKNOWN : Certainty.REFUSED,
         problem.status(),
         problem.kind(),
         problem.detail(),

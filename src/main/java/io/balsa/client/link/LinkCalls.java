@@ -27,7 +27,6 @@ import io.balsa.protocol.TxnJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -114,7 +113,7 @@ public final class LinkCalls {
     return of(
         RequestKind.TXN,
         txn.isReadOnly() ? Effect.READ : Effect.WRITE,
-        new Remote<>(txn::toJson, TxnResult::new),
+        new Remote<>(() -> TxnDocument.of(txn), TxnResult::new),
         new Local<>(() -> LocalFields.txn(txn), LocalResults::txn));
   }
 
@@ -123,7 +122,7 @@ public final class LinkCalls {
     return of(
         RequestKind.TXN,
         Effect.WRITE,
-        new Remote<>(() -> TxnJson.ifNone(prefix, writes.toJson()), TxnResult::new),
+        new Remote<>(() -> TxnJson.ifNone(prefix, TxnDocument.of(writes)), TxnResult::new),
         new Local<>(() -> LocalFields.txnIfNone(prefix, writes), LocalResults::txn));
   }
 
@@ -254,7 +253,7 @@ public final class LinkCalls {
     return machineCall(RequestKind.QUERY, Effect.READ, machine, query);
   }
 
-  /** Uses base64 between processes, so that the input and the result keep their exact bytes. */
+  /** The input is an array, so that it and the result keep their exact bytes in any encoding. */
   private static LinkCall<Buffer> machineCall(
       RequestKind kind, Effect effect, String machine, byte[] input) {
     String field = kind.busName();
@@ -262,12 +261,7 @@ public final class LinkCalls {
         kind,
         effect,
         new Remote<>(
-            () ->
-                JsonObject.of(
-                    "machine",
-                    machine,
-                    field + JsonField.BASE64,
-                    Base64.getEncoder().encodeToString(input)),
+            () -> JsonObject.of("machine", machine, field, input),
             json -> JsonField.get(json, "result")),
         new Local<>(
             () -> LocalFields.of("machine", machine).with(field, Bytes.wrap(input.clone())),

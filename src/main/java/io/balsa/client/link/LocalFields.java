@@ -128,26 +128,6 @@ final class LocalFields extends Fields {
   }
 
   @Override
-  public Bytes bytes(String name) {
-    return peek(name) instanceof Bytes ? (Bytes) take(name) : super.bytes(name);
-  }
-
-  /** A machine's input is encoded already. */
-  @Override
-  protected Bytes json(String name) {
-    return bytes(name);
-  }
-
-  /** The lease of a condition may be given as the bytes of its text. */
-  @Override
-  public String text(String name) {
-    if (peek(name) instanceof Bytes bytes) {
-      bytes.asUtf8().ifPresent(text -> put(name, text));
-    }
-    return super.text(name);
-  }
-
-  @Override
   public Fields object(String name) {
     return (Fields) take(name);
   }

@@ -4,9 +4,14 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.core.Backup;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.http.CommandLink;
+import io.balsa.client.watch.PageReader;
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.protocol.RequestKind;
@@ -32,6 +37,7 @@ public final class CommandClient {
 
   private final CommandLink link;
   private final InternalClient client;
+  private final Channel channel;
 
   /**
    * Creates a client that connects on first use.
@@ -42,7 +48,9 @@ public final class CommandClient {
   public CommandClient(
       Vertx vertx, BalsaClientOptions options, KeyManagerFactory keys, TrustManagerFactory trust) {
     link = new CommandLink(vertx, options, keys, trust);
-    client = InternalClient.over(vertx, link);
+    Scheduler scheduler = VertxScheduler.create(vertx);
+    client = InternalClient.over(scheduler, link);
+    channel = new Channel(new ClientContext(scheduler), link, link);
   }
 
   public InternalClient client() {
@@ -108,9 +116,9 @@ public final class CommandClient {
     return link.send(LinkCalls.query(machine, query));
   }
 
-  /** Reads one page with a size limit; see {@link LinkCalls#range(RangeOptions, Long)}. */
-  public Future<RangeResult> page(RangeOptions page, Long maxBytes) {
-    return link.send(LinkCalls.range(page, maxBytes));
+  /** Returns a reader of the keys with a prefix, whose pages grow with the speed of the link. */
+  public PageReader pages(RangeOptions range) {
+    return new PageReader(channel, range);
   }
 
   /** Reads one page of a key range; see {@link CommandLink#range}. */

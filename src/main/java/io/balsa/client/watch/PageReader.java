@@ -4,14 +4,12 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
-import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LargePages;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.PageSize;
 import io.balsa.protocol.BinaryPages;
-import io.balsa.protocol.RangePage;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
@@ -21,8 +19,8 @@ import java.util.function.LongSupplier;
  * Reads a key range page by page, with all pages at the revision of the first page.
  *
  * <p>The member normally limits each page to the link's {@link PageSize}, which follows the speed
- * of the network. Members before 0.6.0 cannot do that. The reader then starts with a single key,
- * and chooses the number of keys for each page from the sizes in the previous page.
+ * of the network. etcd's JSON gateway cannot do that. The reader then starts with a single key, and
+ * chooses the number of keys for each page from the sizes in the previous page.
  *
  * <p>The reader keeps a {@linkplain LargePages large page}, and returns it in {@link PageSlices}.
  * Call {@link #close} if you stop before the last page, so that other readers get large pages.
@@ -38,31 +36,27 @@ public final class PageReader {
   private static final int ITEM_OVERHEAD_BYTES = 128;
 
   /** Reads one page, as {@link LinkCalls#range(RangeOptions, Long)} does. */
-  public interface Source {
-    Future<RangeResult> read(RangeOptions page, Long maxBytes);
+  private interface Source {
+    Future<RangeResult> read(RangeOptions page, long maxBytes);
   }
 
   private final Source source;
   private final RangeOptions options;
   private final int keysMax;
   private final LongSupplier pageBytes;
+  private final boolean limitsBytes; // Whether the source can limit a page's bytes.
   private final LargePageBuffer largePage; // Null if the source has no large pages.
   private boolean mayBeLarge = true; // Whether the next page may be a large page.
-  private boolean limitsBytes = true; // Whether the source can limit a page's bytes.
 
   /**
-   * Creates a reader for a source that waits for a page however slowly it arrives. If the options
-   * have a limit, it is the maximum number of keys per page.
+   * Creates a reader whose pages adapt to the speed of the channel's link. If the options have a
+   * limit, it is the maximum number of keys per page.
    */
-  public PageReader(Source source, RangeOptions options) {
-    this(source, () -> PageSize.BYTES_MAX, null, options);
-  }
-
-  /** Creates a reader whose pages adapt to the speed of the channel's link. */
   public PageReader(Channel channel, RangeOptions options) {
     this(
         (page, bytes) -> channel.send(LinkCalls.range(page, bytes)),
         channel.link()::pageBytes,
+        /* limitsBytes= */ true,
         channel
             .link()
             .largePages()
@@ -72,13 +66,18 @@ public final class PageReader {
   }
 
   private PageReader(
-      Source source, LongSupplier pageBytes, LargePageBuffer largePage, RangeOptions options) {
+      Source source,
+      LongSupplier pageBytes,
+      boolean limitsBytes,
+      LargePageBuffer largePage,
+      RangeOptions options) {
     this.source = source;
     this.pageBytes = pageBytes;
+    this.limitsBytes = limitsBytes;
     this.largePage = largePage;
     int sourceKeysMax = largePage == null ? RangeOptions.LIMIT_MAX : BinaryPages.ITEMS_MAX;
     this.keysMax = options.hasLimit() ? Math.min(options.getLimit(), sourceKeysMax) : sourceKeysMax;
-    this.options = new RangeOptions(options).setLimit(keysMax);
+    this.options = new RangeOptions(options).setLimit(limitsBytes ? keysMax : 1);
   }
 
   /** Makes the first page short, for a caller that may need only the first few keys. */
@@ -91,14 +90,12 @@ public final class PageReader {
   /** Returns a reader for a source that can limit pages only by their number of keys. */
   public static PageReader byKeys(
       Function<RangeOptions, Future<RangeResult>> range, RangeOptions options) {
-    PageReader reader = new PageReader((page, bytes) -> range.apply(page), options);
-    reader.boundByKeys();
-    return reader;
-  }
-
-  private void boundByKeys() {
-    limitsBytes = false;
-    options.setLimit(Math.min(keysMax, 1));
+    return new PageReader(
+        (page, bytes) -> range.apply(page),
+        () -> PageSize.BYTES_MAX,
+        /* limitsBytes= */ false,
+        null,
+        options);
   }
 
   /**
@@ -110,11 +107,11 @@ public final class PageReader {
   }
 
   private Future<RangeResult> read() {
-    boolean isClaimed = largePage != null && mayBeLarge && limitsBytes;
+    boolean isClaimed = largePage != null && mayBeLarge;
     long maxBytes = isClaimed ? largePage.claim() : pageBytes.getAsLong();
     options.setLimit((int) Math.min(options.getLimit(), maxBytes / ITEM_OVERHEAD_BYTES));
     return source
-        .read(options, limitsBytes ? maxBytes : null)
+        .read(options, maxBytes)
         .map(
             page -> {
               options.setAfter(page.next());
@@ -128,9 +125,7 @@ public final class PageReader {
                 largePage.release();
               }
               mayBeLarge = false;
-              if (limitsBytes && isMaxBytesUnsupported(failure)) {
-                boundByKeys();
-              } else if (ClientErrors.isTooLarge(failure) && maxBytes > PageSize.BYTES_MAX) {
+              if (ClientErrors.isTooLarge(failure) && maxBytes > PageSize.BYTES_MAX) {
                 return read(); // The network has become too slow for a large page.
               } else if (ClientErrors.isTooLarge(failure) && options.getLimit() > 1) {
                 options.setLimit(options.getLimit() / 2);
@@ -157,13 +152,6 @@ public final class PageReader {
   private boolean wasTooSlow(Throwable failure, long requestedBytes) {
     return ClientErrors.is(failure, ErrorKinds.TIMEOUT)
         && pageBytes.getAsLong() <= Math.min(requestedBytes, PageSize.BYTES_MAX) / 2;
-  }
-
-  /** Detects the error of members before 0.6.0, which reject the byte limit and name its field. */
-  private static boolean isMaxBytesUnsupported(Throwable failure) {
-    return failure instanceof RefusedException refused
-        && refused.kind().equals(ErrorKinds.INVALID)
-        && refused.getMessage().contains(RangePage.MAX_BYTES);
   }
 
   private int nextPageLimit(List<KeyValue> items) {

@@ -89,7 +89,7 @@ final class EtcdRecords {
 
   /** Reads a {@code mvccpb.KeyValue}. */
   static KeyValue keyValue(Bytes message) throws MalformedException {
-    ProtoReader reader = new ProtoReader(message);
+    ProtoReader<Bytes> reader = ProtoReader.of(message);
     Bytes key = Bytes.EMPTY;
     Bytes value = Bytes.EMPTY;
     long createRevision = 0;
@@ -112,7 +112,7 @@ final class EtcdRecords {
 
   /** Reads a {@code leasepb.Lease}; the remaining time is 0 where none is recorded. */
   static Lease lease(Bytes message) throws MalformedException {
-    ProtoReader reader = new ProtoReader(message);
+    ProtoReader<Bytes> reader = ProtoReader.of(message);
     long id = 0;
     long ttlSeconds = 0;
     long remainingSeconds = 0;
@@ -129,7 +129,7 @@ final class EtcdRecords {
 
   /** Reads an {@code authpb.User}. */
   static AuthState.User user(Bytes message) throws MalformedException {
-    ProtoReader reader = new ProtoReader(message);
+    ProtoReader<Bytes> reader = ProtoReader.of(message);
     String password = "";
     boolean noPassword = false;
     List<String> roles = new ArrayList<>();
@@ -138,7 +138,7 @@ final class EtcdRecords {
         case 2 -> password = text(reader.bytes());
         case 3 -> roles.add(text(reader.bytes()));
         case 4 -> {
-          ProtoReader options = new ProtoReader(reader.bytes());
+          ProtoReader<Bytes> options = reader.message();
           while (options.next()) {
             noPassword |= options.field() == 1 && options.number() != 0;
           }
@@ -151,7 +151,7 @@ final class EtcdRecords {
 
   /** Reads the permissions of an {@code authpb.Role}. */
   static List<Permission> permissions(Bytes message) throws MalformedException {
-    ProtoReader reader = new ProtoReader(message);
+    ProtoReader<Bytes> reader = ProtoReader.of(message);
     List<Permission> permissions = new ArrayList<>();
     while (reader.next()) {
       if (reader.field() == 2) {
@@ -162,7 +162,7 @@ final class EtcdRecords {
   }
 
   private static Permission permission(Bytes message) throws MalformedException {
-    ProtoReader reader = new ProtoReader(message);
+    ProtoReader<Bytes> reader = ProtoReader.of(message);
     long type = 0;
     Bytes key = Bytes.EMPTY;
     Bytes end = Bytes.EMPTY;

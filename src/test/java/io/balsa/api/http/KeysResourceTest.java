@@ -73,6 +73,12 @@ class KeysResourceTest {
     assertThat(answer.header("content-type")).isEqualTo(contentType);
   }
 
+  @ParameterizedTest
+  @CsvSource({"';', 200", "'/;=;q=x,,', 200", "'a/b;c=', 200", "'a/b;c=\"', 400"})
+  void answersAMalformedAcceptHeader(String accept, int status) {
+    assertThat(client.send("GET", "/v1/kv", "Accept: " + accept).status()).isEqualTo(status);
+  }
+
   @Test
   void refusesABadSizeOfABinaryPage() {
     String accept = "Accept: application/vnd.balsa.page+protobuf;limit=0";

@@ -14,7 +14,6 @@ import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.kit.RecordingProxy;
-import io.balsa.kit.RecordingProxy.Relayed;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
 import io.vertx.core.buffer.Buffer;
@@ -74,17 +73,6 @@ class PageBytesTest {
       assertThat(scan(proxy, "mixed/11")).hasSize(10);
 
       assertThat(proxy.relayed("/v1/kv")).hasSize(1);
-    }
-  }
-
-  @Test
-  void anOlderMemberIsAskedForOneKeyFirst() {
-    try (RecordingProxy proxy = new RecordingProxy(member.vertx(), member.port()).toOldMember()) {
-      assertThat(scan(proxy, "large/")).containsExactly("large/0", "large/1", "large/2", "large/3");
-
-      assertThat(proxy.relayed("/v1/kv"))
-          .extracting(Relayed::status)
-          .containsExactly(400, 200, 200, 200, 200);
     }
   }
 

@@ -309,9 +309,9 @@ class ProxiesTest {
   }
 
   @Test
-  void thePageWritesByPostUnlessTheMemberIsOlder() {
+  void thePageWritesByPostUnlessAProxyDropsTheHeader() {
     try (RecordingProxy proxy = new RecordingProxy(vertx, member.port()).repeating();
-        RecordingProxy old = new RecordingProxy(vertx, member.port()).toOldMember();
+        RecordingProxy old = new RecordingProxy(vertx, member.port()).droppingMethodHeader();
         Browser browser = Browser.open()) {
       editAndDelete(browser, proxy.url());
       editAndDelete(browser, old.url());

@@ -4,6 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.UnbufferedResponse;
+import io.balsa.port.netty.JoinedBuffers;
+import io.balsa.protocol.BinaryJson;
+import io.balsa.protocol.DocumentFormat;
 import io.balsa.protocol.GrpcCode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
@@ -13,15 +16,23 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 
-/** A unary call as JSON over HTTP. */
+/**
+ * A unary call as JSON over HTTP.
+ *
+ * <p>Balsa's clients accept only {@link BinaryJson} for a snapshot, the one call with several
+ * results. They get the same documents in that encoding, with each result as protobuf bytes.
+ */
 final class JsonCall extends UnaryCall {
   static final CharSequence JSON = HttpHeaders.createOptimized("application/json");
 
   private final JsonGateway.Route route;
+  private final boolean isBinary;
 
   JsonCall(EventLoopState loop, HttpServerRequest request, JsonGateway.Route route) {
     super(loop, request, route.unary());
     this.route = route;
+    this.isBinary =
+        route.isStreaming() && BinaryJson.MEDIA_TYPE.equals(request.getHeader(HttpHeaders.ACCEPT));
   }
 
   @Override
@@ -74,7 +85,9 @@ final class JsonCall extends UnaryCall {
   @Override
   void head() {
     if (!response.headWritten()) {
-      response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, JSON);
+      response
+          .setChunked(true)
+          .putHeader(HttpHeaders.CONTENT_TYPE, isBinary ? BinaryJson.MEDIA_TYPE : JSON);
       if (route.isStreaming()) {
         UnbufferedResponse.mark(response);
       }
@@ -89,7 +102,13 @@ final class JsonCall extends UnaryCall {
   @Override
   public Future<Void> writePart(ProtoWriter message) {
     head();
-    return response.write(part(route, message));
+    return isBinary
+        ? response.write(binary(JsonObject.of("result", message.toArray())))
+        : response.write(part(route, message));
+  }
+
+  private static Buffer binary(JsonObject document) {
+    return JoinedBuffers.of(DocumentFormat.BINARY.encode(document));
   }
 
   @Override
@@ -99,6 +118,10 @@ final class JsonCall extends UnaryCall {
 
   @Override
   void write(StatusException status) {
+    if (isBinary && response.headWritten()) {
+      response.end(binary(lastDocument(status)));
+      return;
+    }
     if (!response.headWritten()) {
       response.setStatusCode(httpStatus(status.code())).putHeader(HttpHeaders.CONTENT_TYPE, JSON);
     }
@@ -115,6 +138,10 @@ final class JsonCall extends UnaryCall {
    * versions use.
    */
   static String lastPart(StatusException status) {
+    return lastDocument(status).encode() + "\n";
+  }
+
+  private static JsonObject lastDocument(StatusException status) {
     int http = httpStatus(status.code());
     JsonObject error =
         new JsonObject()
@@ -123,7 +150,7 @@ final class JsonCall extends UnaryCall {
             .put("code", status.code().number())
             .put("message", status.getMessage())
             .put("http_status", HttpResponseStatus.valueOf(http).reasonPhrase());
-    return new JsonObject().put("error", error).encode() + "\n";
+    return new JsonObject().put("error", error);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.balsa.client.link.http;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.data.Endpoint;
+import io.balsa.protocol.BinaryJson;
 import io.balsa.protocol.BinaryPages;
 import io.balsa.protocol.Problem;
 import io.vertx.core.Vertx;
@@ -47,7 +48,8 @@ final class AnswerAttempt<T> extends Attempt<T> {
 
   @Override
   void answered(HttpClientRequest sent, HttpClientResponse response) {
-    if (isPage && BinaryPages.isMediaType(response.getHeader(HttpHeaders.CONTENT_TYPE))) {
+    String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
+    if (BinaryPages.isMediaType(type) || BinaryJson.isMediaType(type)) {
       collectChunks(response);
     } else {
       collect(response);

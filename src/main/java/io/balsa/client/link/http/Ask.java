@@ -6,14 +6,20 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** What is sent to a member, the same each time but for how long the member may wait. */
 final class Ask {
+  /** Another form of a request, which is sent if the endpoint has refused the first form. */
+  record Fallback(Predicate<HttpAnswer> isRefusal, Supplier<Ask> ask) {}
+
   private final HttpMethod method;
   private final StringBuilder target;
   private final MultiMap headers = HttpHeaders.headers();
   private Buffer body;
   private boolean hasQuery;
+  private Fallback fallback;
 
   /** A request without query, headers and body. */
   Ask(HttpMethod method, String path) {
@@ -48,13 +54,22 @@ final class Ask {
     return method.equals(HttpMethod.PUT) || method.equals(HttpMethod.DELETE);
   }
 
-  /** The same request as a POST that names its method in a header. */
+  /** Sets the fallback. A response that counts as a refusal must mean that nothing was done. */
+  Ask orElse(Predicate<HttpAnswer> isRefusal, Supplier<Ask> other) {
+    fallback = new Fallback(isRefusal, other);
+    return this;
+  }
+
+  /**
+   * The same request as a POST that names its method in a header. It falls back to the real method,
+   * which a proxy may require.
+   */
   Ask asPost() {
     Ask post = new Ask(HttpMethod.POST, target());
     post.headers.addAll(headers).add(RequestKind.METHOD_HEADER, method.name());
     post.body = body;
     post.hasQuery = hasQuery;
-    return post;
+    return post.orElse(HttpAnswer::refusesMethod, () -> this);
   }
 
   HttpMethod method() {
@@ -68,6 +83,11 @@ final class Ask {
   /** Null for none. */
   Buffer body() {
     return body;
+  }
+
+  /** Null for none. */
+  Fallback fallback() {
+    return fallback;
   }
 
   /** Path and query. */

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -42,7 +43,8 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   private HttpClientRequest request; // Null as long as nothing was sent that could be done.
   private boolean whole; // The answer is there, up to its end.
   private boolean settled;
-  private Runnable fallback; // Null if there is none, or it has been used.
+  private Ask.Fallback fallback; // Null if there is none, or it has been used.
+  private Function<Ask, Future<HttpClientRequest>> openFallback;
 
   Attempt(Vertx vertx, Endpoint endpoint, long limitMillis) {
     this.vertx = vertx;
@@ -64,9 +66,12 @@ abstract class Attempt<T> implements HttpAttempt<T> {
     return transfer;
   }
 
-  /** Sends another request within the same time limit, if the first one's method is refused. */
-  final Attempt<T> orElse(Supplier<Future<HttpClientRequest>> open, Buffer body) {
-    fallback = () -> open.get().onComplete(result -> connected(result, () -> body));
+  /**
+   * Sends another request within the same time limit, if the first one is refused. Null is none.
+   */
+  final Attempt<T> orElse(Ask.Fallback other, Function<Ask, Future<HttpClientRequest>> open) {
+    fallback = other;
+    openFallback = open;
     return this;
   }
 
@@ -204,7 +209,7 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   /** Reads the whole answer, or fails. */
   final void collect(HttpClientResponse response) {
     Buffer body = Buffer.buffer();
-    collect(response, chunk -> received(body.appendBuffer(chunk)), () -> body);
+    collect(response, body::appendBuffer, () -> body);
   }
 
   /** Reads the whole answer without copying its chunks. The body is then read-only. */
@@ -213,7 +218,8 @@ abstract class Attempt<T> implements HttpAttempt<T> {
     collect(response, chunks::add, () -> JoinedBuffers.ofChunks(chunks));
   }
 
-  private void collect(HttpClientResponse response, Consumer<Buffer> add, Supplier<Buffer> body) {
+  /** Passes on each chunk of the answer, and at its end reads what {@code body} gives. */
+  final void collect(HttpClientResponse response, Consumer<Buffer> add, Supplier<Buffer> body) {
     response.handler(
         chunk -> {
           transfer.received(chunk.length(), System.nanoTime());
@@ -240,20 +246,15 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   }
 
   private void ended(HttpAnswer reply) {
-    if (fallback == null || !reply.refusesMethod()) {
+    if (fallback == null || !fallback.isRefusal().test(reply)) {
       read(reply);
       return;
     }
-    Runnable next = fallback;
+    Ask other = fallback.ask().get();
     fallback = null;
     request = null;
     whole = false;
-    next.run();
-  }
-
-  /** Sees the body so far, each time that it has grown. */
-  void received(Buffer body) {
-    // Most answers mean something only as a whole.
+    openFallback.apply(other).onComplete(result -> connected(result, other::body));
   }
 
   /** The fault of an answer that has reached this length; null if it may go on. */

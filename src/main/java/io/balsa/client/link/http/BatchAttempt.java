@@ -2,35 +2,38 @@ package io.balsa.client.link.http;
 
 import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
+import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.DocumentFormat;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The request that carries a batch. It hands each answer to its call as soon as the line is there,
- * and its own fault to all calls that have none. It is never repeated: the calls are.
+ * The request that carries a batch. It hands each answer to its call as soon as it has arrived, and
+ * its own fault to all calls that have none. It is never repeated: the calls are. Its result is the
+ * format of the response, which the member therefore also reads.
  */
-final class BatchAttempt extends Attempt<Void> {
-  private static final long RESPONSE_BYTES_MAX = 8 << 20; // 128 results of machines take 5.4 MiB.
-  // Not found, method not allowed, too large: from a member or a proxy, nothing was done.
-  private static final Set<Integer> NOT_TAKEN = Set.of(404, 405, 413);
+final class BatchAttempt extends Attempt<DocumentFormat> {
+  // A member sends at most 8 MiB of values, and 128 results of machines take 5.4 MiB.
+  private static final long RESPONSE_BYTES_MAX = 16 << 20;
+  // After these statuses, from a member or a proxy, nothing was done.
+  private static final Set<Integer> NOT_TAKEN = Set.of(400, 404, 405, 413, 415);
 
   private final Endpoint endpoint;
   private final List<CarriedAttempt> calls;
   private final List<CarriedAttempt> sent = new ArrayList<>();
   private final Consumer<MultiMap> onHeaders;
-  private boolean isBatchResponse;
+  private DocumentFormat responseFormat; // Null unless the response is that to a batch.
   private boolean isRejected;
-  private int lineStart;
-  private int scanned;
 
   /**
    * Not started yet.
@@ -50,15 +53,15 @@ final class BatchAttempt extends Attempt<Void> {
   }
 
   /** The calls that still wait: one that has ended as not sent must not be sent after all. */
-  Buffer body() {
-    Buffer body = Buffer.buffer();
+  Buffer body(DocumentFormat format) {
+    List<ByteBuffer> body = new ArrayList<>();
     for (CarriedAttempt call : calls) {
       if (call.isWaiting()) {
-        call.board(this, body);
+        call.board(this, body, format);
         sent.add(call);
       }
     }
-    return body;
+    return JoinedBuffers.of(body);
   }
 
   /** Whether the endpoint has said that it does not take such a request. */
@@ -69,13 +72,15 @@ final class BatchAttempt extends Attempt<Void> {
   @Override
   void answered(HttpClientRequest request, HttpClientResponse response) {
     String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
-    isBatchResponse =
-        response.statusCode() == 200 && type != null && type.startsWith(BatchJson.CONTENT_TYPE);
+    responseFormat = response.statusCode() == 200 ? DocumentFormat.ofSequence(type) : null;
     isRejected = NOT_TAKEN.contains(response.statusCode());
-    if (isBatchResponse) {
-      onHeaders.accept(response.headers());
+    if (responseFormat == null) {
+      collect(response);
+      return;
     }
-    collect(response);
+    onHeaders.accept(response.headers());
+    DocumentParser parser = DocumentParser.of(type);
+    collect(response, chunk -> take(chunk, parser), Buffer::buffer);
   }
 
   @Override
@@ -85,27 +90,19 @@ final class BatchAttempt extends Attempt<Void> {
         : null;
   }
 
-  @Override
-  void received(Buffer body) {
-    for (; isBatchResponse && scanned < body.length(); scanned++) {
-      if (body.getByte(scanned) == '\n') {
-        deliver(body.slice(lineStart, scanned));
-        lineStart = scanned + 1;
+  private void take(Buffer chunk, DocumentParser parser) {
+    try {
+      parser.feed(chunk);
+      for (DocumentParser.Document next = parser.next(); next != null; next = parser.next()) {
+        deliver(BatchJson.answer(next.fields()));
       }
+    } catch (RuntimeException e) { // Not a document, or fields that are missing or of other types.
+      fail(Fault.badAnswer(endpoint + ": malformed response: " + Fault.reason(e)));
     }
   }
 
-  private void deliver(Buffer line) {
-    BatchJson.Answer answer;
-    CarriedAttempt call;
-    try {
-      answer = BatchJson.answer(line);
-      call = sent.get(answer.call());
-    } catch (RuntimeException e) { // Not JSON, or fields that are missing or of other types.
-      isBatchResponse = false;
-      fail(Fault.badAnswer(endpoint + ": malformed response: " + Fault.reason(e)));
-      return;
-    }
+  private void deliver(BatchJson.Answer answer) {
+    CarriedAttempt call = sent.get(answer.call());
     if (answer.result() != null) {
       call.succeed(answer.result());
     } else if (answer.problem() != null) {
@@ -117,12 +114,12 @@ final class BatchAttempt extends Attempt<Void> {
 
   @Override
   void read(HttpAnswer reply) {
-    if (!isBatchResponse) {
+    if (responseFormat == null) {
       fail(reply.fault());
     } else if (sent.stream().anyMatch(CarriedAttempt::isWaiting)) {
       fail(Fault.badAnswer(endpoint + ": the response to a batch lacks an answer"));
     } else {
-      succeed(null);
+      succeed(responseFormat);
     }
   }
 

@@ -6,6 +6,9 @@ import io.balsa.client.link.OnceKey;
 import io.balsa.data.Endpoint;
 import io.balsa.internals.Contexts;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.BinaryJson;
+import io.balsa.protocol.DocumentFormat;
+import io.balsa.protocol.JsonField;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -16,9 +19,11 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -29,11 +34,13 @@ import java.util.function.LongFunction;
  * Gathers the attempts that one turn of an event loop makes at one endpoint, and sends them as a
  * batch, be it of one.
  *
- * <p>An endpoint gets calls in a batch only after it has answered an empty one. So whatever an old
- * member or a proxy does with the route, no write becomes uncertain by it. Any thread.
+ * <p>An endpoint gets calls in a batch only after it has answered an empty one. So whatever a proxy
+ * does with the route, no write becomes uncertain by it. The calls are encoded in the format of
+ * that answer, which is binary unless the member runs 0.10.0. Any thread.
  */
 final class Batches {
   private static final int CALL_BYTES_MAX = 16 << 10; // A longer call gains little, and delays.
+  private static final int FIELD_BYTES = 16; // About what surrounds a key or a value.
   private static final long PROBE_MILLIS = 2_000; // Its time limit, and the least between two.
   private static final long REJECTED_MILLIS = 60_000; // Until an endpoint is probed again.
 
@@ -42,7 +49,14 @@ final class Batches {
     Future<HttpClientRequest> open(Endpoint endpoint, Ask ask, long limitMillis);
   }
 
-  private record Lane(Thread eventLoop, Endpoint endpoint) {}
+  /** A call that a batch can carry, and its binary encoding. */
+  record Call(JsonObject fields, List<ByteBuffer> binary) {
+    List<ByteBuffer> in(DocumentFormat format) {
+      return format == DocumentFormat.BINARY ? binary : BatchJson.encode(fields, format);
+    }
+  }
+
+  private record Lane(Thread eventLoop, Endpoint endpoint, DocumentFormat format) {}
 
   /** Confined to the event loop of its lane. */
   private static final class Turn {
@@ -50,23 +64,23 @@ final class Batches {
     int bytes;
   }
 
-  /** Whether an endpoint takes batches; if not, from when on it may be probed. */
-  private record Support(boolean works, long probeNanos) {
+  /** The format of an endpoint's batches, or else null and from when on it may be probed. */
+  private record Support(DocumentFormat format, long probeNanos) {
     static Support pausedFor(long millis) {
-      return new Support(false, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+      return new Support(null, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     boolean isProbeDue() {
-      return !works && System.nanoTime() - probeNanos >= 0;
+      return format == null && System.nanoTime() - probeNanos >= 0;
     }
   }
 
   private final Vertx vertx;
   private final Opener opener;
   private final BiConsumer<Endpoint, MultiMap> onHeaders;
-  private final Ask ask =
-      new Ask(HttpMethod.POST, BatchJson.PATH)
-          .header(HttpHeaders.CONTENT_TYPE, BatchJson.CONTENT_TYPE);
+  private final Ask textAsk =
+      ask().header(HttpHeaders.CONTENT_TYPE, DocumentFormat.JSON.sequenceType());
+  private final Ask binaryAsk = HttpCallCodec.withBinaryBody(ask());
   private final Map<Lane, Turn> turns = new ConcurrentHashMap<>();
   private final Map<Endpoint, Support> supports = new ConcurrentHashMap<>();
 
@@ -81,14 +95,34 @@ final class Batches {
     this.onHeaders = onHeaders;
   }
 
+  private static Ask ask() {
+    return new Ask(HttpMethod.POST, BatchJson.PATH)
+        .header(HttpHeaders.ACCEPT, BinaryJson.accept(DocumentFormat.JSON.sequenceType()));
+  }
+
   /**
    * Encodes a call of the present context for a batch; null if it travels alone. A worker has no
    * turns, and a tracer needs a request for each span.
    */
-  Buffer encode(RequestKind kind, JsonObject document, OnceKey once) {
-    return vertx.getOrCreateContext().isEventLoopContext() && Contexts.tracer(vertx) == null
-        ? BatchJson.call(kind, document, once == null ? null : once.toString(), CALL_BYTES_MAX)
-        : null;
+  Call encode(RequestKind kind, JsonObject document, OnceKey once) {
+    if (!vertx.getOrCreateContext().isEventLoopContext() || Contexts.tracer(vertx) != null) {
+      return null;
+    }
+    JsonObject fields = BatchJson.call(kind, document, once == null ? null : once.toString());
+    if (fields == null || isTooLong(document)) {
+      return null;
+    }
+    List<ByteBuffer> binary = BatchJson.encode(fields, DocumentFormat.BINARY);
+    return DocumentFormat.length(binary) <= CALL_BYTES_MAX ? new Call(fields, binary) : null;
+  }
+
+  /** Saves encoding a call merely to find that it is too long. */
+  private static boolean isTooLong(JsonObject document) {
+    long bytes = 0;
+    for (Buffer each : JsonField.buffers(document)) {
+      bytes += FIELD_BYTES + each.length();
+    }
+    return bytes > CALL_BYTES_MAX;
   }
 
   /**
@@ -98,17 +132,20 @@ final class Batches {
    * @param alone sends the call as a request of its own, with a time limit
    */
   HttpAttempt<JsonObject> start(
-      Endpoint endpoint, Buffer call, long limitMillis, LongFunction<Attempt<JsonObject>> alone) {
+      Endpoint endpoint, Call call, long limitMillis, LongFunction<Attempt<JsonObject>> alone) {
     Context context = vertx.getOrCreateContext();
-    Lane lane = new Lane(Thread.currentThread(), endpoint);
-    int bytes = call.length() + BatchJson.CALL_END_BYTES_MAX;
+    DocumentFormat format =
+        Objects.requireNonNullElse(support(endpoint).format(), DocumentFormat.BINARY);
+    Lane lane = new Lane(Thread.currentThread(), endpoint, format);
+    List<ByteBuffer> encoded = call.in(format);
+    int bytes = DocumentFormat.length(encoded) + BatchJson.CALL_END_BYTES_MAX;
     Turn turn = turns.get(lane);
     if (turn == null
         || turn.calls.size() == BatchJson.CALLS_MAX
         || turn.bytes + bytes > BatchJson.BYTES_MAX) {
       turn = open(context, lane);
     }
-    CarriedAttempt attempt = new CarriedAttempt(context, call, limitMillis, alone);
+    CarriedAttempt attempt = new CarriedAttempt(context, encoded, limitMillis, alone);
     turn.calls.add(attempt);
     turn.bytes += bytes;
     return attempt;
@@ -120,18 +157,22 @@ final class Batches {
     context.runOnContext(
         none -> {
           turns.remove(lane, turn);
-          send(lane.endpoint(), turn.calls);
+          send(lane.endpoint(), lane.format(), turn.calls);
         });
     return turn;
   }
 
-  private void send(Endpoint endpoint, List<CarriedAttempt> calls) {
+  private Support support(Endpoint endpoint) {
+    return supports.computeIfAbsent(endpoint, first -> Support.pausedFor(0));
+  }
+
+  private void send(Endpoint endpoint, DocumentFormat format, List<CarriedAttempt> calls) {
     calls.removeIf(call -> !call.isWaiting());
     if (calls.isEmpty()) {
       return;
     }
-    Support support = supports.computeIfAbsent(endpoint, first -> Support.pausedFor(0));
-    if (!support.works()) {
+    Support support = support(endpoint);
+    if (support.format() != format) {
       calls.forEach(CarriedAttempt::sendAlone);
       if (support.isProbeDue()
           && supports.replace(endpoint, support, Support.pausedFor(PROBE_MILLIS))) {
@@ -143,7 +184,13 @@ final class Batches {
     for (CarriedAttempt call : calls) {
       limitMillis = Math.max(limitMillis, call.limitMillis());
     }
-    send(endpoint, calls, limitMillis, headers -> onHeaders.accept(endpoint, headers));
+    send(endpoint, format, calls, limitMillis, headers -> onHeaders.accept(endpoint, headers))
+        .onSuccess(
+            answered -> {
+              if (answered != format) { // The member has been upgraded.
+                supports.replace(endpoint, support, new Support(answered, 0));
+              }
+            });
   }
 
   /** Forgets all other endpoints. */
@@ -153,16 +200,22 @@ final class Batches {
 
   /** Sends an empty batch; {@code then} takes the headers if a member answers it. */
   void probe(Endpoint endpoint, Consumer<MultiMap> then) {
-    send(endpoint, List.of(), PROBE_MILLIS, then)
-        .onSuccess(none -> supports.put(endpoint, new Support(true, 0)));
+    send(endpoint, DocumentFormat.JSON, List.of(), PROBE_MILLIS, then)
+        .onSuccess(format -> supports.put(endpoint, new Support(format, 0)));
   }
 
-  private Future<Void> send(
-      Endpoint endpoint, List<CarriedAttempt> calls, long limitMillis, Consumer<MultiMap> then) {
+  /** Sends a batch, and returns the format of its response. */
+  private Future<DocumentFormat> send(
+      Endpoint endpoint,
+      DocumentFormat format,
+      List<CarriedAttempt> calls,
+      long limitMillis,
+      Consumer<MultiMap> then) {
     BatchAttempt batch = new BatchAttempt(vertx, endpoint, limitMillis, calls, then);
     calls.forEach(call -> call.awaitBatch(endpoint, batch));
+    Ask ask = format == DocumentFormat.BINARY ? binaryAsk : textAsk;
     return batch
-        .startLazily(opener.open(endpoint, ask, limitMillis), batch::body)
+        .startLazily(opener.open(endpoint, ask, limitMillis), () -> batch.body(format))
         .outcome()
         .onFailure(
             cause -> {

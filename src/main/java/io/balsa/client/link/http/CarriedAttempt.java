@@ -10,12 +10,14 @@ import io.balsa.client.link.Transfer;
 import io.balsa.data.Endpoint;
 import io.balsa.internals.Contexts;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.DocumentFormat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
@@ -25,7 +27,7 @@ import java.util.function.LongFunction;
  */
 final class CarriedAttempt implements HttpAttempt<JsonObject> {
   private final Context context;
-  private final Buffer call;
+  private final List<ByteBuffer> call;
   private final long limitMillis;
   private final long startNanos = System.nanoTime();
   private final LongFunction<Attempt<JsonObject>> startAlone;
@@ -37,12 +39,12 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
   /**
    * Neither sent nor in a batch yet.
    *
-   * @param call as {@link BatchJson#call} has encoded it
+   * @param call as {@link BatchJson#encode} has encoded it, in the format of its batch
    * @param startAlone sends it as a request of its own, with a time limit
    */
   CarriedAttempt(
       Context context,
-      Buffer call,
+      List<ByteBuffer> call,
       long limitMillis,
       LongFunction<Attempt<JsonObject>> startAlone) {
     this.context = context;
@@ -117,9 +119,10 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
   }
 
   /** Adds it to the body of a batch that is being sent. */
-  void board(Attempt<?> batch, Buffer body) {
+  void board(Attempt<?> batch, List<ByteBuffer> body, DocumentFormat format) {
     carrier = batch;
-    BatchJson.append(body, call, RemoteLink.memberMillis(limitMillis));
+    body.addAll(call);
+    body.addAll(BatchJson.timeout(RemoteLink.memberMillis(limitMillis), format));
   }
 
   /** Sends it as a request of its own. Only if no batch has had or will have an effect for it. */

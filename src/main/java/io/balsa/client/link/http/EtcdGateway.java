@@ -72,7 +72,7 @@ final class EtcdGateway {
     return message.endsWith("user name is empty") ? Refusal.NO_CREDENTIALS : Refusal.INVALID;
   }
 
-  /** A linearizable read that every user may make, and that every release answers. */
+  /** A linearizable read that every user may make. */
   static Ask listMembers() {
     return ask("cluster/member/list", new JsonObject().put("linearizable", true));
   }

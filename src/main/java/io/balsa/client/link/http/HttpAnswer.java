@@ -2,9 +2,12 @@ package io.balsa.client.link.http;
 
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
+import io.balsa.data.Checks;
+import io.balsa.protocol.BinaryJson;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonObject;
 
 /** A whole answer. */
 public record HttpAnswer(int status, MultiMap headers, Buffer body) {
@@ -18,6 +21,11 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     return status == 405 || (status == 403 && fault().isBadAnswer());
   }
 
+  /** Whether a member of 0.10.0, or a proxy, may have refused the request for its binary body. */
+  boolean refusesBinaryBody() {
+    return status == 400 || status == 415 || refusesMethod();
+  }
+
   boolean isOfPeerPort() {
     return Fault.isOfPeerPort(status, headers.get(HttpHeaders.CONTENT_TYPE));
   }
@@ -28,6 +36,23 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
       throw new FaultException(fault());
     }
     return this;
+  }
+
+  /**
+   * Decodes the body as one document, in the encoding that the member has chosen.
+   *
+   * @throws RuntimeException if the body is malformed
+   */
+  JsonObject document() {
+    String type = headers.get(HttpHeaders.CONTENT_TYPE);
+    if (!BinaryJson.isMediaType(type)) {
+      return new JsonObject(body);
+    }
+    DocumentParser parser = DocumentParser.of(type);
+    parser.feed(body);
+    DocumentParser.Document document = parser.next();
+    Checks.argument(document != null, "binary JSON: the document is incomplete");
+    return document.fields();
   }
 
   /** What it says if it is no result. */

@@ -5,14 +5,17 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
+import io.balsa.data.MalformedException;
+import io.balsa.data.ProtoReader;
 import io.balsa.net.ConnectFailure;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.parsetools.JsonParser;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -21,6 +24,10 @@ import java.util.Deque;
  * awaited.
  */
 final class HttpBackup implements Backup {
+  // The field numbers of etcd's SnapshotResponse.
+  private static final int REMAINING_BYTES = 2;
+  private static final int BLOB = 3;
+
   private final Vertx vertx;
   private final Endpoint endpoint;
   private final long idleMillis;
@@ -46,21 +53,18 @@ final class HttpBackup implements Backup {
 
   private void read(HttpClientResponse head) {
     response = head;
-    JsonParser parser =
-        JsonParser.newParser()
-            .objectValueMode()
-            .handler(message -> take(message.objectValue()))
-            .exceptionHandler(
-                cause -> fail(Fault.badAnswer(endpoint + " does not respond like a Balsa member")));
+    DocumentParser parser = DocumentParser.of(response.getHeader(HttpHeaders.CONTENT_TYPE));
     response.exceptionHandler(this::broke);
     response.handler(
         chunk -> {
-          parser.handle(chunk);
+          parser.feed(chunk);
+          takeAll(parser);
           deliver();
         });
     response.endHandler(
         none -> {
           parser.end();
+          takeAll(parser);
           if (head.statusCode() == 200) {
             end(Future.succeededFuture());
           } else {
@@ -69,16 +73,46 @@ final class HttpBackup implements Backup {
         });
   }
 
-  private void take(JsonObject message) {
-    JsonObject result = message.getJsonObject("result");
+  private void takeAll(DocumentParser parser) {
+    try {
+      for (DocumentParser.Document next = parser.next(); next != null; next = parser.next()) {
+        take(next.fields());
+      }
+    } catch (MalformedException | RuntimeException e) {
+      fail(Fault.badAnswer(endpoint + " does not respond like a Balsa member"));
+    }
+  }
+
+  private void take(JsonObject message) throws MalformedException {
+    Object result = message.getMap().get("result");
     if (result == null) {
       Fault fault = EtcdGateway.fault(message);
       fail(Fault.refused(fault.status(), fault.kind(), endpoint + ": " + fault.detail()));
     } else if (end == null) {
       parts.add(
-          new Part(
-              EtcdGateway.bytes(result, "blob"), EtcdGateway.number(result, "remaining_bytes")));
+          result instanceof Buffer binary ? part(binary) : part(message.getJsonObject("result")));
     }
+  }
+
+  /** Reads etcd's {@code SnapshotResponse} as protobuf. */
+  private static Part part(Buffer message) throws MalformedException {
+    ProtoReader<Buffer> fields = BufferInput.reader(message, 0);
+    Buffer blob = Buffer.buffer(0);
+    long remainingBytes = 0;
+    while (fields.next()) {
+      switch (fields.field()) {
+        case REMAINING_BYTES -> remainingBytes = fields.number();
+        case BLOB -> blob = fields.bytes();
+        default -> {}
+      }
+    }
+    return new Part(blob, remainingBytes);
+  }
+
+  /** Reads the same message as JSON, which a member of 0.10.0 sends. */
+  private static Part part(JsonObject message) {
+    return new Part(
+        EtcdGateway.bytes(message, "blob"), EtcdGateway.number(message, "remaining_bytes"));
   }
 
   @Override

@@ -4,8 +4,13 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.PageSize;
+import io.balsa.data.Bytes;
+import io.balsa.port.netty.JoinedBuffers;
+import io.balsa.protocol.BinaryJson;
 import io.balsa.protocol.BinaryPages;
+import io.balsa.protocol.DocumentFormat;
 import io.balsa.protocol.JsonField;
+import io.balsa.protocol.JsonText;
 import io.balsa.protocol.RangePage;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
@@ -19,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Encodes a client call as a request to the HTTP API, and decodes the response into the call's JSON
@@ -32,6 +38,9 @@ final class HttpCallCodec {
   /** Builds the HTTP request, placing each field in the path, query, headers or body. */
   static Ask ask(LinkCall<?> call, JsonObject document) {
     RequestKind kind = call.kind();
+    if (kind == RequestKind.TXN) {
+      return askForTxn(call, document);
+    }
     Set<String> rest = new LinkedHashSet<>(document.getMap().keySet());
     String path = kind.path();
     for (String name : List.of("key", "id", "machine")) {
@@ -72,8 +81,36 @@ final class HttpCallCodec {
   }
 
   /**
-   * Builds the request for a page, preferably in binary. The query names a size that members before
-   * 0.10.0 accept, and that is small enough to parse as JSON.
+   * Builds the request for a transaction. Its body is binary only if JSON would need base64, so
+   * that a member of 0.10.0 seldom has to refuse it first.
+   */
+  private static Ask askForTxn(LinkCall<?> call, JsonObject document) {
+    Supplier<Ask> asJson =
+        () -> txn(call).body(JoinedBuffers.of(DocumentFormat.JSON.encode(document)));
+    if (JsonField.buffers(document).stream()
+        .allMatch(bytes -> JsonText.isText(Bytes.wrap(bytes.getBytes())))) {
+      return asJson.get();
+    }
+    return withBinaryBody(txn(call))
+        .body(JoinedBuffers.of(DocumentFormat.BINARY.encode(document)))
+        .orElse(HttpAnswer::refusesBinaryBody, asJson);
+  }
+
+  private static Ask txn(LinkCall<?> call) {
+    return new Ask(HttpMethod.POST, RequestKind.TXN.path())
+        .once(call.once())
+        .header(HttpHeaders.ACCEPT, BinaryJson.accept(DocumentFormat.JSON.mediaType()));
+  }
+
+  /** Declares that a request's body is in {@link BinaryJson}. */
+  static Ask withBinaryBody(Ask ask) {
+    return ask.query(BinaryJson.BODY_PARAMETER, "true")
+        .header(HttpHeaders.CONTENT_TYPE, BinaryJson.MEDIA_TYPE);
+  }
+
+  /**
+   * Builds the request for a page, preferably in binary. The query names a size that is small
+   * enough to parse as JSON.
    */
   static Ask askForPage(LinkCall<?> call, JsonObject document) {
     int limit = document.getInteger("limit");
@@ -120,7 +157,7 @@ final class HttpCallCodec {
     }
     return kind.body() == RequestKind.Body.ENCODED
         ? reply -> result(reply.ok())
-        : reply -> new JsonObject(reply.ok().body());
+        : reply -> reply.ok().document();
   }
 
   private static Buffer take(JsonObject document, String name, Set<String> rest) {

@@ -25,7 +25,9 @@ import io.balsa.data.Refusal;
 import io.balsa.internals.Contexts;
 import io.balsa.net.Http2Client;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.BinaryJson;
 import io.balsa.protocol.Problem;
+import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RangePage;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.SnapshotHeader;
@@ -33,7 +35,6 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
@@ -183,14 +184,14 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   private Future<JsonObject> exchange(LinkCall<?> call, JsonObject document) {
     RequestKind kind = call.kind();
     AnswerAttempt.Reader<JsonObject> reader = HttpCallCodec.reader(kind, document);
-    Buffer line = batches == null ? null : batches.encode(kind, document, call.once());
     try {
+      Batches.Call carried = batches == null ? null : batches.encode(kind, document, call.once());
       Future<JsonObject> result =
-          line != null
-              ? sendInBatch(call, line, () -> HttpCallCodec.ask(call, document), reader)
+          carried != null
+              ? sendInBatch(call, carried, () -> HttpCallCodec.ask(call, document), reader)
               : sendAlone(call, HttpCallCodec.ask(call, document), reader, NO_LIMIT);
       return kind == RequestKind.GET ? result.recover(HttpCallCodec::notFound) : result;
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | ProblemException e) {
       return Future.failedFuture(ClientErrors.invalid(e.getMessage()));
     }
   }
@@ -199,7 +200,10 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
    * Sends a call in a batch, or as its own request if the endpoint does not accept it in a batch.
    */
   private Future<JsonObject> sendInBatch(
-      LinkCall<?> call, Buffer line, Supplier<Ask> ask, AnswerAttempt.Reader<JsonObject> reader) {
+      LinkCall<?> call,
+      Batches.Call carried,
+      Supplier<Ask> ask,
+      AnswerAttempt.Reader<JsonObject> reader) {
     return repeat(
         call,
         /* bytes= */ 0,
@@ -207,7 +211,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
             notingToken(
                 batches.start(
                     endpoint,
-                    line,
+                    carried,
                     limitMillis,
                     millis -> startAlone(call, endpoint, ask.get(), millis, reader))));
   }
@@ -262,21 +266,17 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       boolean isPage,
       AnswerAttempt.Reader<T> reader) {
     AnswerAttempt<T> attempt = attempt(endpoint, limitMillis, isPage, reader);
-    if (!ask.isRepeatableByProxy()) {
-      attempt.start(timedRequest(traffic, endpoint, ask, limitMillis), ask.body());
-      return attempt;
-    }
-    // Members before 0.6.0 refuse the POST, so fall back to the real method. The fallback is not
-    // remembered: behind a load balancer, the next write may reach a newer member.
+    Ask first = ask.isRepeatableByProxy() ? ask.asPost() : ask;
+    // A refusal is not remembered: behind a load balancer, the next request may take another way.
     long startNanos = System.nanoTime();
     attempt
         .orElse(
-            () -> {
+            first.fallback(),
+            other -> {
               long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-              return timedRequest(traffic, endpoint, ask, Math.max(1, limitMillis - spentMillis));
-            },
-            ask.body())
-        .start(timedRequest(traffic, endpoint, ask.asPost(), limitMillis), ask.body());
+              return timedRequest(traffic, endpoint, other, Math.max(1, limitMillis - spentMillis));
+            })
+        .start(timedRequest(traffic, endpoint, first, limitMillis), first.body());
     return attempt;
   }
 
@@ -336,6 +336,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   private Future<Backup> openBackup(Endpoint member, boolean needsLeader, long idleMillis) {
     Ask ask =
         EtcdGateway.ask("maintenance/snapshot", new JsonObject())
+            .header(HttpHeaders.ACCEPT, BinaryJson.MEDIA_TYPE)
             .header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader))
             .header("Grpc-Metadata-" + SnapshotHeader.NAME, SnapshotHeader.LIVE);
     return request(Traffic.BACKUP, member, ask, ask.target(), requestTimeoutMillis)
@@ -356,6 +357,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
     Ask ask = new Ask(HttpMethod.GET, "/v1/watch");
+    ask.header(HttpHeaders.ACCEPT, BinaryJson.accept(WatchAttempt.EVENT_STREAM));
     ask.header("Balsa-Alive-Ms", Long.toString(ClientLimits.aliveMillis(requestTimeoutMillis)));
     if (options.getKey() != null) {
       ask.query("key", PercentEncoding.encode(options.getKey()));
@@ -431,9 +433,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   /**
-   * Reads from the response headers whether the member is the leader, which members report since
-   * 0.3.0. Clients with seeds ignore this and stay spread over the members, because they may be too
-   * many for the leader.
+   * Reads from the response headers whether the member is the leader. Clients with seeds ignore
+   * this and stay spread over the members, because they may be too many for the leader.
    */
   private void noteLeadership(Endpoint endpoint, MultiMap headers) {
     if (batches != null && members == null && headers.contains(BatchJson.LEADER_HEADER)) {

@@ -6,6 +6,7 @@ import io.balsa.client.link.ClientLimits;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.client.link.Link;
+import io.balsa.protocol.BinaryJson;
 import io.balsa.protocol.Problem;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,9 +34,9 @@ final class HttpWatch implements Link.OpenWatch {
   private final ClientLimits limits;
   private final Link.WatchSink sink;
   private final Runnable onSilence;
-  private final SseParser parser;
+  private final DocumentParser parser;
   private final Promise<Link.OpenWatch> opening = Promise.promise();
-  private SseEvent next; // Does not fit into the window yet.
+  private DocumentParser.Document next; // Does not fit into the window yet.
   private long outstandingBytes; // Delivered, and not given back.
   private long heardNanos = System.nanoTime();
   private String endReason; // Of the connection, as soon as it has ended.
@@ -55,6 +56,7 @@ final class HttpWatch implements Link.OpenWatch {
       Vertx vertx,
       HttpClientRequest request,
       HttpClientResponse response,
+      DocumentParser parser,
       ClientLimits limits,
       Link.WatchSink sink,
       Runnable onSilence) {
@@ -64,7 +66,7 @@ final class HttpWatch implements Link.OpenWatch {
     this.response = response;
     this.limits = limits;
     this.sink = sink;
-    this.parser = new SseParser(limits.eventBytesMax());
+    this.parser = parser;
   }
 
   /**
@@ -154,15 +156,15 @@ final class HttpWatch implements Link.OpenWatch {
       if (ended || !hasNext() || !fits(next)) {
         return null;
       }
-      SseEvent event = next;
+      DocumentParser.Document event = next;
       next = null;
       return delivery(event);
-    } catch (SseParser.TooLongException e) { // It would be the same after each resumption.
+    } catch (DocumentParser.TooLongException e) { // It would be the same after each resumption.
       String cure =
           "; read the keys again and watch from a later revision, or watch fewer keys or no previous values";
       endWith(Fault.refused(BAD_REQUEST, ErrorKinds.INVALID, e.getMessage() + cure));
       return null;
-    } catch (RuntimeException e) { // Not JSON, or fields missing or of other types.
+    } catch (RuntimeException e) { // Not a document, or fields missing or of other types.
       endWith("the watch cannot be read: " + Fault.reason(e));
       return null;
     }
@@ -175,9 +177,8 @@ final class HttpWatch implements Link.OpenWatch {
     return next != null;
   }
 
-  private boolean fits(SseEvent event) {
-    return outstandingBytes == 0
-        || outstandingBytes + event.data().length() <= limits.windowBytes();
+  private boolean fits(DocumentParser.Document event) {
+    return outstandingBytes == 0 || outstandingBytes + event.bytes() <= limits.windowBytes();
   }
 
   private void pauseOrResume() {
@@ -194,16 +195,17 @@ final class HttpWatch implements Link.OpenWatch {
     }
   }
 
-  private Runnable delivery(SseEvent event) {
-    JsonObject data = new JsonObject(event.data());
-    switch (event.type()) {
+  private Runnable delivery(DocumentParser.Document event) {
+    JsonObject data = event.fields();
+    switch (data.getString(BinaryJson.EVENT_FIELD)) {
       case "change" -> {
         WatchEvent change = new WatchEvent(data);
-        return () -> changed(change, event.data().length());
+        return () -> changed(change, event.bytes());
       }
       case "progress" -> {
         long revision = data.getLong("revision");
-        return () -> progressed(revision, event.id() != null);
+        boolean isComplete = data.getBoolean("complete");
+        return () -> progressed(revision, isComplete);
       }
       case "compacted" -> {
         long revision = data.getLong("compactRevision");

@@ -1,7 +1,6 @@
 package io.balsa.client.link.http;
 
 import io.balsa.client.link.Endpoints;
-import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.data.Endpoint;
 import io.vertx.core.Future;
@@ -15,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a client's endpoints up to date by fetching the cluster's member list.
@@ -33,7 +30,6 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe.
  */
 final class MemberListTracker {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberListTracker.class);
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -50,7 +46,6 @@ final class MemberListTracker {
   private Endpoint source; // The endpoint of the last refresh; null after a failure.
   private String clusterId; // The ID in the last member list; null until then.
   private long refreshedNanos;
-  private boolean hasWarned;
 
   /**
    * Creates a tracker that fetches the list at the first call.
@@ -181,13 +176,6 @@ final class MemberListTracker {
   /** Returns the fault for the calls that waited for a failed check. None of them was sent. */
   private synchronized FaultException failed(Endpoint endpoint, Throwable failure) {
     source = null;
-    Fault fault = Attempt.unreachable(endpoint, failure);
-    if (fault.isBadAnswer() && !hasWarned) {
-      hasWarned = true;
-      LOG.warn(
-          "a member serves no clients on its peer port: upgrade it to release 0.6.0 or later url={}",
-          endpoint);
-    }
-    return new FaultException(fault.beforeSending());
+    return new FaultException(Attempt.unreachable(endpoint, failure).beforeSending());
   }
 }

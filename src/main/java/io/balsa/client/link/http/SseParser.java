@@ -1,6 +1,8 @@
 package io.balsa.client.link.http;
 
+import io.balsa.protocol.BinaryJson;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -8,17 +10,8 @@ import java.util.Arrays;
  * Takes a stream of server-sent events apart, however it is cut into chunks. Lines may end with
  * line feeds, carriage returns or both. Not thread-safe.
  */
-final class SseParser {
+final class SseParser implements DocumentParser {
   private static final String DEFAULT_TYPE = "message";
-
-  /** An event is longer than the parser takes. */
-  static final class TooLongException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1;
-
-    TooLongException(String message) {
-      super(message);
-    }
-  }
 
   private final int eventBytesMax;
   private byte[] bytes = new byte[0]; // Of these, from start to end, the lines not taken yet.
@@ -26,7 +19,6 @@ final class SseParser {
   private int end;
   private int searched; // Up to here there is no end of line.
   private boolean skipLineFeed; // It belongs to the carriage return before it.
-  private String id;
   private String type = DEFAULT_TYPE;
   private Buffer data;
   private int eventBytes;
@@ -40,8 +32,8 @@ final class SseParser {
     this.eventBytesMax = eventBytesMax;
   }
 
-  /** Adds the next bytes of the stream. */
-  void feed(Buffer chunk) {
+  @Override
+  public void feed(Buffer chunk) {
     int length = chunk.length();
     if (bytes.length - end < length) {
       int held = end - start;
@@ -57,17 +49,27 @@ final class SseParser {
     end += length;
   }
 
+  /** Returns the data of the next event, with the event's type in a further field. */
+  @Override
+  public Document next() {
+    SseEvent event = nextEvent();
+    if (event == null) {
+      return null;
+    }
+    JsonObject fields = new JsonObject(event.data()).put(BinaryJson.EVENT_FIELD, event.type());
+    return new Document(fields, event.data().length());
+  }
+
   /**
    * The next event that is complete, null if there is none yet.
    *
    * @throws TooLongException if an event is too long; nothing can be read after that
    */
-  SseEvent next() {
+  SseEvent nextEvent() {
     while (true) {
       int lineEnd = lineEnd();
       if (eventBytes + lineEnd - start > eventBytesMax) {
-        throw new TooLongException(
-            "an event has more than " + eventBytesMax + " bytes, which is the limit");
+        throw new TooLongException(eventBytesMax);
       }
       if (lineEnd == end) {
         if (start == end) { // A large event must not leave its memory behind for ever.
@@ -86,8 +88,7 @@ final class SseParser {
         eventBytes += lineEnd - from;
         field(from, lineEnd);
       } else {
-        SseEvent event = data == null ? null : new SseEvent(id, type, data);
-        id = null;
+        SseEvent event = data == null ? null : new SseEvent(type, data);
         type = DEFAULT_TYPE;
         data = null;
         eventBytes = 0;
@@ -123,7 +124,6 @@ final class SseParser {
       value++;
     }
     switch (text(from, colon)) {
-      case "id" -> id = text(value, to);
       case "event" -> type = text(value, to);
       case "data" -> {
         if (data == null) {

@@ -5,6 +5,7 @@ import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.client.link.Link;
 import io.balsa.data.Endpoint;
+import io.balsa.protocol.BinaryJson;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -12,8 +13,9 @@ import io.vertx.core.http.HttpHeaders;
 
 /** An attempt that ends when a watch is in place. */
 final class WatchAttempt extends Attempt<Link.OpenWatch> {
+  static final String EVENT_STREAM = "text/event-stream";
+
   private static final int OK = 200;
-  private static final String EVENT_STREAM = "text/event-stream";
 
   private final Vertx vertx;
   private final Endpoint endpoint;
@@ -48,11 +50,14 @@ final class WatchAttempt extends Attempt<Link.OpenWatch> {
   @Override
   void answered(HttpClientRequest sent, HttpClientResponse response) {
     String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
-    if (response.statusCode() != OK || type == null || !type.startsWith(EVENT_STREAM)) {
+    boolean isText = type != null && type.startsWith(EVENT_STREAM);
+    if (response.statusCode() != OK || !(isText || BinaryJson.isMediaType(type))) {
       collect(response);
       return;
     }
-    HttpWatch watch = new HttpWatch(vertx, sent, response, limits, sink, onSilence);
+    int bytesMax = limits.eventBytesMax();
+    DocumentParser parser = isText ? new SseParser(bytesMax) : new BinaryDocumentParser(bytesMax);
+    HttpWatch watch = new HttpWatch(vertx, sent, response, parser, limits, sink, onSilence);
     watch
         .open()
         .onSuccess(this::succeed)

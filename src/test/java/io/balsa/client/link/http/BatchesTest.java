@@ -140,7 +140,9 @@ class BatchesTest {
 
   static Stream<Arguments> notTaken() {
     return Stream.of(
-        Arguments.of("old member", TestServer.problem(404, "route-not-found", "refused")),
+        Arguments.of("member, format", TestServer.problem(400, "invalid", "refused")),
+        Arguments.of("proxy, format", status(415)),
+        Arguments.of("proxy, path", status(404)),
         Arguments.of("proxy, route", status(405)),
         Arguments.of("proxy, size", status(413)));
   }
@@ -196,7 +198,7 @@ class BatchesTest {
   static Stream<Arguments> badProbes() {
     Handler<HttpServerRequest> resets = request -> request.response().reset();
     return Stream.of(
-        Arguments.of("old member", TestServer.problem(404, "route-not-found", "refused")),
+        Arguments.of("not found", status(404)),
         Arguments.of("forbidden", status(403)),
         Arguments.of("not Balsa", TestServer.NOT_BALSA),
         Arguments.of("resets", resets),
@@ -296,7 +298,7 @@ class BatchesTest {
     until(
         () -> await(Future.all(twoPuts(link, false))).succeeded() && batchesServed() > atFirst + 1);
     long before = batchesServed();
-    // A denied key, a value that is sent alone, and one that is sent back to be read alone.
+    // A denied key, and a value that is written alone but read in a batch.
     IntFunction<Buffer> key = i -> Buffer.buffer(i == 7 ? "other" : prefix + i);
     IntFunction<Buffer> value = i -> Buffer.buffer(new byte[i == 9 ? 50_000 : i]).appendInt(-i);
 

@@ -124,12 +124,12 @@ class BinaryPageReaderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "200500, bytes follow the revision",
-    "2000, the revision is not positive",
+    "20051801, bytes follow the revision",
+    "2000, the page ends without a positive revision",
     "0a050a016118022005, the count is less than the number of items",
     "0a0218021801 2005, an item lacks its key or its revision",
-    "0a030a0561180218012005, the page or an item ends early",
-    "0affffffff072005, the page or an item ends early",
+    "0a030a0561180218012005, the message ends within a field",
+    "0affffffff072005, the message ends within a field",
     "08012005, a field has no length",
     "2200, a field is not a number",
     "00002005, a field number is out of range",

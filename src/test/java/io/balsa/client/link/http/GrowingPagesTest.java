@@ -55,7 +55,7 @@ class GrowingPagesTest {
 
   private final List<BalsaClient> clients = new ArrayList<>();
   private final RecordingProxy proxy = new RecordingProxy(member.vertx(), member.port());
-  private final RecordingProxy oldProxy =
+  private final RecordingProxy jsonProxy =
       new RecordingProxy(member.vertx(), member.port()).jsonOnly();
   private final FaultyProxy network = FaultyProxy.start(member.vertx(), member.port());
 
@@ -97,7 +97,7 @@ class GrowingPagesTest {
   void close() {
     clients.forEach(client -> await(client.close()));
     proxy.close();
-    oldProxy.close();
+    jsonProxy.close();
     network.stop();
   }
 
@@ -138,7 +138,7 @@ class GrowingPagesTest {
   @Test
   void bothEncodingsGiveTheSamePagesForEveryOption() {
     BalsaClient binary = connect(proxy.url());
-    BalsaClient json = connect(oldProxy.url());
+    BalsaClient json = connect(jsonProxy.url());
     List<RangeOptions> all = new ArrayList<>(List.of(prefix("missing/")));
     for (int bits = 0; bits < 16; bits++) {
       all.add(
@@ -160,7 +160,7 @@ class GrowingPagesTest {
     }
 
     assertThat(pages(proxy)).map(Relayed::contentType).containsOnly(BinaryPages.MEDIA_TYPE);
-    assertThat(pages(oldProxy)).map(Relayed::contentType).containsOnly("application/json");
+    assertThat(pages(jsonProxy)).map(Relayed::contentType).containsOnly("application/json");
   }
 
   @Test
@@ -229,15 +229,15 @@ class GrowingPagesTest {
   }
 
   @Test
-  void anOlderMemberRefusesNoPageAndSendsNoLargePage() {
-    BalsaClient client = connect(oldProxy.url());
+  void withoutTheAcceptHeaderNoPageIsRefusedAndNoPageIsLarge() {
+    BalsaClient client = connect(jsonProxy.url());
 
     for (int round = 0; round < 2; round++) {
       assertThat(await(list(client, prefix("large/")))).hasSize(LARGE_KEYS);
       assertThat(await(list(client, prefix("small/")))).hasSize(SMALL_KEYS);
     }
 
-    assertThat(pages(oldProxy))
+    assertThat(pages(jsonProxy))
         .allMatch(page -> page.status() == 200 && page.responseBytes() < MIB);
   }
 

@@ -53,7 +53,8 @@ class HttpWatchTest {
   @TempVertx private static Vertx vertx;
   private static final long WINDOW_BYTES = 256 << 10;
   private static final ClientLimits LIMITS = limits(30_000);
-  private static final String PROGRESS = "id: 7\nevent: progress\ndata: {\"revision\":7}\n\n";
+  private static final String PROGRESS =
+      "id: 7\nevent: progress\ndata: {\"revision\":7,\"complete\":true}\n\n";
 
   @TempDir Path dir;
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -245,9 +246,9 @@ class HttpWatchTest {
             request ->
                 stream(request)
                     .write(
-                        "event: progress\ndata: {\"revision\":7}\n\n"
+                        "event: progress\ndata: {\"revision\":7,\"complete\":false}\n\n"
                             + "event: novelty\nid: 8\ndata: {\"revision\":8}\n\n"
-                            + "event: progress\nid: 9\ndata: {\"revision\":9}\n\n"));
+                            + "event: progress\nid: 9\ndata: {\"revision\":9,\"complete\":true}\n\n"));
     await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> !sink.calls.isEmpty());

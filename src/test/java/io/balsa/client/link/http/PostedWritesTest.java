@@ -116,7 +116,7 @@ class PostedWritesTest {
 
     String posted = outcome(link, kind, missing);
     assertThat(proxy.relayed("/v1")).extracting(Relayed::method).containsExactly("POST");
-    proxy.toOldMember();
+    proxy.droppingMethodHeader();
 
     assertThat(outcome(link, kind, missing)).isEqualTo(posted);
     assertThat(proxy.relayed("/v1"))
@@ -132,8 +132,8 @@ class PostedWritesTest {
   }
 
   @Test
-  void anOlderMemberGetsThePutWithItsValueAndCondition() {
-    HttpLink link = link(proxy.toOldMember().url(), true);
+  void behindAProxyThatDropsTheHeaderTheMemberGetsThePutWithItsValueAndCondition() {
+    HttpLink link = link(proxy.droppingMethodHeader().url(), true);
 
     assertThat(await(create(link, "old")).version()).isEqualTo(1);
     assertThat(failure(create(link, "old")).kind()).isEqualTo("precondition-failed");

@@ -20,9 +20,9 @@ class SseParserTest {
           + "data: last\n\n";
   private static final List<SseEvent> EVENTS =
       List.of(
-          new SseEvent("7", "change", Buffer.buffer("{\"a\":")),
-          new SseEvent(null, "progress", Buffer.buffer("ä\nsecond\n")),
-          new SseEvent(null, "message", Buffer.buffer("last")));
+          new SseEvent("change", Buffer.buffer("{\"a\":")),
+          new SseEvent("progress", Buffer.buffer("ä\nsecond\n")),
+          new SseEvent("message", Buffer.buffer("last")));
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n", "\r"})
@@ -53,7 +53,7 @@ class SseParserTest {
       parser.feed(stream.slice(cut, stream.length()));
       expected.addAll(EVENTS);
       for (int i = random.nextInt(6); i > 0; i--) {
-        SseEvent event = parser.next();
+        SseEvent event = parser.nextEvent();
         if (event != null) {
           events.add(event);
         }
@@ -69,15 +69,15 @@ class SseParserTest {
     SseParser parser = new SseParser(1_000);
     parser.feed(Buffer.buffer("data: 1\n\ndata: 2\n"));
 
-    assertThat(parser.next().data()).isEqualTo(Buffer.buffer("1"));
-    assertThat(parser.next()).isNull();
+    assertThat(parser.nextEvent().data()).isEqualTo(Buffer.buffer("1"));
+    assertThat(parser.nextEvent()).isNull();
   }
 
   @Test
   void takesTheLongestEventAndRefusesALongerOne() {
     SseParser parser = new SseParser(20);
     parser.feed(Buffer.buffer("data: 6\ndata: 7890123\n\n"));
-    assertThat(parser.next().data()).isEqualTo(Buffer.buffer("6\n7890123"));
+    assertThat(parser.nextEvent().data()).isEqualTo(Buffer.buffer("6\n7890123"));
 
     parser.feed(Buffer.buffer("data: 6\ndata: 78901234\n\n"));
     assertThatThrownBy(parser::next)
@@ -89,14 +89,14 @@ class SseParserTest {
   void refusesALineThatDoesNotEnd() {
     SseParser parser = new SseParser(20);
     parser.feed(Buffer.buffer("data: 78901234567890"));
-    assertThat(parser.next()).isNull();
+    assertThat(parser.nextEvent()).isNull();
 
     parser.feed(Buffer.buffer("1"));
     assertThatThrownBy(parser::next).isInstanceOf(IllegalArgumentException.class);
   }
 
   private static void take(SseParser parser, List<SseEvent> events) {
-    for (SseEvent event = parser.next(); event != null; event = parser.next()) {
+    for (SseEvent event = parser.nextEvent(); event != null; event = parser.nextEvent()) {
       events.add(event);
     }
   }
