@@ -2,20 +2,20 @@
 """Balsa beside etcd: the CPU time that a member needs for 2,000 watches that resume 100,000 revisions back.
 
     src/test/run --build
-    src/test/bench/compare-watches.py                   # three rounds, about 3 minutes
+    src/test/bench/compare-watches.py                   # three rounds, about 2 minutes
     src/test/bench/compare-watches.py --rows keys --only balsa --jar old/balsa.jar
 
 Needs etcd (Debian: etcd-server) and python3 3.8 or later.
 
-Each system gets a new cluster of three members, and the same 100,000 puts of 64 bytes in random order. 10,000 of them
+Each system gets a new cluster of one member, and the same 100,000 puts of 64 bytes in random order. 10,000 of them
 write 5 keys under each of 2,000 prefixes once. The others write 200 hot keys 450 times each. A client then opens 2,000
-watches at the first of these revisions, on 20 gRPC streams to the leader, each on a connection of its own.
+watches at the first of these revisions, on 20 gRPC streams, each on a connection of its own.
 
   keys        each watch has a key of its own, and gets 1 event
   prefixes    each watch has a prefix of its own, and gets 5 events
   hot-keys    10 watches share each hot key, and get 450 events each
 
-A figure is the CPU time of the leader's whole process, including JIT compilers and garbage collection, from before the
+A figure is the CPU time of the member's whole process, including JIT compilers and garbage collection, from before the
 first connection until the last event has arrived. A missing or misordered event ends the benchmark. Each row first runs
 --warm-up times on each cluster. Then the clusters take turns, in an order that changes in every round.
 
@@ -43,11 +43,11 @@ class Trial:
 
     def __init__(self, cluster: Cluster, programs: Programs, stack: contextlib.ExitStack) -> None:
         stack.callback(cluster.stop)
-        cluster.start()
-        self.name = cluster.name
-        leader = cluster.leader()
-        self.member = [cluster.processes[leader]]
-        self.client = Application(programs.command("ResumedWatches", cluster.url(leader)), cluster.directory)
+        cluster.initial = "n1=" + cluster.peer_url(0)  # One member serves a watch, so the others would only add noise.
+        cluster.processes = [cluster.launch_member(0)]
+        self.name, self.member = cluster.name, cluster.processes
+        self.client = Application(programs.command("ResumedWatches", cluster.url(cluster.leader())),
+                                  cluster.directory)
         stack.callback(self.client.stop)
         self.client.request("fill")
 

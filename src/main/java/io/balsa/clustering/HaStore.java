@@ -39,7 +39,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
   /** The name of Vert.x's sync map. */
   static final String MAP = "__vertx.haInfo";
 
-  // The type tag of ValueCodec, with which 0.3.0 nodes encode this map.
+  // The type tag of ValueCodec, which is part of the stored format of this map.
   private static final String TAG = "string:";
   private static final String ORPHAN = "@";
   private static final long NOTICE_MILLIS = TimeUnit.DAYS.toMillis(30);

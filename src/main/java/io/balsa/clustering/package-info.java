@@ -55,8 +55,8 @@
  * </ul>
  *
  * <p>A verticle can still run twice: on a paused node, until that resumes; on a node that had
- * undeployed it for lack of a quorum and is then partitioned too; after a restore; and beside nodes
- * of 0.3.0. Guard work that must not happen twice with a fenced {@link io.balsa.client.BalsaLock}.
+ * undeployed it for lack of a quorum and is then partitioned too; and after a restore. Guard work
+ * that must not happen twice with a fenced {@link io.balsa.client.BalsaLock}.
  *
  * <h2>Event bus</h2>
  *

@@ -452,8 +452,7 @@ public final class Wal implements AutoCloseable {
         "wal: snapshot beyond the last entry",
         snapshot.index(),
         last.index());
-    // Values can pass for frames in a segment without salt. But release 0.1.0, which left it, can
-    // have the log back until there is a snapshot that it does not read.
+    // Values can pass for frames in a segment without salt, so such a segment is left early.
     makeRoom(
         0, Frame.sizeOf(Record.Head.BYTES_MAX), isWithoutSalt() && spares.isReady(), lastReserve);
     try {

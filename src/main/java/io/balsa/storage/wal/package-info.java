@@ -25,9 +25,8 @@
  *
  * <p><b>Versions.</b> The head says in which version its segment is written: 2, or 1 where release
  * 0.1.0 began it. Version 1 has no salt in the head, and 0 instead of it everywhere else. A log may
- * begin with such segments. The newest of them is written on, so that 0.1.0 can have it back, and
- * left when it is full. Or earlier: at the next snapshot, which 0.1.0 cannot read, if another
- * segment is ready.
+ * begin with such segments. The newest of them is written on until it is full, or until a snapshot
+ * is marked while another segment is ready.
  *
  * <p><b>Length.</b> A segment has its full length from the start, unless it was begun while entries
  * were large ({@link io.balsa.storage.wal.GrowthPolicy}). Such a file ends with its last frame. The

@@ -8,7 +8,8 @@
  * io.balsa.bench.HotKeyLoad} increments one counter, by commands of a machine or by
  * compare-and-set. {@link io.balsa.bench.TimedCalls} times single calls of a remote client, and
  * {@link io.balsa.bench.TimedLists} its lists and mirrors. {@link io.balsa.bench.GrpcStreams}
- * measures watches and lease renewals.
+ * measures watches and lease renewals, and {@link io.balsa.bench.ResumedWatches} watches that start
+ * in the past.
  *
  * <p>{@code src/test/run core-bench} runs the classes that end in {@code Benchmark}, with JMH.
  */
