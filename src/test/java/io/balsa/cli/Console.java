@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** What a command printed and how it ended. */
-record Console(int exitCode, String out, String err) {
+public record Console(int exitCode, String out, String err) {
   /** Runs a command without any environment. */
-  static Console run(String... arguments) {
+  public static Console run(String... arguments) {
     return run(Map.of(), arguments);
   }
 

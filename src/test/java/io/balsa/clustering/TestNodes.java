@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Starts clustered Vert.x instances in one Vert.x cluster, and closes them after the test. */
-final class TestNodes implements AfterEachCallback {
-  record TestNode(Vertx vertx, BalsaClusterManager manager) {
+public final class TestNodes implements AfterEachCallback {
+  public record TestNode(Vertx vertx, BalsaClusterManager manager) {
     String id() {
       return manager.getNodeId();
     }
@@ -74,7 +74,7 @@ final class TestNodes implements AfterEachCallback {
     return new BalsaClientOptions().setEndpoints(List.of(url));
   }
 
-  TestNode client(String url) {
+  public TestNode client(String url) {
     return client(url, options());
   }
 
