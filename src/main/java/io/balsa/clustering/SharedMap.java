@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -138,8 +137,7 @@ final class SharedMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<Integer> size() {
-    AtomicInteger size = new AtomicInteger();
-    return collect(size, (name, value) -> size.incrementAndGet()).map(AtomicInteger::get);
+    return caller.call(map::size);
   }
 
   @Override

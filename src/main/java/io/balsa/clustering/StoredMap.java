@@ -18,6 +18,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -173,6 +174,32 @@ final class StoredMap {
   Future<Void> clear() {
     return queue.writeAll(
         prefix, deadline -> client.until(deadline).deletePrefix(prefix).mapEmpty());
+  }
+
+  /**
+   * Counts the entries. Only an entry with a lease can have expired, so the member counts a map
+   * without leases. Any other map is read, because the times of expiry are in the values.
+   */
+  Future<Integer> size() {
+    return queue.readAll(prefix, this::size);
+  }
+
+  private Future<Integer> size(Deadline deadline) {
+    return client
+        .until(deadline)
+        .countIfNoLease(prefix.toString())
+        .compose(
+            count ->
+                count.isPresent()
+                    ? Future.succeededFuture(Math.toIntExact(count.getAsLong()))
+                    : countUnexpired(deadline));
+  }
+
+  private Future<Integer> countUnexpired(Deadline deadline) {
+    AtomicInteger count = new AtomicInteger();
+    return Future.<Void>future(
+            done -> scan((name, value) -> count.incrementAndGet(), deadline, done))
+        .map(none -> count.get());
   }
 
   /** Passes the name and value of each entry, all of one revision. What it throws ends that. */

@@ -259,10 +259,12 @@ public final class TxnJson {
     return JsonObject.of(COMPARE, conditions, THEN, then, ELSE, otherwise);
   }
 
-  /** Gives a transaction the one condition that no key has this prefix. */
-  public static JsonObject ifNone(String prefix, JsonObject txn) {
-    JsonObject none = JsonObject.of(PREFIX, prefix, TARGET, "version", OP, "=", VALUE, 0);
-    return txn.put(COMPARE, JsonArray.of(none));
+  /**
+   * Gives a transaction the one condition that a target has this value for all keys of a prefix.
+   */
+  public static JsonObject ifAll(String prefix, String target, Object value, JsonObject txn) {
+    JsonObject all = JsonObject.of(PREFIX, prefix, TARGET, target, OP, "=", VALUE, value);
+    return txn.put(COMPARE, JsonArray.of(all));
   }
 
   /** Reads what {@link #condition} wrote. */

@@ -71,6 +71,22 @@ class SharedDataTest {
   }
 
   @Test
+  void countsEntriesWithAndWithoutATimeToLive() {
+    AsyncMap<String, String> map = a.map("\u4e2d");
+    await(a.map("\u4e2d/other").put("k", "v", 86_400_000));
+    assertThat(await(map.size())).isZero();
+    await(map.put("one", "v"));
+    await(map.put("two", "v"));
+    assertThat(await(map.size())).isEqualTo(2);
+
+    await(map.put("day", "v", 86_400_000));
+    await(map.put("brief", "v", 1));
+    until("it has expired", () -> await(map.get("brief")) == null);
+
+    assertThat(await(map.size())).isEqualTo(3);
+  }
+
+  @Test
   @Tag("extended")
   void hidesAnExpiredEntryFromEveryOperationAndDeletesItLater() {
     AsyncMap<String, String> map = a.map("m");

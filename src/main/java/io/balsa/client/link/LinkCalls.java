@@ -119,11 +119,21 @@ public final class LinkCalls {
 
   /** Runs a transaction on the sole condition that no key has the prefix. */
   public static LinkCall<TxnResult> txnIfNone(String prefix, Txn writes) {
+    return txnIfAll(prefix, "version", 0L, writes);
+  }
+
+  /** Runs a transaction on the sole condition that no key with the prefix has a lease. */
+  public static LinkCall<TxnResult> txnIfNoLease(String prefix, Txn txn) {
+    return txnIfAll(prefix, "lease", "0", txn);
+  }
+
+  private static LinkCall<TxnResult> txnIfAll(String prefix, String target, Object value, Txn txn) {
     return of(
         RequestKind.TXN,
-        Effect.WRITE,
-        new Remote<>(() -> TxnJson.ifNone(prefix, TxnDocument.of(writes)), TxnResult::new),
-        new Local<>(() -> LocalFields.txnIfNone(prefix, writes), LocalResults::txn));
+        txn.isReadOnly() ? Effect.READ : Effect.WRITE,
+        new Remote<>(
+            () -> TxnJson.ifAll(prefix, target, value, TxnDocument.of(txn)), TxnResult::new),
+        new Local<>(() -> LocalFields.txnIfAll(prefix, target, value, txn), LocalResults::txn));
   }
 
   /**

@@ -65,11 +65,11 @@ final class LocalFields extends Fields {
     return fields;
   }
 
-  static Fields txnIfNone(String prefix, Txn writes) {
+  static Fields txnIfAll(String prefix, String target, Object value, Txn txn) {
     LocalFields fields = new LocalFields("");
-    fields.add(writes);
-    Fields none = of("prefix", prefix).with("target", "version").with("op", "=").with("value", 0L);
-    return fields.with("compare", new Elements(List.of(none)));
+    fields.add(txn);
+    Fields all = of("prefix", prefix).with("target", target).with("op", "=").with("value", value);
+    return fields.with("compare", new Elements(List.of(all)));
   }
 
   private void add(Txn txn) {

@@ -4,14 +4,17 @@ import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
 import io.balsa.client.GetOptions;
 import io.balsa.client.KeyValue;
+import io.balsa.client.Operation;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
+import io.balsa.client.Txn;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.OptionalLong;
 
 /**
  * Gets, puts and deletes keys under one shared deadline, so that an operation made of several calls
@@ -41,6 +44,17 @@ public final class TimedKeys {
 
   public Future<DeleteResult> deletePrefix(Buffer prefix) {
     return send(LinkCalls.deletePrefix(prefix));
+  }
+
+  /** Counts the keys with a prefix. Completes with an empty result if any of them has a lease. */
+  public Future<OptionalLong> countIfNoLease(String prefix) {
+    Txn count = new Txn().then(Operation.getPrefix(prefix, 1));
+    return send(LinkCalls.txnIfNoLease(prefix, count))
+        .map(
+            done ->
+                done.succeeded()
+                    ? OptionalLong.of(done.results().get(0).count())
+                    : OptionalLong.empty());
   }
 
   private <T> Future<T> send(LinkCall<T> call) {
