@@ -2,7 +2,6 @@ package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.HolderLimit;
-import io.balsa.mvcc.OldestKeys.Key;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.View;
 import java.util.Arrays;
@@ -19,7 +18,7 @@ import java.util.List;
 public final class HolderScan {
   private final Store store;
   private final KeyWalk walk;
-  private final List<Key> candidates;
+  private final List<OldestKeys.Key> candidates;
   // For each candidate: the number and the lowest limit of the keys that are younger than the
   // previous candidate, up to and including the candidate itself.
   private final int[] counts;
@@ -31,9 +30,9 @@ public final class HolderScan {
    * Prepares the scan.
    *
    * @param candidates keys of the queue whose creation the store has applied, in the order of
-   *     {@link Key#compareTo}
+   *     {@link OldestKeys.Key#compareTo}
    */
-  public HolderScan(Store store, KeyRange queue, List<Key> candidates) {
+  public HolderScan(Store store, KeyRange queue, List<OldestKeys.Key> candidates) {
     this.store = store;
     this.walk = new KeyWalk(store, queue, View.NEWEST);
     this.candidates = candidates;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.data.HolderLimit;
 import io.balsa.kit.Seed;
-import io.balsa.mvcc.OldestKeys.Key;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
@@ -21,21 +20,21 @@ class HolderScanTest {
 
   private final Random random = Seed.random(HolderScanTest.class);
   private final Store store = new Store();
-  private final List<Key> queue = new ArrayList<>();
+  private final List<OldestKeys.Key> queue = new ArrayList<>();
 
   private void join() {
     String suffix = random.nextInt(300) == 0 ? "" : SUFFIXES.get(random.nextInt(SUFFIXES.size()));
     Bytes name = Bytes.utf8("q/" + random.nextInt(100) + "." + store.revision() + suffix);
     store.apply(new Command.Write(Op.Put.of(name, Bytes.EMPTY, 0)));
-    queue.add(new Key(name, store.revision()));
+    queue.add(new OldestKeys.Key(name, store.revision()));
   }
 
   private void leave() {
-    Key key = queue.remove(random.nextInt(queue.size()));
+    OldestKeys.Key key = queue.remove(random.nextInt(queue.size()));
     store.apply(new Command.Write(new Op.DeleteRange(KeyRange.of(key.name()), false)));
   }
 
-  private List<Key> holders() {
+  private List<OldestKeys.Key> holders() {
     int limit = Integer.MAX_VALUE;
     for (int i = 0; i < queue.size(); i++) {
       limit = Math.min(limit, HolderLimit.of(queue.get(i).name()));
@@ -52,7 +51,8 @@ class HolderScanTest {
       join();
     }
     for (int round = 0; round < 200; round++) {
-      List<Key> candidates = queue.stream().filter(key -> random.nextInt(3) == 0).toList();
+      List<OldestKeys.Key> candidates =
+          queue.stream().filter(key -> random.nextInt(3) == 0).toList();
       long holdersBefore = candidates.stream().filter(holders()::contains).count();
       HolderScan scan = new HolderScan(store, QUEUE, candidates);
 
