@@ -6,8 +6,6 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.Store;
-import io.balsa.mvcc.auth.Credentials.Kind;
-import io.balsa.mvcc.auth.Permission.Type;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
@@ -24,6 +22,7 @@ class LeaseCheckTest {
   // They give keys that are neighbours, and the lowest and highest keys.
   private static final byte[] LETTERS = {0, 'a', 'b', (byte) 0xff};
   private static final List<String> USERS = List.of("ann", "ann", "ann", "root", "stranger");
+  private static final List<Permission.Type> TYPES = List.of(Permission.Type.values());
 
   private final Random random = Seed.random(LeaseCheckTest.class);
 
@@ -32,13 +31,14 @@ class LeaseCheckTest {
     Set<Refusal> outcomes = new HashSet<>();
     for (int round = 0; round < 2_000; round++) {
       Access access = new Access(auth(), store());
-      for (Kind kind : Kind.values()) {
+      for (Credentials.Kind kind : Credentials.Kind.values()) {
         long revision = random.nextInt(4) == 0 ? 0 : access.auth().revision();
         Credentials by = new Credentials(kind, USERS.get(random.nextInt(USERS.size())), revision);
-        Refusal expected = checkEachKey(access, by, Type.WRITE);
+        Refusal expected = checkEachKey(access, by, Permission.Type.WRITE);
 
         assertThat(access.check(by, new Command.LeaseRevoke(LEASE))).isEqualTo(expected);
-        assertThat(access.checkLook(by, LEASE)).isEqualTo(checkEachKey(access, by, Type.READ));
+        assertThat(access.checkLook(by, LEASE))
+            .isEqualTo(checkEachKey(access, by, Permission.Type.READ));
         outcomes.add(expected);
       }
     }
@@ -51,7 +51,7 @@ class LeaseCheckTest {
             Refusal.TOKEN_INVALID);
   }
 
-  private static Refusal checkEachKey(Access access, Credentials by, Type wanted) {
+  private static Refusal checkEachKey(Access access, Credentials by, Permission.Type wanted) {
     return access.store().leaseKeys(LEASE).stream()
         .map(key -> access.auth().check(by, KeyRange.of(key), wanted))
         .filter(Objects::nonNull)
@@ -68,7 +68,7 @@ class LeaseCheckTest {
       apply(auth, new AuthCommand.RoleAdd(role));
       apply(auth, new AuthCommand.UserGrantRole("ann", role));
       for (int i = random.nextInt(6); i > 0; i--) {
-        Type type = Type.values()[random.nextInt(Type.values().length)];
+        Permission.Type type = TYPES.get(random.nextInt(TYPES.size()));
         apply(auth, new AuthCommand.RoleGrant(role, new Permission(type, range())));
       }
     }
