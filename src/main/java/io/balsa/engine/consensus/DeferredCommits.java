@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  *
  * <p>Appends are delayed only if none of the follower's clients waits for the commit. The follower
  * must have reported that it has no watchers or lock waiters, and must not have forwarded a request
- * recently. Followers on older releases never send that report.
+ * recently.
  */
 final class DeferredCommits {
   // A forwarded request suspends deferral for at least one full tick.

@@ -182,8 +182,7 @@ final class Priorities {
 
   /**
    * Finds out which voters would answer a vote request: a follower otherwise hears only its leader.
-   * The probe is a pre-vote request for a past term. It changes nothing, and members of all
-   * releases answer it.
+   * The probe is a pre-vote request for a past term. It changes nothing.
    */
   private void probe(List<Long> voters) {
     if (isFollowing()
