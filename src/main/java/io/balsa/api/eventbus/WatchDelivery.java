@@ -29,7 +29,7 @@ import java.util.function.BiFunction;
  */
 final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   // An event in flight takes this much beside its changes, which the replica counts.
-  private static final long EVENT_BYTES = 2 << 10;
+  private static final long EVENT_BYTES = 1 << 10;
 
   /** An event that was sent; its content is not held any more. */
   private static final class Sent {

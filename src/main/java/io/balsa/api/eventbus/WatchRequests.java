@@ -22,7 +22,7 @@ import java.util.Map;
 final class WatchRequests {
   private static final int TICKS_PER_STALL = 10;
   // A watch takes this much with one event in flight, in addition to its request.
-  private static final long WATCH_BYTES = 2 << 10;
+  private static final long WATCH_BYTES = 1 << 10;
 
   private final Vertx vertx;
   private final EventBusOptions options;

@@ -262,7 +262,7 @@ class EventBusWatchTest {
   void watchesOfOtherApisTakeFromTheSameMemory() throws Exception {
     stop();
     deploy(DEFAULTS.withWatchBytes(80_000));
-    memory.openWatchBytes().addAndGet(65_000);
+    memory.openWatchBytes().addAndGet(67_000);
     RawWatch watch = RawWatch.open(bus, JsonObject.of("prefix", "shared/"));
 
     Failure refusal = failure(bus.request("balsa.watch", "open", JsonObject.of("address", "a")));
