@@ -9,53 +9,47 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * A queue in which clients take turns. A turn takes the oldest items of one client, and is limited
- * in items and in bytes. If a large item exceeds the limit in bytes, its client skips as many turns
- * as the excess would fill, so that busy clients share the bytes equally. An item is <i>open</i>
- * from {@link #add} until {@link #close}, which is also after it was taken from the queue.
+ * A queue that shares its bytes equally among clients, by deficit round robin. In each round, a
+ * client gets a credit of 64 KiB, and takes its oldest items for as long as its credit covers them.
+ * An item of 1 MB therefore waits for 16 rounds.
  *
- * <p>Clients that have few items open come first, if those items would fit into one turn. Every
- * fourth turn goes to a busy client, if there is one. If such a turn exceeds its limit, the clients
- * with few items may take as many bytes in return.
+ * <p>A <i>light</i> client, whose few open items fit into one round's credit, does not wait for the
+ * round. Light clients come first, as in FQ-CoDel. Together they get at most as many bytes as the
+ * <i>busy</i> clients, so they cannot starve those.
+ *
+ * <p>An item is <i>open</i> from {@link #add} until {@link #close}, which is also after it was
+ * taken from the queue.
  */
 final class FairQueue<T> {
   private static final int FEW = 16;
   private static final int MANY = 64;
-  // Clients with few items get this many turns in a row, before a busy client gets one.
-  private static final int TURNS_OF_FEW = 3;
-  // A turn has several items, so that the responses to one client can be sent together.
-  private static final int TURN_ITEMS = 32;
-  // A turn takes one more item until it has reached this size.
-  private static final int TURN_BYTES = 64 << 10;
+  private static final int QUANTUM_BYTES = 64 << 10;
+  // Even a tiny item takes CPU time. A turn of 32 such items lets their responses be sent together.
+  private static final int COST_BYTES_MIN = QUANTUM_BYTES / 32;
 
   /** Holds one client's waiting items, and counts its open items. */
   private static final class Line<T> {
     private final ArrayDeque<T> items = new ArrayDeque<>(4);
     private int open;
     private long openBytes;
-    // The client has taken these bytes beyond its turns' limit, and must repay them by skipping
-    // turns.
-    private long excessBytes;
-    // This is the most open items since wasUneven() was called. The current number would mislead,
+    private long creditBytes;
+    // This is the most open items in the current interval. The current number would mislead,
     // because a busy client also has few open items for a moment after many answers.
     private int peak;
     private boolean hasAdded;
+
+    private boolean isLight() {
+      return open <= FEW && openBytes <= QUANTUM_BYTES;
+    }
   }
 
   private final ToIntFunction<T> bytesOf;
   private final Map<Client, Line<T>> lines = new HashMap<>();
-  // These queues have the clients with waiting items, classified when each client was queued.
-  private final ArrayDeque<Line<T>> few = new ArrayDeque<>();
-  private final ArrayDeque<Line<T>> others = new ArrayDeque<>();
-  // This counts the turns since the last turn of a busy client.
-  private int turnsOfFew;
-  // The clients with few items may take these bytes in return for a busy client's excess.
-  private long owedBytes;
-  // This client has the current turn. The field is null between turns.
-  private Line<T> turn;
-  // This field and the next count what the current turn has taken.
-  private int turnItems;
-  private long turnBytes;
+  // Each client with waiting items is in one of these queues.
+  private final ArrayDeque<Line<T>> light = new ArrayDeque<>();
+  private final ArrayDeque<Line<T>> busy = new ArrayDeque<>();
+  // The light clients may take this much before the next item of a busy client.
+  private long lightCreditBytes = QUANTUM_BYTES;
   private int open;
 
   FairQueue(ToIntFunction<T> bytesOf) {
@@ -63,7 +57,7 @@ final class FairQueue<T> {
   }
 
   boolean isEmpty() {
-    return turn == null && few.isEmpty() && others.isEmpty();
+    return light.isEmpty() && busy.isEmpty();
   }
 
   /** Returns the number of open items. */
@@ -84,21 +78,26 @@ final class FairQueue<T> {
   }
 
   /**
-   * Returns whether busy and light clients have competed since the last call: busy clients had most
-   * of the open items, and a client that always had few has added one. Call this method regularly,
-   * because idle clients are remembered until then.
+   * Returns whether busy and light clients have competed in the current interval: busy clients had
+   * most of the open items, and a client that always had few has added one.
    */
-  boolean wasUneven() {
+  boolean isUneven() {
     boolean hasFew = false;
     long surplusOfMany = 0;
     for (Line<T> line : lines.values()) {
       hasFew |= line.hasAdded && line.peak <= FEW;
       surplusOfMany += line.peak > MANY ? line.peak : -line.peak;
+    }
+    return hasFew && surplusOfMany > 0;
+  }
+
+  /** Begins a new interval for {@link #isUneven}, and forgets idle clients. Call it regularly. */
+  void tick() {
+    lines.values().removeIf(line -> line.open == 0);
+    for (Line<T> line : lines.values()) {
       line.peak = line.open;
       line.hasAdded = false;
     }
-    lines.values().removeIf(line -> line.open == 0);
-    return hasFew && surplusOfMany > 0;
   }
 
   void add(Client client, T item) {
@@ -119,58 +118,50 @@ final class FairQueue<T> {
   void enqueue(Client client, T item) {
     Line<T> line = lines.get(client);
     line.items.add(item);
-    if (line.items.size() == 1) { // The client whose turn it is has further items.
-      giveTurn(line);
+    if (line.items.size() == 1) {
+      line.creditBytes = 0;
+      light.add(line); // Every burst begins with a single item, so poll() classifies the client.
     }
   }
 
-  private void giveTurn(Line<T> line) {
-    (hasFew(line) ? few : others).add(line);
-  }
-
-  private boolean hasFew(Line<T> line) {
-    return line.open <= FEW
-        && (long) line.open * bytesOf.applyAsInt(line.items.element()) <= TURN_BYTES;
-  }
-
-  /** Takes the next item of the client whose turn it is. Returns null if no item is waiting. */
+  /** Takes the next item, or returns null if no item is waiting. */
   T poll() {
-    if (turn == null) {
-      while (!few.isEmpty() && !hasFew(few.peek())) { // Every burst begins with a single item.
-        others.add(few.remove());
-      }
-      boolean isOfFew =
-          !few.isEmpty() && (others.isEmpty() || turnsOfFew < TURNS_OF_FEW || owedBytes > 0);
-      turnsOfFew = isOfFew ? Math.min(turnsOfFew + 1, TURNS_OF_FEW) : 0;
-      turn = isOfFew ? few.poll() : nextBusyClient();
-      turnItems = 0;
-      turnBytes = 0;
+    while (!light.isEmpty() && !light.peek().isLight()) {
+      joinNextRound(light.remove());
     }
-    if (turn == null) {
-      return null;
+    if (busy.isEmpty()) {
+      return light.isEmpty() ? null : take(light);
     }
-    Line<T> line = turn;
-    T item = line.items.remove();
-    int bytes = bytesOf.applyAsInt(item);
-    turnItems++;
-    turnBytes += bytes;
-    owedBytes = turnsOfFew == 0 ? turnBytes - TURN_BYTES : owedBytes - bytes;
-    line.excessBytes += Math.max(0, turnBytes - TURN_BYTES);
-    if (line.items.isEmpty()) {
-      turn = null;
-    } else if (turnItems == TURN_ITEMS || turnBytes >= TURN_BYTES) {
-      turn = null;
-      giveTurn(line);
+    if (!light.isEmpty() && lightCreditBytes > 0) {
+      lightCreditBytes -= nextCost(light);
+      return take(light);
     }
-    return item;
+    while (busy.peek().creditBytes < nextCost(busy)) {
+      joinNextRound(busy.remove());
+    }
+    int cost = nextCost(busy);
+    busy.peek().creditBytes -= cost;
+    lightCreditBytes = Math.min(lightCreditBytes, QUANTUM_BYTES) + cost;
+    return take(busy);
   }
 
-  private Line<T> nextBusyClient() {
-    while (!others.isEmpty() && others.peek().excessBytes >= TURN_BYTES) {
-      others.peek().excessBytes -= TURN_BYTES;
-      others.add(others.remove());
+  private void joinNextRound(Line<T> line) {
+    line.creditBytes += QUANTUM_BYTES;
+    busy.add(line);
+  }
+
+  /** Returns the cost of the first client's oldest item. */
+  private int nextCost(ArrayDeque<Line<T>> clients) {
+    return Math.max(COST_BYTES_MIN, bytesOf.applyAsInt(clients.element().items.element()));
+  }
+
+  /** Takes the first client's oldest item. */
+  private T take(ArrayDeque<Line<T>> clients) {
+    ArrayDeque<T> items = clients.element().items;
+    if (items.size() == 1) {
+      clients.remove();
     }
-    return others.poll();
+    return items.remove();
   }
 
   /** Returns whether the client has waiting items, and all of them have at least this size. */
@@ -187,9 +178,8 @@ final class FairQueue<T> {
     for (Line<T> line : lines.values()) {
       line.items.removeIf(item -> condition.test(item) && taken.add(item));
     }
-    few.removeIf(line -> line.items.isEmpty());
-    others.removeIf(line -> line.items.isEmpty());
-    turn = turn == null || turn.items.isEmpty() ? null : turn;
+    light.removeIf(line -> line.items.isEmpty());
+    busy.removeIf(line -> line.items.isEmpty());
     return taken;
   }
 

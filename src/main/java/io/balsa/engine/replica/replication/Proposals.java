@@ -592,7 +592,8 @@ public final class Proposals {
   /** Retries the refused proposals, and updates the limits. Must be called regularly. */
   public void tick(long nowNanos) {
     release();
-    sent.tick(waiting.wasUneven(), nowNanos);
+    sent.tick(waiting.isUneven(), nowNanos);
+    waiting.tick();
   }
 
   /** Returns whether a {@link #tick} would change nothing until the next proposal arrives. */

@@ -43,7 +43,6 @@ class FairQueueTest {
   void clientsWithManyItemsTakeTurns() {
     add(client(1), 1_000);
     add(client(2), 1_000);
-    take(16 + 16 + 32); // Before they had many.
 
     List<Item> next = take(320);
 
@@ -51,23 +50,23 @@ class FairQueueTest {
   }
 
   @Test
-  void whoHasFewItemsComesFirstAndTheOthersStillGetTurns() {
+  void lightClientsComeFirstAndLeaveHalfToBusyClients() {
     add(client(1), 1_000);
     take(3 * 32);
-    for (int i = 2; i < 100; i++) {
+    for (int i = 2; i < 200; i++) {
       add(client(i), 2);
     }
 
-    List<Item> next = take(4 * 32);
-
-    assertThat(next.subList(0, 2)).extracting(Item::client).containsOnly(client(2));
-    assertThat(next).filteredOn(item -> item.client().equals(client(1))).hasSizeBetween(64, 120);
+    assertThat(take(32)).extracting(Item::client).startsWith(client(2)).doesNotContain(client(1));
+    assertThat(take(200))
+        .filteredOn(item -> item.client().equals(client(1)))
+        .hasSizeBetween(99, 101);
   }
 
   @Test
   void aTurnEndsAtItsLimitInBytes() {
-    add(client(1), 100, 40_000);
-    add(client(2), 100, 40_000);
+    add(client(1), 100, 32 << 10);
+    add(client(2), 100, 32 << 10);
 
     assertThat(take(6))
         .extracting(item -> item.client().number())
@@ -109,18 +108,19 @@ class FairQueueTest {
   @Test
   void tellsWhetherClientsWithFewAndWithManyCompete() {
     add(client(1), 1_000);
-    assertThat(queue.wasUneven()).isFalse();
+    assertThat(queue.isUneven()).isFalse();
 
     add(client(2), 1);
-    assertThat(queue.wasUneven()).isTrue();
-    assertThat(queue.wasUneven()).as("since it was asked last").isFalse();
+    assertThat(queue.isUneven()).isTrue();
+    queue.tick();
+    assertThat(queue.isUneven()).as("in the next interval").isFalse();
 
     take(1_001).forEach(item -> queue.close(item.client(), item.bytes()));
-    queue.wasUneven();
+    queue.tick();
     for (int i = 1; i <= 100; i++) {
       add(client(i), 10);
     }
-    assertThat(queue.wasUneven()).as("many clients, each with few").isFalse();
+    assertThat(queue.isUneven()).as("many clients, each with few").isFalse();
   }
 
   @Test
@@ -128,14 +128,14 @@ class FairQueueTest {
     for (int i = 1; i <= 8; i++) {
       add(client(i), 125);
     }
-    queue.wasUneven();
+    queue.tick();
 
     queue
         .pollIf(item -> item.client().equals(client(1)))
         .forEach(item -> queue.close(client(1), item.bytes()));
     add(client(1), 125);
 
-    assertThat(queue.wasUneven()).isFalse();
+    assertThat(queue.isUneven()).isFalse();
   }
 
   @Test
