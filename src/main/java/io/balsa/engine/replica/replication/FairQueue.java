@@ -17,8 +17,8 @@ import java.util.function.ToIntFunction;
  * round. Light clients come first, as in FQ-CoDel. Together they get at most as many bytes as the
  * <i>busy</i> clients, so they cannot starve those.
  *
- * <p>An item is <i>open</i> from {@link #add} until {@link #close}, which is also after it was
- * taken from the queue.
+ * <p>An item is <i>open</i> from {@link #open(Client, int)} until {@link #close}, which is also
+ * after it was taken from the queue.
  */
 final class FairQueue<T> {
   private static final int FEW = 16;
@@ -98,11 +98,6 @@ final class FairQueue<T> {
       line.peak = line.open;
       line.hasAdded = false;
     }
-  }
-
-  void add(Client client, T item) {
-    open(client, bytesOf.applyAsInt(item));
-    enqueue(client, item);
   }
 
   /** Counts an item as open ahead of its {@link #enqueue}. */

@@ -10,9 +10,12 @@ import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -63,6 +66,8 @@ public final class Proposals {
     private long sentNanos;
     // This is the entry's data as it was sent.
     private Bytes sealed;
+    // Proposals that are sent again keep this order.
+    private long arrival;
     private boolean isRenewal;
     // An overtaking proposal is sent without waiting for room.
     boolean overtakes;
@@ -196,14 +201,16 @@ public final class Proposals {
   private static final long MARGIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
   // The margin is at most the proposal's timeout divided by this number.
   private static final int MARGIN_SHARE = 4;
+  private static final Comparator<Pending> BY_URGENCY =
+      Comparator.comparing((Pending pending) -> !pending.overtakes)
+          .thenComparingLong(pending -> pending.arrival);
 
   private final long self;
   private final RandomGenerator random;
   private final FairQueue<Pending> waiting = new FairQueue<>(Pending::bytes);
-  // These proposals are dead or were refused, and are sent before the waiting ones.
-  private final ArrayDeque<Pending> again = new ArrayDeque<>();
-  // These proposals are sent first, even if there is no room.
-  private final ArrayDeque<Pending> overtaking = new ArrayDeque<>();
+  // These proposals are sent before the waiting ones: first the overtaking renewals, which need no
+  // room, and then the proposals that are dead or were refused.
+  private final PriorityQueue<Pending> urgent = new PriorityQueue<>(BY_URGENCY);
   private final SentProposals sent;
   // The current leader has refused these proposals, and would refuse them again.
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
@@ -215,6 +222,7 @@ public final class Proposals {
 
   // This field is null if the payloads have no timeout.
   private Retiming retiming;
+  private long arrivals;
   private long bytes;
   private long indexBytes;
   private long keptBytes;
@@ -296,9 +304,13 @@ public final class Proposals {
 
   /** Returns whether {@link #send} has something to send. */
   public boolean canSend(boolean ofClients) {
-    boolean hasWaiting = !again.isEmpty() || !waiting.isEmpty();
-    return !own.isEmpty()
-        || (ofClients && (!overtaking.isEmpty() || (hasWaiting && sent.hasRoom())));
+    return !own.isEmpty() || (ofClients && canSendOfClients());
+  }
+
+  private boolean canSendOfClients() {
+    return urgent.isEmpty()
+        ? !waiting.isEmpty() && sent.hasRoom()
+        : urgent.peek().overtakes || sent.hasRoom();
   }
 
   /** Returns whether the leader has had a proposal of this member applied lately. */
@@ -323,9 +335,9 @@ public final class Proposals {
 
   /** Adds a client's proposal, which may be {@linkplain #defer deferred}. */
   public void add(Pending pending) {
+    open(pending);
     if (!isDeferring) {
-      count(pending);
-      waiting.add(pending.client, pending);
+      waiting.enqueue(pending.client, pending);
       return;
     }
     long timeoutNanos = pending.deadlineNanos - pending.sinceNanos;
@@ -333,8 +345,6 @@ public final class Proposals {
     if (deferred.isEmpty() || until - deferredUntilNanos < 0) {
       deferredUntilNanos = until;
     }
-    count(pending);
-    waiting.open(pending.client, pending.admittedBytes);
     deferred.add(pending);
   }
 
@@ -359,19 +369,21 @@ public final class Proposals {
    * those of its own client. During a flood of renewals, the excess waits for its client's turn.
    */
   public void addRenewal(Pending pending) {
-    count(pending);
-    waiting.open(pending.client, pending.admittedBytes);
+    open(pending);
     pending.isRenewal = true;
     pending.overtakes = overtakers < OVERTAKERS_MAX;
     if (pending.overtakes) {
       overtakers++;
-      overtaking.add(pending);
+      urgent.add(pending);
     } else {
       waiting.enqueue(pending.client, pending);
     }
   }
 
-  private void count(Pending pending) {
+  /** Counts a proposal as open, before it joins a queue. */
+  private void open(Pending pending) {
+    waiting.open(pending.client, pending.admittedBytes);
+    pending.arrival = arrivals++;
     bytes += pending.bytes();
     indexBytes += pending.cost.indexBytes();
     keptBytes += pending.keptBytes();
@@ -418,11 +430,8 @@ public final class Proposals {
    */
   public List<Entry> send(long term, boolean ofClients, long nowNanos) {
     List<Entry> batch = new ArrayList<>();
-    while (ofClients) {
-      Pending pending = next();
-      if (pending == null) {
-        break;
-      }
+    while (ofClients && canSendOfClients()) {
+      Pending pending = urgent.isEmpty() ? waiting.poll() : urgent.remove();
       if (retiming != null && nowNanos - pending.sinceNanos > RETIMING_NANOS) {
         retime(pending, nowNanos);
       }
@@ -442,17 +451,6 @@ public final class Proposals {
     }
     own.clear();
     return batch;
-  }
-
-  /** Takes the proposal that is to be sent next, or returns null if none may be sent now. */
-  private Pending next() {
-    if (!overtaking.isEmpty()) {
-      return overtaking.remove();
-    }
-    if (!sent.hasRoom()) {
-      return null;
-    }
-    return again.isEmpty() ? waiting.poll() : again.remove();
   }
 
   private void retime(Pending pending, long nowNanos) {
@@ -553,14 +551,10 @@ public final class Proposals {
   }
 
   private void waitAgain(List<Pending> dead) {
-    for (int i = dead.size() - 1; i >= 0; i--) {
-      dead.get(i).backToWaiting();
-      queueForRepeat(dead.get(i)).addFirst(dead.get(i));
+    for (Pending pending : dead) {
+      pending.backToWaiting();
+      urgent.add(pending);
     }
-  }
-
-  private ArrayDeque<Pending> queueForRepeat(Pending pending) {
-    return pending.overtakes ? overtaking : again;
   }
 
   /**
@@ -573,7 +567,7 @@ public final class Proposals {
       if (pending.term == term) {
         held.add(pending);
       } else {
-        queueForRepeat(pending).add(pending);
+        urgent.add(pending);
       }
     }
   }
@@ -585,7 +579,7 @@ public final class Proposals {
   }
 
   private void release() {
-    held.forEach(pending -> queueForRepeat(pending).add(pending));
+    urgent.addAll(held);
     held.clear();
   }
 
@@ -618,7 +612,7 @@ public final class Proposals {
   /** Removes the proposals that meet the condition. A sent proposal may still be applied. */
   public List<Pending> takeIf(Predicate<Pending> condition) {
     List<Pending> taken = sent.abandonIf(condition);
-    for (ArrayDeque<Pending> queue : List.of(held, overtaking, again, deferred)) {
+    for (Queue<Pending> queue : List.of(held, urgent, deferred)) {
       queue.removeIf(pending -> condition.test(pending) && taken.add(pending));
     }
     taken.addAll(waiting.pollIf(condition));

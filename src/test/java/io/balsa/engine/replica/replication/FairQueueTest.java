@@ -27,7 +27,8 @@ class FairQueueTest {
 
   private void add(Client client, int count, int bytes) {
     for (int i = 0; i < count; i++) {
-      queue.add(client, new Item(client, added.merge(client, 1, Integer::sum), bytes));
+      queue.open(client, bytes);
+      queue.enqueue(client, new Item(client, added.merge(client, 1, Integer::sum), bytes));
     }
   }
 

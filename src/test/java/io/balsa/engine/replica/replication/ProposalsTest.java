@@ -188,6 +188,28 @@ class ProposalsTest {
   }
 
   @Test
+  void proposalsKeepTheirOrderThroughSeveralElections() {
+    List<Pending> added = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      added.add(add(LARGE, TIMEOUT_MILLIS));
+    }
+    int inFlight = rounds(1, 1);
+
+    for (int i = 0; i < 2; i++) { // Each new leader gets only the first of them.
+      proposals.leaderChanged();
+      proposals.termApplied(++term);
+      applied = sent;
+      assertThat(send()).isLessThan(inFlight);
+    }
+
+    List<Pending> done = new ArrayList<>();
+    do {
+      done.addAll(applyAfter(1));
+    } while (send() > 0);
+    assertThat(done).isEqualTo(added.subList(1, 20));
+  }
+
+  @Test
   void aFloodOfRenewalsWaitsForItsTurn() {
     addLarge(1);
     send();
