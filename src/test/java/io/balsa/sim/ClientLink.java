@@ -482,7 +482,7 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
     void take(WatchEvent event) {
       if (event instanceof WatchEvent.Ended ended) {
-        end(ended.reason(), Fault.unavailable(ended.reason()));
+        end(ended.reason(), Fault.of(Problem.of(ended)));
       } else if (!isClosed) {
         attempt.outcome.tryComplete(this);
         if (!isClosed) {

@@ -31,7 +31,10 @@ class FullMembersTest {
         watch = neighbour.watch(watchOf("k".repeat(length)));
         cluster.millisUntil(watch);
       } while (watch.succeeded());
-      assertThat(watch.cause()).hasMessageContaining("too many watches");
+      assertThat(watch.cause())
+          .hasMessageContaining("too many watches")
+          .extracting("kind")
+          .isEqualTo("too-many-requests");
     }
     return neighbour;
   }

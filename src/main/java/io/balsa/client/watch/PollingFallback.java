@@ -1,12 +1,10 @@
 package io.balsa.client.watch;
 
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.link.Link;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class PollingFallback {
   private static final Logger LOG = LoggerFactory.getLogger(PollingFallback.class);
   private static final long PROBE_MILLIS = 5_000;
-  private static final long BACKOFF_MILLIS_MAX = 2_000;
   // Refusals that are closer together than this time share one warning.
   private static final long QUIET_MILLIS = 60_000;
 
@@ -35,53 +32,19 @@ final class PollingFallback {
   private WatchOptions refused; // The last refused watch; null while watches are accepted.
   private Deadline nextProbe = Deadline.NEVER;
   private Deadline nextWarning; // Null before the first warning.
-  private boolean isReading;
-  private Deadline readExpiry; // Until when the last successful read rules out an outage, or null.
 
   PollingFallback(Watches watches, Scheduler scheduler) {
     this.watches = watches;
     this.scheduler = scheduler;
   }
 
-  /**
-   * Takes the failure of an attempt to open a watch, and returns whether its waiter must now poll.
-   *
-   * <p>A full member answers with status 429, or with the kind {@code unavailable}. An outage
-   * causes that kind too, and polling cannot help then. So the first such failure only starts a
-   * read, and a later failure counts as a refusal if that read has succeeded.
-   */
+  /** Takes the failure of an attempt to open a watch, and returns whether its waiter must poll. */
   synchronized boolean takesOver(WatchOptions options, Throwable failure) {
-    if (!mayBeRefusal(failure)) {
-      return false;
-    }
-    if (ClientErrors.isOverload(failure) || (readExpiry != null && !readExpiry.hasPassed())) {
+    boolean isFull = ClientErrors.isOverload(failure);
+    if (isFull) {
       onRefusal(options, failure);
-      return true;
     }
-    if (!isReading) {
-      isReading = true;
-      scheduler.later(() -> read(options));
-    }
-    return false;
-  }
-
-  private static boolean mayBeRefusal(Throwable failure) {
-    return ClientErrors.isOverload(failure) || ClientErrors.is(failure, ErrorKinds.UNAVAILABLE);
-  }
-
-  private void read(WatchOptions options) {
-    Link link = watches.channel().link();
-    watches
-        .channel()
-        .context()
-        .admit(() -> ResumingWatch.revision(link, options))
-        .onComplete(read -> onRead(read.succeeded(), link.timeoutMillis()));
-  }
-
-  private synchronized void onRead(boolean hasSucceeded, long timeoutMillis) {
-    isReading = false;
-    // The next attempt may take a whole request timeout to fail, after its backoff.
-    readExpiry = hasSucceeded ? Deadline.in(timeoutMillis + BACKOFF_MILLIS_MAX, scheduler) : null;
+    return isFull;
   }
 
   private void onRefusal(WatchOptions options, Throwable refusal) {
@@ -118,9 +81,7 @@ final class PollingFallback {
   }
 
   private synchronized void onProbed(WatchOptions options, Throwable failure) {
-    if (mayBeRefusal(failure)) {
-      onRefusal(options, failure);
-    } else {
+    if (!takesOver(options, failure)) {
       // After any other failure, the waiters' own watches find out what is wrong.
       refused = null;
       backoff.reset();

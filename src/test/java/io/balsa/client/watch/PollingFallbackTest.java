@@ -21,27 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that waiters make progress while the members have no room for their watches. */
 class PollingFallbackTest {
   private static final long YEAR = 365 * 24 * 3_600_000L;
   private static final long POLL_MILLIS = 1_500;
-
-  /** A member's API and its replica refuse a watch with different errors. */
-  private enum Refusal {
-    OF_API(429, "too-many-requests"),
-    OF_REPLICA(503, "unavailable");
-
-    private final int status;
-    private final String kind;
-
-    Refusal(int status, String kind) {
-      this.status = status;
-      this.kind = kind;
-    }
-  }
 
   private final ClientCluster cluster = new ClientCluster(Seed.of(PollingFallbackTest.class));
   private final FaultyLink link = cluster.faultyLink();
@@ -54,8 +38,8 @@ class PollingFallbackTest {
     log.close();
   }
 
-  private void refuse(Refusal refusal) {
-    link.noRoomForWatches = new RefusedException(refusal.status, refusal.kind, "too many watches");
+  private void refuseWatches() {
+    link.noRoomForWatches = new RefusedException(429, "too-many-requests", "too many watches");
   }
 
   /** Checks that the waiter waits until the release, and is served by its next poll. */
@@ -70,39 +54,35 @@ class PollingFallbackTest {
     assertThat(log.count("WARN", "refuses watches", "too many watches")).isOne();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aLockIsHandedOver(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aLockIsHandedOver() {
+    refuseWatches();
     BalsaLock held = cluster.await(other.lock("n"));
 
     assertServedAfter(held::unlock, client.lock("n"));
     assertThat(log.count("WARN")).isOne();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aReadLockIsHandedOver(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aReadLockIsHandedOver() {
+    refuseWatches();
     BalsaLock held = cluster.await(other.lock("n"));
 
     assertServedAfter(held::unlock, client.readLock("n", new LockOptions()));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aPermitIsHandedOver(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aPermitIsHandedOver() {
+    refuseWatches();
     cluster.await(other.permit("n", 2, new LockOptions()));
     BalsaLock held = cluster.await(other.permit("n", 2, new LockOptions()));
 
     assertServedAfter(held::unlock, client.permit("n", 2, new LockOptions()));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aCandidateIsElectedAndObserved(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aCandidateIsElectedAndObserved() {
+    refuseWatches();
     Leadership first = cluster.await(other.election("n").campaign(Buffer.buffer("first")));
     List<String> leaders = new ArrayList<>();
     client
@@ -117,10 +97,9 @@ class PollingFallbackTest {
     assertThat(leaders).containsExactly("first", "second");
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aLatchOpensAlthoughItIsSetAgainBetweenTwoPolls(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aLatchOpensAlthoughItIsSetAgainBetweenTwoPolls() {
+    refuseWatches();
     Latch latch = other.latch("n");
     cluster.await(latch.trySet(1));
 
@@ -129,10 +108,9 @@ class PollingFallbackTest {
         client.latch("n").await());
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aJobIsTakenOver(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aJobIsTakenOver() {
+    refuseWatches();
     Promise<Void> firstRun = Promise.promise();
     Promise<Void> secondRun = Promise.promise();
     other.job("n", YEAR).runIfDue(run -> firstRun.future());
@@ -142,10 +120,9 @@ class PollingFallbackTest {
     assertServedAfter(() -> firstRun.fail("a bug"), secondRun.future());
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aJobNoticesACommand(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aJobNoticesACommand() {
+    refuseWatches();
     cluster.await(other.job("n", YEAR).pause());
     Promise<Void> ran = Promise.promise();
     client.job("n", YEAR).schedule(run -> Future.succeededFuture(ran.tryComplete()));
@@ -157,23 +134,21 @@ class PollingFallbackTest {
     assertThat(log.count("WARN")).isOne();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aWaiterPollsIfItsBrokenWatchCannotBeReopened(Refusal refusal) {
+  @Test
+  void aWaiterPollsIfItsBrokenWatchCannotBeReopened() {
     BalsaLock held = cluster.await(other.lock("n"));
     Future<BalsaLock> waiter = client.readLock("n", new LockOptions());
     cluster.until("it watches", () -> link.openWatches() == 1);
 
-    refuse(refusal);
+    refuseWatches();
     link.endWatches(false);
 
     assertServedAfter(held::unlock, waiter);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aServiceObserverWaitsForRoomAndReportsWhatItHasMissed(Refusal refusal) {
-    refuse(refusal);
+  @Test
+  void aServiceObserverWaitsForRoomAndReportsWhatItHasMissed() {
+    refuseWatches();
     Registration instance = cluster.await(other.service("n").register(new ServiceInstance("h", 1)));
     List<Object> sizes = new ArrayList<>();
     client
@@ -190,9 +165,26 @@ class PollingFallbackTest {
     assertThat(sizes).containsExactly(1, 0);
   }
 
+  /** A full member of 0.10.0 reports this error too. */
+  @Test
+  void aWaiterRetriesItsWatchWhileMembersAreUnavailable() {
+    link.noRoomForWatches = new RefusedException(503, "unavailable", "the member is stopping");
+    Latch latch = other.latch("n");
+    cluster.await(latch.trySet(1));
+    Future<Void> opened = client.latch("n").await();
+    cluster.advance(100_000);
+    assertThat(opened.isComplete()).isFalse();
+
+    cluster.await(latch.countDown());
+    link.noRoomForWatches = null;
+
+    cluster.await(opened);
+    assertThat(log.count("WARN", "refuses watches")).isZero();
+  }
+
   @Test
   void aHolderLearnsOfItsLoss() {
-    refuse(Refusal.OF_API);
+    refuseWatches();
     BalsaLock held = cluster.await(client.lock("n"));
     cluster.advance(60_000);
 
@@ -204,7 +196,7 @@ class PollingFallbackTest {
 
   @Test
   void pollingIsPacedAndEndsWhenThereIsRoomAgain() {
-    refuse(Refusal.OF_API);
+    refuseWatches();
     cluster.await(other.latch("n").trySet(1));
     Future<Void> opened = client.latch("n").await();
     cluster.advance(60_000);
@@ -223,7 +215,7 @@ class PollingFallbackTest {
 
   @Test
   void closingTheClientEndsAWaitThatPolls() {
-    refuse(Refusal.OF_API);
+    refuseWatches();
     cluster.await(other.latch("n").trySet(1));
     Future<Void> opened = client.latch("n").await();
     cluster.advance(10_000);
