@@ -148,11 +148,6 @@ public record Fault(
             + " embedded member");
   }
 
-  /** This member cannot serve a watch now; another may. */
-  public static Fault unavailable(String detail) {
-    return of(Problem.unavailable(detail));
-  }
-
   /** This client has failed with an event, as for lack of memory. */
   public static Fault undelivered(Throwable cause) {
     return refused(
