@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.watch.Watches;
 import io.balsa.kit.LogLines;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a read lock on an embedded member whose memory for watches is really full. */
+/** Tests an election's observer on an embedded member whose memory for watches is really full. */
 class FullWatchShareTest {
   @Test
-  void aWaiterGetsTheLock(@TempDir Path directory) {
+  void anObserverLearnsOfTheLeader(@TempDir Path directory) {
     MemberSettings settings =
         new MemberSettings()
             .dataDir(directory)
@@ -23,8 +22,7 @@ class FullWatchShareTest {
             .listenClientUrls("none")
             .set("memory-budget-bytes", "48MiB");
     try (LogLines log = LogLines.of(Watches.class.getPackage());
-        BalsaMember balsa = BalsaMember.start(settings);
-        BalsaStore session = balsa.exactlyOnce(Duration.ofMinutes(1))) {
+        BalsaMember balsa = BalsaMember.start(settings)) {
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 100_000; i++) {
@@ -32,13 +30,14 @@ class FullWatchShareTest {
                 }
               })
           .hasMessageContaining("too many watches");
-      Hold held = done(balsa.readWriteLock("n").writeLock().lockAsync());
-      CompletionStage<Hold> waiter = session.readWriteLock("n").readLock().lockAsync();
-      until("the waiter polls", () -> log.count("WARN", "refuses watches") == 1);
+      CompletableFuture<Item> leader = new CompletableFuture<>();
+      balsa.election("n").observeAsync(leader::complete);
+      until("the observer polls", () -> log.count("WARN", "refuses watches") == 1);
 
-      held.close();
+      Leadership leadership = done(balsa.election("n").campaignAsync("first"));
 
-      done(waiter).close();
+      until("the observer knows the leader", leader::isDone);
+      leadership.close();
     }
   }
 }
