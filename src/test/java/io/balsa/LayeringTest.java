@@ -79,7 +79,7 @@ class LayeringTest {
           entry("Balsa", List.of("client", "data.Libraries", "member.LogProviderCheck")),
           entry("BalsaVerticle", List.of("bus.Steps")),
           entry("BalsaOptions", List.of("config", "machine", "net.TlsSource")),
-          entry("machine", List.of("data", "mvcc.command.MachineKeys")),
+          entry("machine", List.of("data", "names.Typos", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
           entry(
               "junit5",
@@ -111,9 +111,13 @@ class LayeringTest {
                   "client.recipe.KeyLatch",
                   "client.recipe.RecipeKeys",
                   "client.recipe.TypedMachine",
+                  "client.recipe.TypedValue",
                   "client.scope.BareLock",
+                  "client.scope.ClientRoutine",
                   "client.scope.HeldScope",
+                  "client.scope.NamedRoutines",
                   "client.scope.PeriodicJob",
+                  "client.scope.QueuePartitions",
                   "client.scope.ScopedCall",
                   "client.scope.ScopedCalls",
                   "client.scope.RoutineLoop",
@@ -144,7 +148,13 @@ class LayeringTest {
               List.of("client.BalsaException", "client.ErrorKinds", "client.MemberStatus")),
           entry(
               "micrometer",
-              List.of("gauges", "client", "client.job.JobReport", "client.spi", "Balsa")),
+              List.of(
+                  "gauges",
+                  "client",
+                  "client.job.JobReport",
+                  "client.scope",
+                  "client.spi",
+                  "Balsa")),
           entry(
               "shedlock",
               List.of(
@@ -321,12 +331,13 @@ class LayeringTest {
           entry("client.lease", client("core", "link")),
           entry("client.watch", client("core", "link")),
           entry("client.lock", client("core", "link", "lease", "watch")),
-          entry("client.recipe", client("core", "link", "lease", "watch")),
+          entry("client.recipe", client("core", "link", "lease", "watch", "lock")),
           entry(
               "client.recipe.RecipeKeys",
               List.of("data", "names", "net.ForeignText", "client", "client.core")),
           entry("client.job", client("core", "link", "watch", "recipe.RecipeKeys")),
-          entry("client.scope", client("core", "link", "lock", "watch", "job")),
+          entry("client.partition", List.of("client", "client.recipe.RecipeKeys")),
+          entry("client.scope", client("core", "link", "lock", "watch", "job", "partition")),
           entry(
               "client.spi",
               Stream.concat(
@@ -448,6 +459,7 @@ class LayeringTest {
                   "client.core",
                   "client.job",
                   "client.lock.Holders",
+                  "client.partition",
                   "client.recipe.RecipeKeys",
                   "client.spi",
                   "client.watch.PageReader",

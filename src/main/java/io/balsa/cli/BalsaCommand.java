@@ -54,6 +54,8 @@ public final class BalsaCommand {
           "watch",
           "lease",
           "member",
+          "lock",
+          "partition",
           "job",
           "machine",
           "completion",
@@ -176,6 +178,7 @@ public final class BalsaCommand {
     group.put(
         "member", () -> subcommands(environment, options -> new MemberCommand(options, streams)));
     group.put("lock", () -> subcommands(environment, options -> new LockCommand(options, streams)));
+    group.put("partition", () -> subcommands(environment, PartitionCommand::new));
     group.put("job", () -> subcommands(environment, JobCommand::new));
     group.put(
         "machine", () -> subcommands(environment, options -> new MachineCommand(options, streams)));

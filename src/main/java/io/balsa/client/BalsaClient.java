@@ -392,6 +392,31 @@ public interface BalsaClient {
   Election election(String name);
 
   /**
+   * Returns the partitions with this name, which the instances of an application share out.
+   *
+   * @param count 1 to {@value Partitions#COUNT_MAX}
+   * @throws RefusedException of the kind {@code invalid} if the name is empty or the count invalid
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default Partitions partitions(String name, int count) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement partitions()");
+  }
+
+  /**
+   * Returns the typed value that is stored as JSON in this key.
+   *
+   * @param type a type that {@link io.balsa.machine.Codec#json} supports, usually a record
+   * @param defaults the value while the key is missing; it also supplies missing components
+   * @throws RefusedException of the kind {@code invalid} if the key is empty, or the defaults
+   *     cannot be stored
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default <T> SharedValue<T> value(String key, Class<T> type, T defaults) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement value()");
+  }
+
+  /**
    * Returns the atomic counter with this name, which is initially 0.
    *
    * @throws RefusedException of the kind {@code invalid} if the name is empty

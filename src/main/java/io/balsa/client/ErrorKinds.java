@@ -193,7 +193,7 @@ public final class ErrorKinds {
   /** A shared map does not allow the class. */
   public static final String CLASS_NOT_ALLOWED = "class-not-allowed";
 
-  /** A key or value of a shared map cannot be decoded. */
+  /** A typed value, or a key or value of a shared map, cannot be decoded or safely replaced. */
   public static final String BAD_VALUE = "bad-value";
 
   /** The node is not in the Vert.x cluster. */

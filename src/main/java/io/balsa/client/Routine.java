@@ -4,9 +4,10 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
- * A handle for stopping the background work that {@link Election#whileLeading} or {@link
- * Job#schedule} has started. The client runs that work repeatedly, and keeps trying through
- * outages, until the routine is closed. The runs never overlap in this client.
+ * A handle for stopping the background work that {@link Election#whileLeading}, {@link
+ * Partitions#whileOwning} or {@link Job#schedule} has started. The client runs that work
+ * repeatedly, and keeps trying through outages, until the routine is closed. The runs never overlap
+ * in this client, except those of different partitions.
  *
  * <p>The routine is also closed when its client is closed, or when the verticle that started it is
  * undeployed. Both wait for a run in progress.

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -483,6 +484,16 @@ public class BalsaStore implements AutoCloseable {
     return new FencedSemaphore(loop, client, name, permits, Ttl.seconds(ttl));
   }
 
+  /**
+   * Returns the typed value that is stored as JSON in this key.
+   *
+   * @param type a type that {@link io.balsa.machine.Codec#json} supports, usually a record
+   * @param defaults the value while the key is missing; it also supplies missing components
+   */
+  public <T> SharedValue<T> value(String key, Class<T> type, T defaults) {
+    return new SharedValue<>(loop, client.value(key, type, defaults));
+  }
+
   /** Returns the latch with this name, which is open until it is set. */
   public Latch latch(String name) {
     return new Latch(loop, client.latch(name), client.writeMillis());
@@ -500,6 +511,31 @@ public class BalsaStore implements AutoCloseable {
    */
   public Election election(String name, Duration ttl) {
     return new Election(loop, client, name, Ttl.seconds(ttl));
+  }
+
+  /** Returns the partitions with this name, whose owners have a TTL of 10 s. */
+  public Partitions partitions(String name, int count) {
+    return partitions(name, count, Ttl.DEFAULT);
+  }
+
+  /**
+   * Returns the partitions with this name, which the instances of an application share out.
+   *
+   * @param count 1 to 4,096, or it is refused as {@code invalid}
+   * @param ttl how long the partitions of an instance that crashes or pauses stay idle
+   */
+  public Partitions partitions(String name, int count, Duration ttl) {
+    return new Partitions(loop, client, name, count, Ttl.seconds(ttl));
+  }
+
+  /**
+   * Returns how many partitions this store should work and does not, for each name that it
+   * {@linkplain Partitions#whileOwning has a routine for}. For example, the work may wait for its
+   * next attempt, or for a former owner that has not stopped. The number is empty while the store
+   * does not know its share, as in an outage. This method sends no request.
+   */
+  public Map<String, OptionalInt> unworkedPartitions() {
+    return client.calls().routines().unworkedPartitions();
   }
 
   /**

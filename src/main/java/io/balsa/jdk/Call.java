@@ -338,8 +338,20 @@ final class Call<T> {
         : ClientErrors.refused(status, kind, reason);
   }
 
+  /** Carries an exception of the application's own code, which the application gets unchanged. */
+  static final class ApplicationFailure extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    ApplicationFailure(RuntimeException thrown) {
+      super(null, thrown, false, false);
+    }
+  }
+
   /** A failure as the application gets it: unchecked, and with the stack trace of the site. */
   static RuntimeException unchecked(Throwable failure, Throwable site) {
+    if (failure instanceof ApplicationFailure own) {
+      return (RuntimeException) own.getCause();
+    }
     if (failure instanceof BalsaException known) {
       return CallSite.at(site, known);
     }

@@ -104,6 +104,12 @@ final class Delivery<T> {
     return notice.stage();
   }
 
+  /** Runs a quick action at the end of the stream, with its failure or null. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The action does not fail.
+  void onEnd(Consumer<Throwable> action) {
+    ended.whenComplete((none, failure) -> action.accept(failure));
+  }
+
   void close() {
     isClosed = true;
     loop.run(() -> stream.handler(null));

@@ -2,7 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
-import io.balsa.client.scope.RoutineLoop;
+import io.balsa.client.scope.ClientRoutine;
 import io.balsa.client.scope.ScopedCalls;
 import io.vertx.core.Future;
 import java.util.Set;
@@ -14,13 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A handle for stopping the background work that {@link Election#whileLeading} or {@link
- * Job#schedule} has started. The client runs that work repeatedly, and keeps trying through
- * outages, until the routine is closed. Closing the client also closes the routine, and waits for a
- * run in progress.
+ * A handle for stopping the background work that {@link Election#whileLeading}, {@link
+ * Partitions#whileOwning} or {@link Job#schedule} has started. The client runs that work
+ * repeatedly, and keeps trying through outages, until the routine is closed. Closing the client
+ * also closes the routine, and waits for a run in progress.
  *
  * <p>Each run has its own daemon thread, which is interrupted when the run is {@linkplain
- * Scope#isCancelled cancelled}. The runs of a routine never overlap.
+ * Scope#isCancelled cancelled}. The runs of a routine never overlap, except those of different
+ * partitions.
  *
  * <p>A routine starts at once, unless it belongs to a suspended {@link RoutineGroup}. In Spring
  * Boot, a routine that a {@code @Bean} method returns starts when the application context has
@@ -36,9 +37,10 @@ public class Routine implements AutoCloseable {
   private volatile boolean isClosed;
   private volatile Runnable freeName = () -> {};
 
-  // These two fields are confined to the event loop. Suspending ends the RoutineLoop, and resuming
-  // starts a new RoutineLoop.
-  private RoutineLoop routineLoop;
+  // These two fields are confined to the event loop. Suspending ends the client's routine, and
+  // resuming
+  // starts a new one.
+  private ClientRoutine running;
   private boolean isSuspending;
 
   /** Creates a routine. {@code start} is called on the event loop at each start or resumption. */
@@ -111,12 +113,12 @@ public class Routine implements AutoCloseable {
   }
 
   private void startIfAllowed() {
-    if (routineLoop != null || isClosed || groups.stream().anyMatch(RoutineGroup::isSuspended)) {
+    if (running != null || isClosed || groups.stream().anyMatch(RoutineGroup::isSuspended)) {
       return;
     }
     try {
-      routineLoop = (RoutineLoop) start.apply(thread);
-      routineLoop.ended().onComplete(none -> loop.run(this::afterRounds));
+      running = (ClientRoutine) start.apply(thread);
+      running.ended().onComplete(none -> loop.run(this::afterRounds));
     } catch (BalsaException e) {
       LOG.warn("routine not started reason=\"{}\"", e.getMessage());
       markClosed();
@@ -124,7 +126,7 @@ public class Routine implements AutoCloseable {
   }
 
   private void afterRounds() {
-    routineLoop = null;
+    running = null;
     if (isSuspending) {
       isSuspending = false;
       startIfAllowed();
@@ -136,17 +138,17 @@ public class Routine implements AutoCloseable {
   /** Cancels the work, and completes when the work has ended or its time is up. */
   CompletableFuture<Void> suspend() {
     boolean isCalledByWork = thread.isCurrent();
+    Thread caller = Thread.currentThread();
     return loop.releaseAfterWork(
         () -> {
-          if (routineLoop == null) {
+          if (running == null) {
             return Future.succeededFuture();
           }
           isSuspending = true;
           if (isCalledByWork) { // An interrupt would cut short the shutdown that the work performs.
-            routineLoop.stopAfterRound();
-            return Future.succeededFuture();
+            return running.stopOtherWork(caller);
           }
-          return routineLoop.stopWork();
+          return running.stopWork();
         });
   }
 
@@ -178,7 +180,7 @@ public class Routine implements AutoCloseable {
     thread.noteClose();
     markClosed();
     return loop.releaseAfterWork(
-        () -> routineLoop == null ? Future.succeededFuture() : routineLoop.close());
+        () -> running == null ? Future.succeededFuture() : running.close());
   }
 
   private void markClosed() {

@@ -3,6 +3,8 @@ package io.balsa.jdk;
 import io.balsa.watchdog.InterruptibleTask;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs the blocking work of a {@link Routine}, such as a scheduled job, on a new thread for each
@@ -10,14 +12,14 @@ import io.vertx.core.Promise;
  */
 final class WorkThread {
   private final Loop loop;
-  private volatile InterruptibleTask running; // Null between runs.
-  private volatile Scope runningScope; // Null between runs.
+  // The runs in progress, by their threads. Only a routine of partitions has several.
+  private final Map<Thread, Scope> running = new ConcurrentHashMap<>();
 
   WorkThread(Loop loop) {
     this.loop = loop;
   }
 
-  /** Starts one run. Must be called on the event loop, and runs must not overlap. */
+  /** Starts one run. Must be called on the event loop. */
   <S extends Scope> Future<Void> run(S scope, Work<S, ?> work) {
     Promise<Void> done = Promise.promise();
     loop.threads()
@@ -32,12 +34,13 @@ final class WorkThread {
   /** Runs the work, and returns its exception, or null if it returned normally. */
   private <S extends Scope> Throwable execute(S scope, Work<S, ?> work) {
     InterruptibleTask task = InterruptibleTask.begin();
-    running = task;
-    runningScope = scope;
+    Thread thread = Thread.currentThread();
+    running.put(thread, scope);
     scope.runsAs(task);
     scope.onCancellation(
         () -> {
-          if (task.equals(running)) { // A scope is also cancelled when its work has ended.
+          if (scope.equals(
+              running.get(thread))) { // A scope is also cancelled when its work has ended.
             task.interrupt(loop.threads()::deliver);
           }
         });
@@ -47,8 +50,7 @@ final class WorkThread {
     } catch (Throwable e) {
       return e;
     } finally {
-      running = null;
-      runningScope = null;
+      running.remove(thread);
       boolean isPending = task.end();
       if (task.wasInterrupted()) {
         scope.noteInterrupt(/* isConsumed= */ !isPending);
@@ -58,14 +60,13 @@ final class WorkThread {
 
   /** Notes that the current thread closes the routine, which matters if it runs the work. */
   void noteClose() {
-    Scope scope = runningScope;
+    Scope scope = running.get(Thread.currentThread());
     if (scope != null) {
       scope.noteClose();
     }
   }
 
   boolean isCurrent() {
-    InterruptibleTask task = running;
-    return task != null && task.isOnCurrentThread();
+    return running.containsKey(Thread.currentThread());
   }
 }

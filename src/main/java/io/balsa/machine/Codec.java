@@ -1,5 +1,7 @@
 package io.balsa.machine;
 
+import java.util.Objects;
+
 /** Converts commands, results and values to bytes. Called from several threads at once. */
 public interface Codec {
   /**
@@ -38,6 +40,21 @@ public interface Codec {
    */
   static Codec json() {
     return JsonCodec.INSTANCE;
+  }
+
+  /**
+   * Returns a JSON codec for a value that people edit, such as settings. It decodes like {@link
+   * #json}, with two differences:
+   *
+   * <ul>
+   *   <li>A missing component takes the value that it has in the defaults. That includes the
+   *       components of nested records, but not those of records in lists, maps or optionals.
+   *   <li>An unknown component whose name resembles that of a missing one is refused as misspelt,
+   *       such as {@code pauseMilis} for {@code pauseMillis}.
+   * </ul>
+   */
+  static Codec jsonWithDefaults(Object defaults) {
+    return new JsonCodec(Objects.requireNonNull(defaults, "defaults"));
   }
 
   /**

@@ -12,7 +12,7 @@ import java.util.Set;
  * mapping library, whose version the application chooses; Jackson only parses.
  */
 final class JsonCodec implements Codec {
-  static final JsonCodec INSTANCE = new JsonCodec();
+  static final JsonCodec INSTANCE = new JsonCodec(null);
   static final int DEPTH_MAX = 100;
   static final int DIGITS_MAX = 1_000;
   // Arithmetic with 1e999999999 would hold up the machine.
@@ -24,7 +24,11 @@ final class JsonCodec implements Codec {
   private static final String CONTAINER_RULE =
       "a list, set, map or optional must be a component of a record, which declares the type of its elements";
 
-  private JsonCodec() {}
+  private final Object defaults; // Null unless people edit the values.
+
+  JsonCodec(Object defaults) {
+    this.defaults = defaults;
+  }
 
   @Override
   public void check(MachineType<?, ?> type) {
@@ -63,7 +67,7 @@ final class JsonCodec implements Codec {
 
   @Override
   public ValueConverter newValueConverter() {
-    return new JsonValueConverter();
+    return new JsonValueConverter(defaults);
   }
 
   static Object topLevel(Object value) {
@@ -78,12 +82,13 @@ final class JsonCodec implements Codec {
   @Override
   @SuppressWarnings("unchecked") // Class.cast fails for long.class and its like.
   public <T> T decode(byte[] bytes, Class<T> type) {
-    return (T) JsonDecoder.decode(bytes, type, /* isCommand= */ false);
+    return (T)
+        JsonDecoder.decode(bytes, type, /* isCommand= */ false, RecordTracker.NONE, defaults);
   }
 
   @Override
   @SuppressWarnings("unchecked")
   public <T> T decodeCommand(byte[] bytes, Class<T> type) {
-    return (T) JsonDecoder.decode(bytes, type, /* isCommand= */ true);
+    return (T) JsonDecoder.decode(bytes, type, /* isCommand= */ true, RecordTracker.NONE, defaults);
   }
 }

@@ -39,24 +39,32 @@ final class JsonDecoder {
   final JsonParser parser;
   final boolean isCommand;
   final RecordTracker tracker;
+  final boolean isEdited; // Whether the codec has defaults.
+  Object defaults; // The default of the value that is being read; null if it has none.
   private int depth;
 
-  private JsonDecoder(JsonParser parser, boolean isCommand, RecordTracker tracker) {
+  private JsonDecoder(
+      JsonParser parser, boolean isCommand, RecordTracker tracker, Object defaults) {
     this.parser = parser;
     this.isCommand = isCommand;
     this.tracker = tracker;
+    this.isEdited = defaults != null;
+    this.defaults = defaults;
   }
 
-  static Object decode(byte[] bytes, Class<?> type, boolean isCommand) {
-    return decode(bytes, type, isCommand, RecordTracker.NONE);
-  }
-
-  static Object decode(byte[] bytes, Class<?> type, boolean isCommand, RecordTracker tracker) {
+  /**
+   * Decodes one value.
+   *
+   * @param defaults null, or see {@link Codec#jsonWithDefaults}
+   */
+  static Object decode(
+      byte[] bytes, Class<?> type, boolean isCommand, RecordTracker tracker, Object defaults) {
     try (JsonParser parser = FACTORY.createParser(bytes)) {
       if (parser.nextToken() == null) {
         throw new IllegalArgumentException("JSON: empty, expected " + type.getSimpleName());
       }
-      Object value = new JsonDecoder(parser, isCommand, tracker).value(JsonTypes.of(type));
+      Object value =
+          new JsonDecoder(parser, isCommand, tracker, defaults).value(JsonTypes.of(type));
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("JSON: text after the end of the value");
       }
@@ -142,7 +150,7 @@ final class JsonDecoder {
     return found(parser.getText(), expected);
   }
 
-  private IllegalArgumentException found(String text, String expected) {
+  IllegalArgumentException found(String text, String expected) {
     String quoted =
         text.length() > QUOTED_CHARS_MAX ? text.substring(0, QUOTED_CHARS_MAX) + "..." : text;
     return refusal("found '" + quoted + "', expected " + expected);

@@ -10,21 +10,26 @@ import java.util.function.Consumer;
  */
 final class JsonValueConverter implements Codec.ValueConverter, RecordTracker {
   private final List<Consumer<UnknownComponents>> earlierReads = new ArrayList<>();
+  private final Object defaults; // See JsonDecoder.
   private UnknownComponents unknown; // Null until the command reads one.
+
+  JsonValueConverter(Object defaults) {
+    this.defaults = defaults;
+  }
 
   @Override
   @SuppressWarnings("unchecked") // Class.cast fails for long.class and its like.
   public <T> T decode(String key, byte[] bytes, Class<T> type) {
     if (unknown == null) {
-      Object value = JsonDecoder.decode(bytes, type, /* isCommand= */ false, this);
+      Object value = JsonDecoder.decode(bytes, type, /* isCommand= */ false, this, defaults);
       if (unknown == null) {
-        earlierReads.add(later -> later.decode(key, bytes, type));
+        earlierReads.add(later -> later.decode(key, bytes, type, defaults));
         return (T) value;
       }
       // A record that replaces one of these must not be mistaken for a new record.
       earlierReads.forEach(read -> read.accept(unknown));
     }
-    return (T) unknown.decode(key, bytes, type);
+    return (T) unknown.decode(key, bytes, type, defaults);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.data.Checks;
+import io.balsa.names.Typos;
 import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
@@ -11,11 +12,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A record, or a Kotlin {@code object}, which is treated as a record without components. */
@@ -23,8 +27,11 @@ final class RecordShape extends JsonType {
   private static final Object[] NO_ARGUMENTS = {};
   private static final Object ABSENT = new Object();
 
-  /** Its label is for errors, and its prefix is the JSON before its value. */
-  private record Component(String label, String prefix, Method accessor) {}
+  /**
+   * Its name is the encoded one, its label is for errors, and its prefix is the JSON before its
+   * value.
+   */
+  private record Component(String name, String label, String prefix, Method accessor) {}
 
   private final Component[] components;
   private final JsonType[] types;
@@ -50,6 +57,7 @@ final class RecordShape extends JsonType {
       parameters[i] = declared[i].getType();
       components[i] =
           new Component(
+              encoded,
               raw.getSimpleName() + "." + name,
               (i == 0 ? "" : ",") + JsonEncoder.quoted(encoded) + ":",
               open(declared[i].getAccessor()));
@@ -130,20 +138,46 @@ final class RecordShape extends JsonType {
     in.expect(in.parser.currentToken() == JsonToken.START_OBJECT, "an object");
     Object[] values = new Object[types.length];
     Arrays.fill(values, ABSENT);
+    Object defaults = raw.isInstance(in.defaults) ? in.defaults : null;
+    List<String> unknown = in.isEdited ? new ArrayList<>() : null;
     in.tracker.beginReading(raw);
     while (in.parser.nextToken() == JsonToken.FIELD_NAME) {
       Integer index = indexes.get(in.parser.getText());
       if (index == null) {
+        if (in.isEdited && !removed.contains(in.parser.getText())) {
+          unknown.add(in.parser.getText());
+        }
         in.skipUnknown(indexes, removed);
       } else {
         in.expect(values[index] == ABSENT, "only one of the component's two names");
         in.parser.nextToken();
+        in.defaults = defaults == null ? null : component(defaults, index);
         values[index] = in.nested(types[index], components[index].label());
       }
+    }
+    if (in.isEdited) {
+      refuseMisspelt(in, unknown, values);
+    }
+    if (defaults != null) {
+      Arrays.setAll(values, i -> values[i] == ABSENT ? component(defaults, i) : values[i]);
     }
     Object record = create(values);
     in.tracker.endReading(record);
     return record;
+  }
+
+  private void refuseMisspelt(JsonDecoder in, List<String> unknown, Object[] found) {
+    List<String> missing =
+        IntStream.range(0, found.length)
+            .filter(i -> found[i] == ABSENT)
+            .mapToObj(i -> components[i].name())
+            .toList();
+    for (String name : unknown) {
+      Optional<String> meant = Typos.nearest(name, missing);
+      if (meant.isPresent()) {
+        throw in.found(name, "'" + meant.get() + "'");
+      }
+    }
   }
 
   private Object create(Object[] found) {

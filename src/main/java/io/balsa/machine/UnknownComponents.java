@@ -66,11 +66,12 @@ final class UnknownComponents {
   private final Map<Place, StoredRecord> byPlace = new HashMap<>();
   private final IdentityHashMap<Object, StoredRecord> byInstance = new IdentityHashMap<>();
 
-  Object decode(String key, byte[] bytes, Class<?> type) {
+  Object decode(String key, byte[] bytes, Class<?> type, Object defaults) {
     if (latest(key).replacement != null) {
       latestByKey.remove(key); // The command reads its own write, which is another value.
     }
-    return JsonDecoder.decode(bytes, type, /* isCommand= */ false, new Reading(latest(key)));
+    return JsonDecoder.decode(
+        bytes, type, /* isCommand= */ false, new Reading(latest(key)), defaults);
   }
 
   byte[] encode(String key, Object value) {

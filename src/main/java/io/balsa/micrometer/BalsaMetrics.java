@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Binds Balsa's cluster gauges and job gauges, such as {@code balsa.warnings} and {@code
- * balsa.job.warning}, to a Micrometer registry:
+ * Binds Balsa's gauges of the cluster, its jobs and its partitions, such as {@code balsa.warnings}
+ * and {@code balsa.job.warning}, to a Micrometer registry:
  *
  * <pre>{@code
  * BalsaMetrics metrics = BalsaMetrics.of(member);
  * metrics.bindTo(registry);
  * }</pre>
  *
- * <p>Two daemon threads sample the values, so neither a scrape nor an event loop waits for the
+ * <p>Three daemon threads sample the values, so neither a scrape nor an event loop waits for the
  * cluster. A gauge is NaN while it has no recent sample. If the client or its Vert.x is closed, or
  * the member stops, the binder {@linkplain #close closes} itself at its next sample.
  *

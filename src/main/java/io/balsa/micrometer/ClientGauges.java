@@ -9,6 +9,7 @@ import io.balsa.client.spi.InternalClient;
 import io.balsa.gauges.GaugeSampler;
 import io.balsa.gauges.JobFigures;
 import io.balsa.gauges.JobGauges;
+import io.balsa.gauges.PartitionGauges;
 import io.balsa.gauges.StatusGauges;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -20,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Samples the status gauges and the job gauges through a Vert.x client, until that client is
- * closed. This class is thread-safe.
+ * Samples the gauges of the status, the jobs and the partitions through a Vert.x client, until that
+ * client is closed. This class is thread-safe.
  */
 final class ClientGauges {
   // A call has its own deadline, but may never complete if Vert.x closes meanwhile.
@@ -29,37 +30,35 @@ final class ClientGauges {
 
   private final InternalClient client;
   private final Runnable onClientClosed;
-  private final GaugeSampler status;
-  private final GaugeSampler jobs;
+  private final List<GaugeSampler> samplers;
 
   ClientGauges(InternalClient client, boolean isMember, Runnable onClientClosed) {
     this.client = client;
     this.onClientClosed = onClientClosed;
-    this.status = StatusGauges.sampler(this::readStatus, isMember);
-    this.jobs = JobGauges.sampler(this::listJobs, System::nanoTime);
+    this.samplers =
+        List.of(
+            StatusGauges.sampler(this::readStatus, isMember),
+            JobGauges.sampler(this::listJobs, System::nanoTime),
+            PartitionGauges.sampler(client.calls().routines()::unworkedPartitions));
   }
 
   /** Adds the gauges to the registry, and starts the sampling if necessary. */
   void register(MeterRegistry registry) {
-    status.register(registry);
-    jobs.register(registry);
-    status.start();
-    jobs.start();
+    samplers.forEach(sampler -> sampler.register(registry));
+    samplers.forEach(GaugeSampler::start);
   }
 
   void unregister(MeterRegistry registry) {
-    status.unregister(registry);
-    jobs.unregister(registry);
+    samplers.forEach(sampler -> sampler.unregister(registry));
   }
 
   boolean isClosed() {
-    return status.isClosed();
+    return samplers.get(0).isClosed();
   }
 
   /** Ends the sampling. The gauges stay registered, and are NaN. */
   void close() {
-    status.close();
-    jobs.close();
+    samplers.forEach(GaugeSampler::close);
   }
 
   private String readStatus() {

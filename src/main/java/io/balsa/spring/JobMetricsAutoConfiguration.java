@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 
-/** Registers the gauges for scheduled jobs if Micrometer is on the class path. */
+/** Registers the gauges for scheduled jobs and partitions if Micrometer is on the class path. */
 @AutoConfiguration(after = BalsaAutoConfiguration.class)
 @ConditionalOnProperty(BalsaProperties.SWITCH)
 @ConditionalOnSingleCandidate(BalsaStore.class)
@@ -16,5 +16,10 @@ final class JobMetricsAutoConfiguration {
   @Bean
   JobMetrics balsaJobMetrics(BalsaStore balsa) {
     return new JobMetrics(balsa::jobs, System::nanoTime);
+  }
+
+  @Bean
+  PartitionMetrics balsaPartitionMetrics(BalsaStore balsa) {
+    return new PartitionMetrics(balsa);
   }
 }

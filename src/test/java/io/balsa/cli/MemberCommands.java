@@ -25,7 +25,7 @@ final class MemberCommands {
   /** The arguments with the URL of this member. */
   String[] here(String... arguments) {
     // Behind the subcommand, and before any arguments that look like options.
-    int words = arguments[0].matches("member|lease|lock|job|machine") ? 2 : 1;
+    int words = arguments[0].matches("member|lease|lock|partition|job|machine") ? 2 : 1;
     return Stream.of(
             Stream.of(arguments).limit(words),
             Stream.of("--endpoints", url),

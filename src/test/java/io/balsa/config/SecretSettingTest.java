@@ -147,8 +147,7 @@ class SecretSettingTest {
 
       assertThat(read)
           .as(secret)
-          .isEqualTo(
-              new SecretSetting.Secrets(List.of(A, secret), List.of(), List.of()));
+          .isEqualTo(new SecretSetting.Secrets(List.of(A, secret), List.of(), List.of()));
     }
   }
 }

@@ -8,7 +8,9 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.Identity;
 import io.balsa.client.KeyValue;
+import io.balsa.client.RangeOptions;
 import io.balsa.client.ServiceInstance;
+import io.balsa.examples.LiveConfiguration.Tuning;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -22,6 +24,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,15 +90,36 @@ class EveryClientTest {
   @EnumSource
   void configurationIsAFlowable(Way way) throws Exception {
     BalsaClient balsa = CLIENTS.get(way);
-    await(balsa.put("config/level", "info"));
-    TestSubscriber<String> seen =
-        new LiveConfiguration(twin(way)).values("level").take(3).test().awaitCount(1);
-    await(balsa.put("config/level", "debug"));
-    until("debug is seen", () -> seen.values().size() == 2);
-    await(balsa.put("config/level", "warn"));
+    await(balsa.put("tuning", "{\"batchSize\":5}"));
+    LiveConfiguration configuration = new LiveConfiguration(twin(way));
+    TestSubscriber<Tuning> seen = configuration.values().take(2).test();
+    until("the first value is seen", () -> seen.values().size() == 1);
+
+    assertThat(configuration.pause().blockingGet()).isEqualTo(new Tuning(5, true));
 
     assertThat(seen.await(30, TimeUnit.SECONDS)).isTrue();
-    seen.assertValues("info", "debug", "warn");
+    seen.assertValues(new Tuning(5, false), new Tuning(5, true));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSoleInstanceWorksAllPartitionsUntilItsRoutineIsClosed(Way way) throws Exception {
+    Set<Integer> worked = ConcurrentHashMap.newKeySet();
+    var routine =
+        new LiveConfiguration(twin(way))
+            .work(
+                partition ->
+                    twin(way)
+                        .rxGet("feed")
+                        .ignoreElement()
+                        .doOnComplete(() -> worked.add(partition)));
+
+    until("all partitions are worked", () -> worked.size() == 24);
+    await(routine.getDelegate().close());
+
+    RangeOptions owners =
+        new RangeOptions().setPrefix(Buffer.buffer("balsa/partitions/feed/owner/"));
+    assertThat(await(CLIENTS.get(way).range(owners)).items()).isEmpty();
   }
 
   @ParameterizedTest

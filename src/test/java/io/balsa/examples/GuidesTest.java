@@ -8,6 +8,10 @@ import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Scope;
+import io.balsa.jdk.SharedValue;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The examples of {@code docs/guides.md} that no other test runs. */
@@ -17,6 +21,41 @@ class GuidesTest {
     try (BalsaMember balsa = BalsaMember.startTemporary()) {
       balsa.election("importer").whileLeading("web-1", Scope::awaitCancellation);
       until(() -> balsa.election("importer").leader().isPresent());
+    }
+  }
+
+  record Tuning(int batchSize, boolean isPaused) {}
+
+  @Test
+  void typedSettingsFollowAnUpdateAndAnEdit() {
+    try (BalsaMember balsa = BalsaMember.startTemporary()) {
+      AtomicReference<Tuning> current = new AtomicReference<>();
+
+      SharedValue<Tuning> tuning = balsa.value("tuning", Tuning.class, new Tuning(100, false));
+      tuning.observe(current::set);
+      tuning.update(old -> new Tuning(old.batchSize(), true));
+
+      until(() -> current.get().equals(new Tuning(100, true)));
+      balsa.put("tuning", "{\"batchSize\": 500}");
+      until(() -> current.get().equals(new Tuning(500, false)));
+    }
+  }
+
+  @Test
+  void aUserGetsABurstAndThenTheRate() {
+    try (BalsaMember balsa =
+        BalsaMember.startTemporary(new MemberSettings().addMachine(new RateLimit()))) {
+      long start = System.nanoTime();
+
+      long allowed =
+          Stream.generate(() -> balsa.machine(RateLimit.TYPE).submit(new RateLimit.Call("ada")))
+              .limit(100)
+              .filter(isAllowed -> isAllowed)
+              .count();
+
+      long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
+      assertThat(allowed).isBetween(50L, 51 + millis / 100);
+      assertThat(balsa.machine(RateLimit.TYPE).submit(new RateLimit.Call("bob"))).isTrue();
     }
   }
 

@@ -1,25 +1,41 @@
 package io.balsa.examples;
 
-import io.balsa.client.WatchEvent;
-import io.balsa.client.WatchOptions;
 import io.balsa.rxjava3.client.BalsaClient;
+import io.balsa.rxjava3.client.Routine;
+import io.balsa.rxjava3.client.SharedValue;
+import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Flowable;
+import io.reactivex.rxjava3.core.Single;
+import java.util.function.IntFunction;
 
-/** Settings that follow the cluster: the present value, then every change, as a Flowable. */
+/** Typed settings and partitions in the RxJava API. */
 final class LiveConfiguration {
+  record Tuning(int batchSize, boolean isPaused) {}
+
   private final BalsaClient balsa;
+  private final SharedValue<Tuning> tuning;
 
   LiveConfiguration(BalsaClient balsa) {
     this.balsa = balsa;
+    this.tuning = balsa.value("tuning", Tuning.class, new Tuning(100, false));
   }
 
-  /** The values of one setting, the present one first. */
-  Flowable<String> values(String name) {
+  /** The present settings, and then each change. */
+  Flowable<Tuning> values() {
+    return tuning.observe().toFlowable();
+  }
+
+  Single<Tuning> pause() {
+    return tuning.rxUpdate(old -> new Tuning(old.batchSize(), true));
+  }
+
+  Routine work(IntFunction<Completable> nextBatch) {
     return balsa
-        .mirror(WatchOptions.ofKey("config/" + name))
-        .toFlowable()
-        .concatMapIterable(WatchEvent::changes)
-        .filter(change -> !change.isDelete())
-        .map(change -> change.item().text());
+        .partitions("feed", 24)
+        .whileOwning(
+            scope ->
+                Completable.defer(() -> nextBatch.apply(scope.partition()))
+                    .repeatUntil(scope::isCancelled)
+                    .toSingleDefault(true));
   }
 }

@@ -24,9 +24,11 @@ import io.balsa.jdk.MachineClient;
 import io.balsa.jdk.Members;
 import io.balsa.jdk.Mirror;
 import io.balsa.jdk.Operation;
+import io.balsa.jdk.PartitionScope;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
 import io.balsa.jdk.Scope;
+import io.balsa.jdk.SharedValue;
 import io.balsa.jdk.Subscription;
 import io.balsa.jdk.Txn;
 import io.balsa.jdk.Watch;
@@ -117,6 +119,7 @@ final class JdkCalls {
     locks();
     elections();
     jobs();
+    partitionsAndValues();
     recipes();
     administration();
   }
@@ -270,6 +273,19 @@ final class JdkCalls {
     job.schedule(run -> {}).close();
     use(job.info(), store.jobs());
     done(job.infoAsync(), store.jobsAsync());
+  }
+
+  private void partitionsAndValues() throws Exception {
+    CompletableFuture<PartitionScope> owning = new CompletableFuture<>();
+    try (Routine routine =
+        store.partitions("feed", 1, LONG).whileOwning(own -> stay(own, owning))) {
+      use(done(owning).partition(), store.unworkedPartitions(), store.partitions("feed", 1));
+    }
+    SharedValue<Long> value = store.value("value", Long.class, 0L);
+    use(value.get(), value.update(old -> old + 1));
+    done(value.getAsync(), value.updateAsync(old -> old + 1));
+    value.observe(latest -> {}).close();
+    done(value.observeAsync(latest -> {})).close();
   }
 
   private void recipes() throws Exception {

@@ -24,6 +24,7 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.MachineClient;
 import io.balsa.client.MirrorStream;
 import io.balsa.client.Operation;
+import io.balsa.client.PartitionScope;
 import io.balsa.client.PutOptions;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
@@ -32,6 +33,7 @@ import io.balsa.client.Routine;
 import io.balsa.client.Scope;
 import io.balsa.client.Service;
 import io.balsa.client.ServiceInstance;
+import io.balsa.client.SharedValue;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
@@ -117,6 +119,7 @@ final class VertxCalls {
     streams();
     locks();
     jobs();
+    partitionsAndValues();
     recipes();
     administration();
     // A verticle that has asked for futures must not stay reachable after its undeployment.
@@ -257,6 +260,19 @@ final class VertxCalls {
     await(job.resume());
     assertThat(await(job.runIfDue(run -> Future.succeededFuture()))).isTrue();
     await(job.schedule(run -> Future.succeededFuture()).close());
+  }
+
+  private void partitionsAndValues() {
+    all(client.partitions("feed", 1).whileOwning(Scope::cancelled).close());
+    Promise<PartitionScope> owning = Promise.promise();
+    Routine routine =
+        client.partitions("feed", 1).whileOwning(LONG, own -> stay(own, owning, own.cancelled()));
+    all(owning.future().map(PartitionScope::partition).eventually(routine::close));
+    SharedValue<Long> value = client.value("value", Long.class, 0L);
+    all(value.get(), value.update(old -> old + 1));
+    Promise<Long> observed = Promise.promise();
+    ReadStream<Long> values = value.observe().handler(observed::tryComplete);
+    all(observed.future().andThen(none -> values.handler(null)));
   }
 
   private void recipes() {

@@ -59,6 +59,7 @@ class ReferenceTest {
             (long) replica.watchesMax,
             constant("engine.membership.ChangePlanner", "MEMBERS_MAX"),
             constant("data.Names", "CHARACTERS_MAX"),
+            constant("client.Partitions", "COUNT_MAX"),
             constant("data.HolderLimit", "PERMITS_MAX"),
             constant(machine, "LOOKUPS"),
             constant(machine, "READ_KEYS"),

@@ -179,6 +179,11 @@ public final class ClientCluster {
     return statuses().mapToLong(status -> status.counters().watches()).sum();
   }
 
+  /** Returns how many log entries the cluster has committed. */
+  public long logEntries() {
+    return cluster.oracle.lastIndex();
+  }
+
   // ---- Time
 
   /** Completes after this time. */

@@ -8,8 +8,8 @@ import io.balsa.names.NameEscaping;
 import io.balsa.net.ForeignText;
 
 /**
- * The keys of locks, semaphores, elections, jobs, counters, latches and services, under a prefix of
- * their own.
+ * The keys of locks, semaphores, elections, partitions, jobs, counters, latches and services, under
+ * a prefix of their own.
  */
 public final class RecipeKeys {
   /** The prefix of all locks. */
@@ -20,6 +20,9 @@ public final class RecipeKeys {
 
   /** The prefix of all elections. */
   public static final String ELECTIONS = OwnKeys.PREFIX + "election/";
+
+  /** The prefix of all partitions. */
+  public static final String PARTITIONS = OwnKeys.PREFIX + "partitions/";
 
   /** The prefix of all jobs. */
   public static final String JOBS = OwnKeys.PREFIX + "job/";
@@ -51,9 +54,19 @@ public final class RecipeKeys {
     return ELECTIONS + mapped("election", name) + "/";
   }
 
+  /** The prefix of the keys of the partitions with one name. */
+  public static String partitions(String name) {
+    return PARTITIONS + unshared("partitions", name) + "/";
+  }
+
   /** The prefix of a job's record and of its lock's keys. */
   public static String job(String name) {
     return JOBS + checked("job", name) + "/";
+  }
+
+  /** The prefix of the lock that orders the updates of the typed value in a key. */
+  static String value(String key) {
+    return OwnKeys.PREFIX + "value/" + mapped("value", key) + "/";
   }
 
   public static String counter(String name) {
@@ -82,8 +95,9 @@ public final class RecipeKeys {
   }
 
   /**
-   * Refuses the escaped form of another name, because both names would share one number. Two names
-   * for one lock only exclude more holders than necessary, so locks accept both.
+   * Refuses the escaped form of another name, because both names would share one number or one set
+   * of partitions. Two names for one lock only exclude more holders than necessary, so locks accept
+   * both.
    */
   private static String unshared(String what, String name) {
     String other = NameEscaping.unescape(name);

@@ -98,11 +98,14 @@ public final class PeriodicJob implements Job {
    * @param group tells apart callers that share a client outside a verticle; may be null
    */
   public Runnable claimName(Object group) {
-    VerticleInstance caller = VerticleInstance.current();
-    VerticleInstance verticle = caller.deploymentId() == null ? null : caller;
-    return parts
-        .scheduled()
-        .claim(new ScheduledJobs.Claim(parts.keys().name(), scopes, verticle, group));
+    return scopes.claim(
+        parts.keys().prefix(),
+        group,
+        "job '"
+            + parts.keys().name()
+            + "' is already scheduled, and only one of the two would run in each period: give"
+            + " different work a different name, or close the first routine before you schedule"
+            + " the job again");
   }
 
   /** Works like {@link #schedule}, for a caller that has {@linkplain #claimName the name}. */
@@ -112,13 +115,12 @@ public final class PeriodicJob implements Job {
     JobRoutine routine =
         new JobRoutine(
             parts, new JobPlanner(options, /* isScheduled= */ true), controls, caller, work);
-    return (RoutineLoop)
-        scopes.repeat(
-            "job=" + parts.keys().name(),
-            caller,
-            options.getTtlSeconds(),
-            loop -> routine.attach(loop, owner),
-            routine::round);
+    return scopes.repeat(
+        "job=" + parts.keys().name(),
+        caller,
+        options.getTtlSeconds(),
+        loop -> routine.attach(loop, owner),
+        routine::round);
   }
 
   @Override

@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the background loop behind {@code Job.schedule} and {@code Election.whileLeading}. Each
- * round waits for a lock or leadership, and runs the application's work under it. The loop backs
- * off after failures, and repeats until the {@link Routine} is closed.
+ * Runs the background loop behind {@code Job.schedule}, {@code Election.whileLeading} and each
+ * partition of {@code Partitions.whileOwning}. Each round waits for a lock or leadership, and runs
+ * the application's work under it. The loop backs off after failures, and repeats until the {@link
+ * Routine} is closed.
  */
-public final class RoutineLoop implements Routine {
+public final class RoutineLoop implements ClientRoutine {
   private static final Logger LOG = LoggerFactory.getLogger(RoutineLoop.class);
 
   /** The pause between two runs, which prevents a busy loop if the work ends at once. */
@@ -66,7 +67,7 @@ public final class RoutineLoop implements Routine {
     this.round = round;
   }
 
-  /** Succeeds once the loop is closed and its last round has ended. */
+  @Override
   public Future<Void> ended() {
     return ended.future();
   }
@@ -175,16 +176,21 @@ public final class RoutineLoop implements Routine {
     }
   }
 
-  /** Stops the loop, but lets the current round finish. May be called from any thread. */
-  public void stopAfterRound() {
-    scheduler.run(this::stopRepeating);
+  /**
+   * Returns whether the current round's work runs on this thread. May be called from any thread.
+   */
+  boolean runsOn(Thread thread) {
+    ScopedCall running = call;
+    return running != null && running.runsOn(thread);
   }
 
-  /**
-   * Stops the routine, and succeeds when its work has ended or the wait has timed out. Unlike
-   * {@link #close}, it does not wait for the cluster to confirm the release. May be called from any
-   * thread.
-   */
+  @Override
+  public Future<Void> stopOtherWork(Thread worker) {
+    scheduler.run(this::stopRepeating); // The loop has no other run.
+    return Future.succeededFuture();
+  }
+
+  @Override
   public Future<Void> stopWork() {
     stopRequested.tryComplete();
     return clientContext.release(

@@ -1,13 +1,11 @@
 package io.balsa.client.scope;
 
-import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VerticleInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,19 +22,8 @@ public final class ScheduledJobs {
   private final Permits starts;
   private final Permits runs;
   private final Map<String, List<Scheduled>> byName = new HashMap<>();
-  private final Map<Claim, Object> claims = new ConcurrentHashMap<>();
 
   private record Scheduled(RoutineLoop routine, VerticleInstance owner) {}
-
-  /**
-   * A job's name and its owner. Different owners may use the same name, because one of them may be
-   * about to replace the other.
-   *
-   * @param session stands for the client or session
-   * @param verticle null outside a verticle
-   * @param group the JDK API's group of routines, which stands for a Spring context; or null
-   */
-  record Claim(String name, Scopes session, VerticleInstance verticle, Object group) {}
 
   public ScheduledJobs(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -70,23 +57,6 @@ public final class ScheduledJobs {
           "concurrent job runs: found " + limit + ", expected 1 or more");
     }
     scheduler.run(() -> runs.setLimit(limit));
-  }
-
-  /**
-   * Reserves a name for one routine, or throws if the owner uses the name already. Returns an
-   * idempotent action that frees the name. May be called from any thread.
-   */
-  Runnable claim(Claim claim) {
-    Object ticket = new Object();
-    if (claims.putIfAbsent(claim, ticket) != null) {
-      throw ClientErrors.conflict(
-          "job '"
-              + claim.name()
-              + "' is already scheduled, and only one of the two would run in each period: give"
-              + " different work a different name, or close the first routine before you schedule"
-              + " the job again");
-    }
-    return () -> claims.remove(claim, ticket);
   }
 
   /**

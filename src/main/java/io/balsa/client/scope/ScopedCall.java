@@ -203,7 +203,11 @@ public final class ScopedCall {
   }
 
   boolean runsOnThisThread() {
-    return Thread.currentThread().equals(worker.get());
+    return runsOn(Thread.currentThread());
+  }
+
+  boolean runsOn(Thread thread) {
+    return thread.equals(worker.get());
   }
 
   /**

@@ -39,6 +39,7 @@ public final class ScopedCalls {
   private final Scheduler scheduler;
   private final ScopedCalls parent; // Null unless this instance belongs to a session.
   private final Shutdown shutdown;
+  private final NamedRoutines routines;
   private final Set<ScopedCall> open = new LinkedHashSet<>(); // Guarded by itself.
   private Promise<Void> drained = Promise.promise(); // Confined to the scheduler.
   private volatile State state = State.OPEN; // Written on the scheduler.
@@ -53,10 +54,15 @@ public final class ScopedCalls {
     this.scheduler = clientContext.scheduler();
     this.parent = parent;
     this.shutdown = parent == null ? new Shutdown(scheduler) : parent.shutdown;
+    this.routines = parent == null ? new NamedRoutines() : parent.routines;
   }
 
   public Shutdown shutdown() {
     return shutdown;
+  }
+
+  public NamedRoutines routines() {
+    return routines;
   }
 
   /** Returns whether these are the calls of the given client, or of one of its sessions. */

@@ -4,13 +4,13 @@ import io.balsa.client.BalsaLock;
 import io.balsa.client.Job;
 import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
-import io.balsa.client.Routine;
 import io.balsa.client.core.CallCancellation;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.job.JobKeys;
 import io.balsa.client.lock.Locks;
+import io.balsa.client.partition.PartitionKeys;
 import io.balsa.client.watch.Watches;
 import io.balsa.mvcc.command.Command.LeaseGrant;
 import io.vertx.core.Future;
@@ -25,8 +25,8 @@ import java.util.function.Function;
 
 /**
  * Implements the client operations that acquire a lock, run the application's work and then release
- * the lock: {@code withLock}, {@code whileLeading} and periodic jobs. Each call is registered with
- * {@link ScopedCalls}, so that a shutdown can wait for its work.
+ * the lock: {@code withLock}, {@code whileLeading}, {@code whileOwning} and periodic jobs. Each
+ * call is registered with {@link ScopedCalls}, so that a shutdown can wait for its work.
  *
  * <p>Methods may be called from any thread, unless stated otherwise.
  */
@@ -169,6 +169,21 @@ public final class Scopes {
     return new QueueElection(this, clientContext, locks, name, prefix);
   }
 
+  /** Returns the partitions whose keys have the given prefix. */
+  public QueuePartitions partitions(String name, String prefix, int count) {
+    return new QueuePartitions(this, watches, locks, name, new PartitionKeys(prefix), count);
+  }
+
+  /** Reserves a routine's name for the caller; see {@link NamedRoutines#claim}. */
+  Runnable claim(String prefix, Object group, String refusal) {
+    return calls.routines().claim(this, prefix, group, refusal);
+  }
+
+  /** Reports a routine's unworked partitions until the returned action runs. */
+  Runnable report(UnworkedPartitions unworked) {
+    return calls.routines().report(unworked);
+  }
+
   /** Implements {@link io.balsa.client.BalsaClient#job}. */
   public Job job(String name, JobOptions options) {
     JobKeys keys = new JobKeys(watches.channel(), name);
@@ -197,7 +212,7 @@ public final class Scopes {
    *
    * @param beforeStart is called on the scheduler before the first round
    */
-  Routine repeat(
+  RoutineLoop repeat(
       String name,
       Scheduler caller,
       long ttlSeconds,
@@ -207,14 +222,7 @@ public final class Scopes {
       throw clientContext.closedError();
     }
     Scheduler scheduler = clientContext.scheduler();
-    RoutineLoop routineLoop =
-        new RoutineLoop(
-            clientContext,
-            calls.shutdown(),
-            name,
-            () -> calls.isClosing() || caller.hasEnded(),
-            () -> calls.begin(name, caller, ttlSeconds),
-            round);
+    RoutineLoop routineLoop = loop(name, caller, ttlSeconds, round);
     Scheduler.Pending hook =
         caller.onEnd(
             () -> {
@@ -238,6 +246,18 @@ public final class Scopes {
           routineLoop.start();
         });
     return routineLoop;
+  }
+
+  /** Creates a loop, which the caller must start and stop. */
+  RoutineLoop loop(
+      String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<Long>> round) {
+    return new RoutineLoop(
+        clientContext,
+        calls.shutdown(),
+        name,
+        () -> calls.isClosing() || caller.hasEnded(),
+        () -> calls.begin(name, caller, ttlSeconds),
+        round);
   }
 
   /** Stops all routines, because the client is closed. Must be called on the client's scheduler. */

@@ -23,6 +23,8 @@ import io.balsa.client.link.Link;
 import io.balsa.client.lock.StandingLease;
 import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.recipe.TypedValue;
+import io.balsa.client.scope.QueuePartitions;
 import io.balsa.client.scope.ScopedCalls;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
@@ -162,6 +164,17 @@ public interface InternalClient extends BalsaClient {
    *     their peers
    */
   Future<ClusterFacts> examine(boolean followsClientUrls);
+
+  /**
+   * Works like {@code lock} for the exclusive lock whose keys have this prefix, such as a job's.
+   */
+  Future<BalsaLock> lockAt(String prefix, LockOptions options, Future<?> stop);
+
+  @Override
+  QueuePartitions partitions(String name, int count);
+
+  @Override
+  <T> TypedValue<T> value(String key, Class<T> type, T defaults);
 
   /** Lists the jobs like {@link #jobs}, and includes operators' commands such as a pause. */
   Future<List<JobReport>> jobReports();

@@ -57,7 +57,9 @@ import io.balsa.client.recipe.Numbers;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.recipe.RenewalStream;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.recipe.TypedValue;
 import io.balsa.client.scope.QueueElection;
+import io.balsa.client.scope.QueuePartitions;
 import io.balsa.client.scope.ScheduledJobs;
 import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.scope.Scopes;
@@ -331,6 +333,14 @@ final class StandardClient implements InternalClient {
     return stop -> locks.lock(() -> RecipeKeys.lock(name), limit, copy, stop);
   }
 
+  @Override
+  public Future<BalsaLock> lockAt(String prefix, LockOptions options, Future<?> stop) {
+    return scopes.hold(
+        "prefix=" + prefix,
+        stop,
+        over -> locks.lock(() -> prefix, HolderLimit.EXCLUSIVE, options, over));
+  }
+
   private static String logged(String name) {
     return RecipeKeys.storedName(String.valueOf(name)); // A null name fails the future.
   }
@@ -423,6 +433,16 @@ final class StandardClient implements InternalClient {
   @Override
   public ReadStream<KeyValue> leaders(String name) {
     return locks.leaders(RecipeKeys.election(name));
+  }
+
+  @Override
+  public QueuePartitions partitions(String name, int count) {
+    return scopes.partitions(RecipeKeys.storedName(name), RecipeKeys.partitions(name), count);
+  }
+
+  @Override
+  public <T> TypedValue<T> value(String key, Class<T> type, T defaults) {
+    return new TypedValue<>(watches, locks, commands, key, type, defaults);
   }
 
   @Override

@@ -34,6 +34,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private final Channel channel;
   private final WatchOptions options;
   private final boolean isPersistent;
+  private final boolean canPoll;
   private final boolean wasClientOpen;
   private final StreamRecovery recovery;
   private final KnownKeys known = new KnownKeys();
@@ -53,12 +54,14 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
    * Creates a mirror that starts when it gets a handler.
    *
    * @param isPersistent whether to outlast refusals even with an exception handler
+   * @param canPoll whether to read the range again and again while no member has room for a watch
    */
-  RangeMirror(Watches watches, WatchOptions options, boolean isPersistent) {
+  RangeMirror(Watches watches, WatchOptions options, boolean isPersistent, boolean canPoll) {
     super(watches.channel().context().schedulerOfCaller());
     this.channel = watches.channel();
     this.options = options;
     this.isPersistent = isPersistent;
+    this.canPoll = canPoll;
     this.wasClientOpen = !channel.context().isClosed();
     Buffer keys = options.getKey() == null ? prefix() : options.getKey();
     this.recovery =
@@ -158,7 +161,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     boolean mayHaveBacklog = readRevision != NOW;
     readRevision = from - 1;
     recovery
-        .resuming(new WatchOptions(options).setFrom(from))
+        .open(new WatchOptions(options).setFrom(from), canPoll)
         .onSuccess(opened -> opened(opened, mayHaveBacklog))
         .onFailure(this::failed);
   }
@@ -232,7 +235,9 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   }
 
   private void failed(Throwable failure) {
-    if (ClientErrors.isCompacted(failure) || ClientErrors.is(failure, ErrorKinds.FUTURE_REVISION)) {
+    if (ClientErrors.isCompacted(failure)
+        || ClientErrors.is(failure, ErrorKinds.FUTURE_REVISION)
+        || failure instanceof WatchRefusedException) {
       readRevision = NOW;
       readAgain();
     } else if (failure instanceof UncertainHistoryException) {

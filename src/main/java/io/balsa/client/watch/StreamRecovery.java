@@ -71,12 +71,8 @@ public final class StreamRecovery {
     return open(options, /* canPoll= */ true).map(watch -> watch);
   }
 
-  /** Works like {@link #watch}, but waits for room, because the keys may be too many to poll. */
-  Future<ResumingWatch> resuming(WatchOptions options) {
-    return open(options, /* canPoll= */ false);
-  }
-
-  private Future<ResumingWatch> open(WatchOptions options, boolean canPoll) {
+  /** Works like {@link #watch}, but waits for room unless the keys are few enough to poll. */
+  Future<ResumingWatch> open(WatchOptions options, boolean canPoll) {
     hasFailedToOpen = false;
     return Outage.retry(
             watches.channel(),

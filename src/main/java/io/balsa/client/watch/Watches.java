@@ -146,6 +146,14 @@ public final class Watches {
     return mirror(options, true);
   }
 
+  /**
+   * Creates a persistent mirror of a few keys, which polls them while no member has room for a
+   * watch.
+   */
+  public MirrorStream pollingMirror(WatchOptions options) {
+    return new RangeMirror(this, options, /* isPersistent= */ true, /* canPoll= */ true);
+  }
+
   private MirrorStream mirror(WatchOptions options, boolean isPersistent) {
     if (options.getFrom() != 0) {
       throw ClientErrors.invalid(
@@ -155,7 +163,7 @@ public final class Watches {
       throw ClientErrors.invalid(
           "suffix: given, expected none: a mirror holds all items of its prefix");
     }
-    return new RangeMirror(this, new WatchOptions(options), isPersistent);
+    return new RangeMirror(this, new WatchOptions(options), isPersistent, /* canPoll= */ false);
   }
 
   /** Ends all watches, because the client is closed. */

@@ -1,0 +1,99 @@
+package io.balsa.client.partition;
+
+import io.balsa.client.Change;
+import io.balsa.client.Condition;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Partitions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Holds a reader's copy of the presences and the plan of the partitions with one name.
+ *
+ * <p>The plan's key has the lease of the instance that wrote it, so that nothing is left when the
+ * last instance has gone. The copy remembers a plan whose key is deleted, and the next plan
+ * continues from it.
+ */
+public final class PartitionGroup {
+  private static final Pattern PRESENCE = Pattern.compile("([1-9][0-9]{0,3})/.+");
+
+  private record Presence(PartitionPlan.Instance instance, KeyValue key) {}
+
+  private final PartitionKeys keys;
+  private final Map<String, Presence> presences = new HashMap<>(); // By the instance's ID.
+  private PartitionPlan plan = PartitionPlan.NONE;
+  private boolean isPlanStored;
+  private long planRevision; // 0 while the plan's key is missing.
+
+  public PartitionGroup(PartitionKeys keys) {
+    this.keys = keys;
+  }
+
+  /** Returns the ID of the instance that has this presence. */
+  public String idOf(String presenceKey) {
+    return presenceKey.substring(keys.group().length());
+  }
+
+  /** Applies the change of a key below {@link PartitionKeys#group}. Foreign keys are ignored. */
+  public void apply(Change change) {
+    KeyValue item = change.item();
+    if (item.keyText().equals(keys.plan())) {
+      PartitionPlan stored = change.isDelete() ? null : PartitionPlan.parse(item.value());
+      isPlanStored = stored != null;
+      plan = isPlanStored ? stored : plan;
+      planRevision = change.isDelete() ? 0 : item.modRevision();
+      return;
+    }
+    String id = idOf(item.keyText());
+    Matcher presence = PRESENCE.matcher(id);
+    int count = presence.matches() ? Integer.parseInt(presence.group(1)) : 0;
+    // A key without a lease would keep its share idle for ever.
+    if (change.isDelete() || item.leaseId() == null || count < 1 || count > Partitions.COUNT_MAX) {
+      presences.remove(id);
+    } else {
+      presences.put(id, new Presence(new PartitionPlan.Instance(id, count), item));
+    }
+  }
+
+  /** Returns the last plan that was stored. */
+  public PartitionPlan plan() {
+    return plan;
+  }
+
+  /** Returns the plan that suits the present instances. */
+  public PartitionPlan nextPlan() {
+    return plan.next(oldestFirst());
+  }
+
+  /** Returns whether the plan's key holds this plan. */
+  public boolean isStored(PartitionPlan other) {
+    return isPlanStored && plan.equals(other);
+  }
+
+  /** Returns a condition that nobody has replaced the plan since this copy saw it. */
+  public Condition isPlanUnchanged() {
+    return Condition.modRevisionIs(keys.plan(), planRevision);
+  }
+
+  /** Returns the key of an instance's presence, or null if this copy lacks it. */
+  public KeyValue presence(String instance) {
+    Presence presence = presences.get(instance);
+    return presence == null ? null : presence.key();
+  }
+
+  /** Returns how many instances have joined before a present instance. */
+  public int rank(String instance) {
+    return oldestFirst().indexOf(presences.get(instance).instance());
+  }
+
+  List<PartitionPlan.Instance> oldestFirst() {
+    List<Presence> all = new ArrayList<>(presences.values());
+    all.sort(Comparator.comparingLong(presence -> presence.key().createRevision()));
+    return all.stream().map(Presence::instance).toList();
+  }
+}

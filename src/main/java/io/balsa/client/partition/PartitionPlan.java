@@ -1,0 +1,109 @@
+package io.balsa.client.partition;
+
+import io.balsa.client.Partitions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Assigns each partition to an instance. It is stored as JSON, such as {@code
+ * {"count":4,"shares":{"A":"0-1","B":"2-3"}}}. A plan is immutable.
+ *
+ * @param count the number of partitions. Instances with another count have no share
+ * @param shares the partitions of each instance that has any, by the instance's ID
+ */
+public record PartitionPlan(int count, Map<String, BitSet> shares) {
+  /** The plan before the first instance has joined. */
+  static final PartitionPlan NONE = new PartitionPlan(0, Map.of());
+
+  /** An instance that wants a share of {@code count} partitions. */
+  record Instance(String id, int count) {}
+
+  /** Returns a copy of the instance's partitions. */
+  public BitSet shareOf(String instance) {
+    return (BitSet) shares.getOrDefault(instance, new BitSet()).clone();
+  }
+
+  /**
+   * Returns the plan for these instances, the oldest first. Its shares differ by at most one, and
+   * it moves as few partitions as that allows.
+   */
+  PartitionPlan next(List<Instance> instances) {
+    Map<Integer, List<String>> byCount = new LinkedHashMap<>();
+    for (Instance instance : instances) {
+      byCount.computeIfAbsent(instance.count(), first -> new ArrayList<>()).add(instance.id());
+    }
+    // A tie keeps the present count, because a change of the count stops all work.
+    int chosen = count;
+    for (int other : byCount.keySet()) {
+      if (byCount.get(other).size() > byCount.getOrDefault(chosen, List.of()).size()) {
+        chosen = other;
+      }
+    }
+    PartitionPlan before = chosen == count ? this : new PartitionPlan(chosen, Map.of());
+    return before.balancedOver(byCount.getOrDefault(chosen, List.of()));
+  }
+
+  private PartitionPlan balancedOver(List<String> instances) {
+    // If the partitions do not divide evenly, the instances that have the most keep the extra ones.
+    List<String> byShare = new ArrayList<>(instances);
+    byShare.sort(Comparator.comparingInt(id -> -shareOf(id).cardinality()));
+    List<String> workers = byShare.subList(0, Math.min(count, byShare.size()));
+
+    BitSet free = new BitSet();
+    free.set(0, count);
+    Map<String, BitSet> next = new LinkedHashMap<>();
+    for (int i = 0; i < workers.size(); i++) {
+      BitSet kept = new BitSet();
+      BitSet present = shareOf(workers.get(i));
+      present.and(free);
+      take(present, quota(i, workers.size()), kept, free);
+      next.put(workers.get(i), kept);
+    }
+    for (int i = 0; i < workers.size(); i++) {
+      BitSet share = next.get(workers.get(i));
+      take(free, quota(i, workers.size()) - share.cardinality(), share, free);
+    }
+    return new PartitionPlan(count, next);
+  }
+
+  private int quota(int position, int workers) {
+    return count / workers + (position < count % workers ? 1 : 0);
+  }
+
+  /** Adds the lowest of the offered partitions to a share, so that they are no longer free. */
+  private static void take(BitSet offered, int limit, BitSet share, BitSet free) {
+    offered.stream().limit(limit).forEach(share::set);
+    free.andNot(share);
+  }
+
+  public JsonObject toJson() {
+    JsonObject ranges = new JsonObject();
+    shares.forEach((instance, share) -> ranges.put(instance, PartitionRanges.format(share)));
+    return JsonObject.of("count", count, "shares", ranges);
+  }
+
+  /** Parses the stored form, and returns null if it is malformed. Unknown fields are ignored. */
+  static PartitionPlan parse(Buffer stored) {
+    try {
+      JsonObject json = new JsonObject(stored);
+      int count = json.getInteger("count");
+      if (count < 1 || count > Partitions.COUNT_MAX) {
+        return null;
+      }
+      Map<String, BitSet> shares = new LinkedHashMap<>();
+      JsonObject ranges = json.getJsonObject("shares");
+      for (String instance : ranges.fieldNames()) {
+        shares.put(instance, PartitionRanges.parse(ranges.getString(instance), count));
+      }
+      return new PartitionPlan(count, shares);
+    } catch (RuntimeException malformed) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.balsa.client.recipe;
+
+import io.balsa.client.GetOptions;
+import io.balsa.client.SharedValue;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.lease.CommandSession;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.lock.Locks;
+import io.balsa.client.watch.Watches;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Implements {@link SharedValue} for one key. This class is thread-safe. */
+public final class TypedValue<T> implements SharedValue<T> {
+  private final ValueUpdate.Parts parts;
+  private final Watches watches;
+  private final ClientContext clientContext;
+  private final ValueFormat<T> format;
+
+  /** Throws a {@code RefusedException} if the key is empty, or the type is not supported. */
+  public TypedValue(
+      Watches watches, Locks locks, CommandSession session, String key, Class<T> type, T defaults) {
+    this.parts = new ValueUpdate.Parts(watches.channel(), locks, session, RecipeKeys.value(key));
+    this.watches = watches;
+    this.clientContext = watches.channel().context();
+    this.format = new ValueFormat<>(key, type, defaults);
+  }
+
+  @Override
+  public Future<T> get() {
+    return clientContext.call(
+        () ->
+            watches
+                .channel()
+                .send(LinkCalls.get(Buffer.buffer(format.key()), new GetOptions()))
+                .map(format::decode));
+  }
+
+  @Override
+  public Future<T> update(Function<T, T> change) {
+    Scheduler caller = clientContext.scheduler().ofCaller();
+    return update(change, caller::later);
+  }
+
+  /** Works like {@link #update(Function)}, but runs the function with the given executor. */
+  public Future<T> update(Function<T, T> change, Executor executor) {
+    Objects.requireNonNull(change, "change");
+    return clientContext.call(() -> new ValueUpdate<>(parts, format, change, executor).start());
+  }
+
+  /** Returns the longest time that an update takes: its wait for its turn, and its write. */
+  public long updateMillis() {
+    return 2 * parts.session().timeoutMillis();
+  }
+
+  @Override
+  public ReadStream<T> observe() {
+    return new ValueStream<>(watches, format);
+  }
+}

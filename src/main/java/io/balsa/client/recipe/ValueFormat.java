@@ -1,0 +1,95 @@
+package io.balsa.client.recipe;
+
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.KeyValue;
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.machine.Codec;
+import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Converts a typed value to and from the JSON in its key. The methods take the key as it was read,
+ * or null if it is missing, and throw a {@code RefusedException} of the kind {@code bad-value}.
+ * This class is thread-safe.
+ */
+final class ValueFormat<T> {
+  private static final int CONFLICT = 409;
+
+  private final String key;
+  private final Class<T> type;
+  private final byte[] defaults;
+  private final Codec codec;
+
+  /** Throws a {@code RefusedException} of the kind {@code invalid} if the type is not supported. */
+  ValueFormat(String key, Class<T> type, T defaults) {
+    this.key = key;
+    this.type = Objects.requireNonNull(type, "type");
+    try {
+      this.defaults = Codec.json().encodeValue(Objects.requireNonNull(defaults, "defaults"));
+      this.codec = Codec.jsonWithDefaults(Codec.json().decode(this.defaults, type));
+    } catch (IllegalArgumentException e) {
+      throw ClientErrors.invalid("the defaults of " + key + " cannot be stored: " + e.getMessage());
+    }
+  }
+
+  String key() {
+    return key;
+  }
+
+  private RefusedException badValue(String problem, String reason) {
+    return ClientErrors.refused(
+        CONFLICT, ErrorKinds.BAD_VALUE, "the value of " + key + " " + problem + ": " + reason);
+  }
+
+  private byte[] bytesOf(KeyValue stored) {
+    return stored == null ? defaults : stored.value().getBytes();
+  }
+
+  T decode(KeyValue stored) {
+    return new Edit(stored).before;
+  }
+
+  /** Describes a component of a good value that this code does not know, if there is any. */
+  Optional<String> unknownComponent(KeyValue stored) {
+    try {
+      codec.decodeCommand(bytesOf(stored), type);
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  /** One change of the value, which carries the unknown components over to the new value. */
+  final class Edit {
+    private final Codec.ValueConverter converter = codec.newValueConverter();
+    private final T before;
+
+    Edit(KeyValue stored) {
+      try {
+        before = converter.decode(key, bytesOf(stored), type);
+      } catch (IllegalArgumentException e) {
+        throw badValue("cannot be read", e.getMessage());
+      }
+      if (before == null) {
+        throw badValue("cannot be read", "JSON: found null, expected a value");
+      }
+    }
+
+    T before() {
+      return before;
+    }
+
+    Buffer encode(T after) {
+      Objects.requireNonNull(after, "the function's result");
+      try {
+        byte[] bytes = converter.encode(key, after);
+        converter.finish();
+        return Buffer.buffer(bytes);
+      } catch (IllegalArgumentException e) {
+        throw badValue("cannot be replaced by this result", e.getMessage());
+      }
+    }
+  }
+}

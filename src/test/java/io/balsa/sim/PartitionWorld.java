@@ -1,0 +1,363 @@
+package io.balsa.sim;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.LockOptions;
+import io.balsa.client.PartitionScope;
+import io.balsa.client.Routine;
+import io.balsa.client.spi.InternalClient;
+import io.balsa.data.Bytes;
+import io.balsa.engine.ClusterVersion;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Simulates instances that share out partitions, and update one typed value, with the production
+ * client. {@link ValueUpdaters} checks the updates.
+ *
+ * <p>First the instances join, stop, crash, pause and are cut off, and are rolled out with other
+ * counts, while the members suffer faults. Every fourth seed has only graceful changes, and every
+ * third restores a backup. Each start of work is checked against the work that still runs.
+ *
+ * <p>Then the faults end. All partitions must be worked again, in balanced shares. Single joins and
+ * leaves follow, each of which may move only that instance's share.
+ */
+final class PartitionWorld {
+  private static final long TTL_SECONDS = 5;
+  private static final int INSTANCES_MAX = 5;
+  private static final long FAULTS_NANOS = 30 * Timeline.SECONDS;
+  // The longest backoff of failed work, a stubborn run, and the expiry of a lease.
+  private static final long RECOVERY_MILLIS_MAX = 90_000;
+  private static final long GRACEFUL_MILLIS_MAX = 2_000;
+
+  private enum Disturbance {
+    JOIN,
+    CLOSE_ROUTINE,
+    CLOSE_CLIENT,
+    UNDEPLOY,
+    ROLL_OUT,
+    CRASH,
+    PAUSE,
+    CUT_OFF,
+    BREAK_LOCK,
+    STOP_CLUSTER
+  }
+
+  final Timeline timeline;
+  private final long seed;
+  private final Random random;
+  private final Verdict verdict;
+  private final ValueUpdaters updaters;
+  private final boolean isGraceful;
+  private final List<Instance> instances = new ArrayList<>(); // Those that want a share.
+  private final List<ClientLink> links = new ArrayList<>();
+  private final List<Run> running = new ArrayList<>();
+  private final Map<Integer, Long> lastTokens = new HashMap<>(); // By partition.
+  private Simulation cluster;
+  private ClientOperator operator;
+  private int newestCount;
+  private boolean isDisturbed = true;
+  private long runs;
+
+  PartitionWorld(long seed) {
+    this.seed = seed;
+    this.random = new Random(seed * 0x9e3779b97f4a7c15L);
+    this.isGraceful = seed % 4 == 0;
+    List<Fault> faults =
+        Simulation.ofNoClients(seed, Origin.fresh(), null).plan().stream()
+            .filter(fault -> random.nextInt(4) < seed % 4)
+            .toList();
+    Origin origin = Origin.fresh(ClientOperator.QUOTA_BYTES, ClusterVersion.LATEST);
+    use(Simulation.ofNoClients(seed, origin, faults));
+    this.timeline = cluster.timeline;
+    this.verdict = new Verdict(timeline);
+    this.updaters = new ValueUpdaters(verdict);
+    this.newestCount = drawCount();
+  }
+
+  private void use(Simulation next) {
+    cluster = next;
+    operator = new ClientOperator(cluster, random.nextLong());
+    cluster.add(operator);
+    links.forEach(link -> link.connectTo(cluster));
+  }
+
+  private int drawCount() {
+    return 1 + random.nextInt(12);
+  }
+
+  /** Returns how often work has begun. */
+  long runs() {
+    return runs;
+  }
+
+  /** Returns how many updates have succeeded. */
+  int updates() {
+    return updaters.successes();
+  }
+
+  void run() {
+    timeline.after(2 * Timeline.SECONDS, () -> IntStream.range(0, 3).forEach(i -> join()));
+    timeline.after(4 * Timeline.SECONDS, this::disturb);
+    cluster.runFaults();
+    awaitMembers();
+    timeline.runUntil(timeline.now() + FAULTS_NANOS);
+    if (seed % 3 == 0 && !isGraceful) {
+      restore();
+    }
+    isDisturbed = false;
+    while (instances.stream().anyMatch(instance -> instance.count != newestCount)) {
+      rollOutOne();
+    }
+    awaitLastingRest();
+    for (int i = 0; i < 6; i++) {
+      changeOneInstance();
+    }
+    int updates = updates();
+    await(
+        RECOVERY_MILLIS_MAX,
+        "every instance updates and observes the value",
+        () -> instances.stream().allMatch(each -> updaters.hasPassed(each.name, updates)));
+  }
+
+  private void awaitMembers() {
+    long index = cluster.oracle.lastIndex();
+    await(RECOVERY_MILLIS_MAX, "the members settle", () -> cluster.unsettled(index).isEmpty());
+  }
+
+  private void await(long millisMax, String what, BooleanSupplier condition) {
+    long deadline = timeline.now() + millisMax * Timeline.MILLIS;
+    while (!condition.getAsBoolean()) {
+      Violation.unless(
+          timeline.now() < deadline, "not within %d ms: %s: %s", millisMax, what, running);
+      timeline.runUntil(timeline.now() + 50 * Timeline.MILLIS);
+    }
+  }
+
+  private void restore() {
+    updaters.stopAll();
+    List<Bytes> backups = new ArrayList<>();
+    operator.backUp(backups::add);
+    await(2 * RECOVERY_MILLIS_MAX, "a backup", () -> !backups.isEmpty());
+    timeline.runUntil(timeline.now() + random.nextInt(10_000) * Timeline.MILLIS);
+    cluster.running().forEach(SimMember::removed);
+    use(Simulation.ofNoClients(seed, cluster.origin.restoredFrom(backups.get(0)), List.of()));
+    cluster.startMembers();
+    awaitMembers();
+  }
+
+  // ---- At rest
+
+  private boolean isAtRest() {
+    List<Run> live = running.stream().filter(run -> instances.contains(run.instance)).toList();
+    IntSummaryStatistics shares =
+        instances.stream()
+            .mapToInt(each -> (int) live.stream().filter(run -> run.instance == each).count())
+            .summaryStatistics();
+    return live.size() == newestCount
+        && live.stream().allMatch(run -> run.hasLock() && !run.isCancelled)
+        && shares.getMax() - shares.getMin() <= 1;
+  }
+
+  /** Waits until the pauses, the failures and the leases of the last faults have ended too. */
+  private void awaitLastingRest() {
+    timeline.runUntil(timeline.now() + 45 * Timeline.SECONDS);
+    await(RECOVERY_MILLIS_MAX, "all partitions are worked in balanced shares", this::isAtRest);
+  }
+
+  private void changeOneInstance() {
+    List<Run> before = List.copyOf(running);
+    long runsBefore = runs;
+    boolean joins =
+        instances.size() == 1 || (instances.size() < INSTANCES_MAX && random.nextBoolean());
+    boolean crashes = !joins && random.nextInt(3) == 0;
+    Instance changed = joins ? join() : anyInstance();
+    if (!joins) {
+      leave(changed, crashes ? Disturbance.CRASH : Disturbance.CLOSE_ROUTINE);
+    }
+    long millis = GRACEFUL_MILLIS_MAX + (crashes ? 2_000 * TTL_SECONDS : 0);
+    timeline.runUntil(timeline.now() + millis * Timeline.MILLIS);
+
+    Violation.unless(isAtRest(), "unworked or unbalanced after %d ms: %s", millis, running);
+    long share = (joins ? running : before).stream().filter(run -> run.instance == changed).count();
+    Violation.unless(
+        runs - runsBefore == share,
+        "%d partitions have moved for a share of %d: %s, then %s",
+        runs - runsBefore,
+        share,
+        before,
+        running);
+  }
+
+  // ---- Faults
+
+  private Instance anyInstance() {
+    return instances.get(random.nextInt(instances.size()));
+  }
+
+  private Instance join() {
+    Instance instance = new Instance("p" + links.size(), newestCount);
+    instances.add(instance);
+    return instance;
+  }
+
+  private void leave(Instance instance, Disturbance how) {
+    instances.remove(instance);
+    instance.scheduler.later(() -> updaters.stop(instance.name));
+    switch (how) {
+      case CLOSE_ROUTINE -> instance.scheduler.later(() -> instance.routine.close());
+      case CLOSE_CLIENT -> instance.scheduler.later(() -> instance.client.close());
+      case UNDEPLOY -> instance.scheduler.later(() -> instance.verticle.undeploy());
+      default -> {
+        instance.scheduler.pauseWith(() -> ClientScheduler.FOR_EVER);
+        instance.link.cut();
+        running.removeIf(run -> run.instance == instance);
+      }
+    }
+  }
+
+  private void rollOutOne() {
+    Instance oldest = instances.get(0);
+    join();
+    leave(oldest, Disturbance.CLOSE_CLIENT);
+  }
+
+  private void disturb() {
+    if (!isDisturbed) {
+      return;
+    }
+    int kinds = isGraceful ? Disturbance.CRASH.ordinal() : Disturbance.values().length;
+    strike(Disturbance.values()[random.nextInt(kinds)], anyInstance());
+    timeline.after(random.nextInt(3_000) * Timeline.MILLIS, this::disturb);
+  }
+
+  private void strike(Disturbance kind, Instance victim) {
+    long nanos = random.nextInt(3_000 * (int) TTL_SECONDS) * Timeline.MILLIS;
+    switch (kind) {
+      case JOIN -> {
+        if (instances.size() < INSTANCES_MAX) {
+          join();
+        }
+      }
+      case CLOSE_ROUTINE, CLOSE_CLIENT, UNDEPLOY, CRASH -> {
+        leave(victim, kind);
+        if (instances.size() < 2) {
+          join();
+        }
+      }
+      case ROLL_OUT -> {
+        newestCount = random.nextBoolean() ? drawCount() : newestCount;
+        rollOutOne();
+        rollOutOne();
+      }
+      case PAUSE -> victim.scheduler.pause(nanos);
+      case CUT_OFF -> {
+        victim.link.stallRequests(nanos);
+        victim.link.stallAnswers(nanos);
+      }
+      case BREAK_LOCK ->
+          running.stream().findFirst().ifPresent(run -> operator.delete(run.lockKey));
+      case STOP_CLUSTER -> cluster.running().forEach(member -> member.pause(nanos));
+    }
+  }
+
+  // ---- The application
+
+  private final class Instance {
+    final String name;
+    final int count;
+    final ClientScheduler scheduler = new ClientScheduler(timeline, random.nextLong());
+    final SimVerticle verticle = new SimVerticle(scheduler);
+    final ClientLink link;
+    final BalsaClient client;
+    Routine routine;
+
+    Instance(String name, int count) {
+      this.name = name;
+      this.count = count;
+      this.link = new ClientLink(timeline, scheduler, name, random.nextLong(), false);
+      this.client = InternalClient.over(scheduler, link);
+      link.connectTo(cluster);
+      links.add(link);
+      scheduler.later(() -> routine = verticle.call(this::start));
+      scheduler.later(() -> updaters.start(name, client, scheduler));
+    }
+
+    private Routine start() {
+      LockOptions options = new LockOptions().setTtlSeconds(TTL_SECONDS);
+      return client
+          .partitions("feed", count)
+          .whileOwning(options, scope -> new Run(this, scope).begin());
+    }
+  }
+
+  /** One run of the work, which takes a while to stop. Amid faults, it may fail or stop late. */
+  private final class Run {
+    final Instance instance;
+    final PartitionScope scope;
+    final String lockKey;
+    final Promise<Void> ended = Promise.promise();
+    boolean isCancelled;
+
+    Run(Instance instance, PartitionScope scope) {
+      this.instance = instance;
+      this.scope = scope;
+      this.lockKey = scope.held().key().toString();
+    }
+
+    boolean hasLock() {
+      return cluster.oracle.itemAt(Bytes.utf8(lockKey), cluster.oracle.revision()) != null;
+    }
+
+    Future<Void> begin() {
+      if (hasLock()) { // After a pause, only the fencing token protects.
+        checkSoleOwner();
+      }
+      runs++;
+      running.add(this);
+      scope.cancelled().onComplete(none -> stop());
+      if (isDisturbed && random.nextInt(10) == 0) {
+        instance.scheduler.after(
+            random.nextInt(2_000), () -> end(new IllegalStateException("failed")));
+      }
+      return ended.future();
+    }
+
+    private void checkSoleOwner() {
+      for (Run other : running) {
+        boolean competes =
+            other.scope.partition() == scope.partition() || other.instance.count != instance.count;
+        verdict.require(
+            !competes || !(isGraceful || other.hasLock()), "%s begins beside %s", this, other);
+      }
+      Long last = lastTokens.put(scope.partition(), scope.fencingToken());
+      verdict.require(
+          last == null || last < scope.fencingToken(), "%s follows token %d", this, last);
+    }
+
+    private void stop() {
+      isCancelled = true;
+      int millisMax = isDisturbed && random.nextInt(10) == 0 ? 10_000 : 300;
+      instance.scheduler.after(random.nextInt(millisMax), () -> end(null));
+    }
+
+    private void end(Throwable failure) {
+      if (running.remove(this)) {
+        ended.complete(null, failure);
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "%s on %d of %d with token %d"
+          .formatted(instance.name, scope.partition(), instance.count, scope.fencingToken());
+    }
+  }
+}
