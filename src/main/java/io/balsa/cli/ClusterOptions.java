@@ -44,7 +44,13 @@ record ClusterOptions(
     Map<String, String> environment) {
   /** The variables, which a server must not report as unknown settings. */
   static final Set<String> VARIABLES =
-      Set.of("BALSA_ENDPOINTS", "BALSA_CACERT", "BALSA_CERT", "BALSA_KEY", "BALSA_USER");
+      Set.of(
+          "BALSA_ENDPOINTS",
+          "BALSA_CACERT",
+          "BALSA_CERT",
+          "BALSA_KEY",
+          "BALSA_USER",
+          LockedCommand.TOKEN_VARIABLE);
 
   static final String SEEDS = "--seeds";
 

@@ -37,6 +37,11 @@ final class CommandException extends Exception {
     return new CommandException(BalsaCommand.UNKNOWN, "outcome unknown: " + reason, "");
   }
 
+  /** A failure with an exit code that only one command has. */
+  static CommandException withCode(int exitCode, String line) {
+    return new CommandException(exitCode, line, "");
+  }
+
   int exitCode() {
     return exitCode;
   }

@@ -35,7 +35,7 @@ final class JobCommand {
   @Command(
       description = {
         "List all jobs, or show the whole record of one.",
-        "Warnings do not change the exit code. To cancel a run: balsa lock break job/NAME"
+        "Warnings do not change the exit code. To cancel a run: balsa lock break --job NAME"
       })
   int list(
       @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of a job.") String name,

@@ -3,16 +3,22 @@ package io.balsa.cli;
 import io.balsa.client.Condition;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
+import io.balsa.client.LockOptions;
 import io.balsa.client.Operation;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.job.JobKeys;
 import io.balsa.client.lock.Holders;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Names;
 import io.balsa.data.Text;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,11 +37,11 @@ import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code balsa lock}, which lists the holders and waiters of locks, semaphores and
- * elections, and can force their release.
+ * elections, can force their release, and runs a command under a lock.
  */
 @Command(
     name = "lock",
-    description = "List and break the locks, semaphores and elections of Java clients.")
+    description = "Run a command under a lock; list and break locks, semaphores and elections.")
 final class LockCommand {
   private static final String NAME = "NAME";
   private static final String JSON = "--json";
@@ -43,7 +50,8 @@ final class LockCommand {
   private static final String SEMAPHORE = "--semaphore";
   // The prefix of a job's lock. The lock named job/x is listed as job%2Fx, so the two differ.
   private static final String JOB = "job/";
-  private static final String JOB_LOCK = "lock/";
+  private static final String JOB_OPTION = "--job";
+  private static final String JOB_HELP = "Use this job's lock, in place of NAME.";
 
   @Spec private CommandSpec spec;
   private final ClusterOptions options;
@@ -63,15 +71,19 @@ final class LockCommand {
   int list(
       @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of a lock or a job.")
           String name,
+      @Option(names = JOB_OPTION, paramLabel = "JOB", description = JOB_HELP) String job,
       @Option(names = ELECTION, description = "List elections instead.") boolean isElection,
       @Option(names = SEMAPHORE, description = "List semaphores instead.") boolean isSemaphore,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
     Table table = new Table(NAME, "STATE", "TOKEN", "LEASE", "VALUE");
     JsonArray rows = new JsonArray();
-    String root = root(isElection, isSemaphore);
+    String root = root(name, job, isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
-      locks(cluster, root, name)
+      if (job == null && root.equals(RecipeKeys.LOCKS)) {
+        mentionOtherKinds(cluster, name);
+      }
+      (job == null ? locks(cluster, root, name) : jobLocks(cluster, job))
           .forEach(
               (lock, keys) -> {
                 int holders = new Holders(keys).count();
@@ -93,27 +105,49 @@ final class LockCommand {
     return BalsaCommand.OK;
   }
 
+  /** Keeps an empty table from passing for "nothing is held". */
+  private void mentionOtherKinds(Cluster cluster, String name) throws Exception {
+    String stored = name == null ? "" : RecipeKeys.storedName(name) + "/";
+    mention(cluster, RecipeKeys.ELECTIONS + stored, "elections; add " + ELECTION);
+    mention(cluster, RecipeKeys.SEMAPHORES + stored, "semaphores; add " + SEMAPHORE);
+    mention(cluster, RecipeKeys.PARTITIONS + stored, "partitions; run balsa partition list");
+  }
+
+  private void mention(Cluster cluster, String prefix, String advice) throws Exception {
+    RangeOptions any =
+        new RangeOptions().setPrefix(Buffer.buffer(prefix)).setLimit(1).setKeysOnly(true);
+    if (ifPermitted(() -> cluster.read(() -> cluster.client().range(any)).count(), 0L) > 0) {
+      spec.commandLine().getErr().println("balsa: this list leaves out " + advice);
+    }
+  }
+
   @Command(
       name = "break",
       description = {
         "Take a lock from its holder, and notify the holder. Asks for confirmation.",
-        "A job's lock is job/NAME, or just NAME if nobody holds a lock of that name."
+        "NAME and job/NAME also mean a job's lock, if nobody holds a lock of that name."
       },
       footer = {"", Outcomes.HELP})
   int breakLock(
-      @Parameters(paramLabel = NAME, description = "Name of the lock.") String name,
+      @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of the lock.") String name,
+      @Option(names = JOB_OPTION, paramLabel = "JOB", description = JOB_HELP) String job,
       @Option(names = ELECTION, description = "Depose an election's leader.") boolean isElection,
       @Option(names = SEMAPHORE, description = "Take the oldest permit.") boolean isSemaphore,
       @Option(names = Confirmation.OPTION, description = Confirmation.HELP) boolean yes,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    String root = root(isElection, isSemaphore);
+    String root = root(name, job, isElection, isSemaphore);
+    String asked = nameOf(name, job);
     try (Cluster cluster = options.open(spec)) {
-      Map<String, List<KeyValue>> found = locks(cluster, root, name);
+      Map<String, List<KeyValue>> found =
+          job == null ? locks(cluster, root, name) : jobLocks(cluster, job);
+      if (mayMeanJob(root, name) && found.containsKey(RecipeKeys.storedName(name))) {
+        throw CommandException.unmet(bothSpellings(name));
+      }
       String lock =
           found.keySet().stream()
               .min(Comparator.comparing(each -> each.startsWith(JOB))) // A job's lock comes last.
-              .orElseThrow(() -> CommandException.unmet("nobody holds " + SafeText.line(name)));
+              .orElseThrow(() -> CommandException.unmet("nobody holds " + SafeText.line(asked)));
       String shown = SafeText.line(lock);
       KeyValue holder = found.get(lock).get(0);
       String who = SafeText.line(holder.text());
@@ -137,10 +171,114 @@ final class LockCommand {
     return BalsaCommand.OK;
   }
 
-  private String root(boolean isElection, boolean isSemaphore) {
+  @Command(
+      customSynopsis = "balsa lock run [OPTIONS] (NAME | --job JOB) -- COMMAND...",
+      description = {
+        "Run a command while holding the lock that Java's lock(NAME) takes, or a job's lock.",
+        "The command gets the fencing token in "
+            + LockedCommand.TOKEN_VARIABLE
+            + ". It is killed if the lock is lost."
+      },
+      footer = {
+        "",
+        "Exit codes: the command's; 75 held by others, 69 cluster unavailable, 76 lost."
+      })
+  int run(
+      @Parameters(paramLabel = "WORD", hidden = true) List<String> words,
+      @Option(names = JOB_OPTION, paramLabel = "JOB", description = JOB_HELP) String job,
+      @Option(
+              names = "--wait",
+              paramLabel = "SECONDS",
+              description = "Longest wait for the lock, such as 0 or 5m. Default: no limit.")
+          String wait,
+      @Option(
+              names = "--ttl",
+              paramLabel = "SECONDS",
+              description = "How long the lock outlives a killed balsa. Default: 10.")
+          String ttl)
+      throws Exception {
+    List<String> arguments = spec.commandLine().getParseResult().originalArgs();
+    int start = arguments.indexOf("--") + 1;
+    List<String> command = arguments.subList(start, arguments.size());
+    if (start == 0 || command.isEmpty() || words.size() > command.size() + 1) {
+      throw usage(
+          "expected one lock, then --, then the command, as in: lock run backup -- ./backup.sh");
+    }
+    requireEncodable(command);
+    String prefix = prefixOf(words.size() > command.size() ? words.get(0) : null, job);
+    LockOptions how = new LockOptions();
+    if (ttl != null) {
+      how.setTtlSeconds(LeaseCommand.seconds("--ttl", ttl));
+    }
+    boolean mayWait = wait == null || !wait.matches("0s?");
+    if (wait != null && mayWait) {
+      how.setWaitMillis(TimeUnit.SECONDS.toMillis(LeaseCommand.seconds("--wait", wait)));
+    }
+    try (Cluster cluster = options.open(spec)) {
+      return new LockedCommand(cluster, prefix, how, command, spec.commandLine().getErr())
+          .run(mayWait);
+    }
+  }
+
+  private String prefixOf(String name, String job) {
+    String asked = nameOf(name, job);
+    if (mayMeanJob(RecipeKeys.LOCKS, name)) {
+      throw usage(bothSpellings(asked));
+    }
+    try {
+      return job == null ? RecipeKeys.lock(name) : RecipeKeys.job(job) + JobKeys.LOCK;
+    } catch (RefusedException invalid) {
+      throw usage(SafeText.line(invalid.getMessage()));
+    }
+  }
+
+  /** Java would pass a question mark for each character that the locale lacks, as under cron. */
+  private void requireEncodable(List<String> command) {
+    Charset locale = Charset.forName(System.getProperty("native.encoding"));
+    for (String word : command) {
+      if (!locale.newEncoder().canEncode(word)) {
+        throw usage(
+            Text.format(
+                "the argument %s cannot be passed in this locale (%s): set LC_ALL=C.UTF-8",
+                SafeText.line(word), locale));
+      }
+    }
+  }
+
+  // ---- Names
+
+  /** Returns the lock's name as a list shows it. Exactly one of the two must be given. */
+  private String nameOf(String name, String job) {
+    if ((name == null) == (job == null)) {
+      throw usage("expected either a lock's NAME or " + JOB_OPTION + " JOB");
+    }
+    return job == null ? name : JOB + job;
+  }
+
+  private static boolean mayMeanJob(String root, String name) {
+    return root.equals(RecipeKeys.LOCKS) && name != null && name.startsWith(JOB);
+  }
+
+  private static String bothSpellings(String name) {
+    return Text.format(
+        "%s is ambiguous: write %s %s for the job's lock, or %s for the lock of that name",
+        SafeText.line(name),
+        JOB_OPTION,
+        SafeText.line(name.substring(JOB.length())),
+        RecipeKeys.storedName(name));
+  }
+
+  private ParameterException usage(String problem) {
+    CommandSpec running = spec.commandLine().getParseResult().subcommand().commandSpec();
+    return new ParameterException(running.commandLine(), problem);
+  }
+
+  private String root(String name, String job, boolean isElection, boolean isSemaphore) {
     if (isElection && isSemaphore) {
-      throw new ParameterException(
-          spec.commandLine(), ELECTION + " cannot be combined with " + SEMAPHORE);
+      throw usage(ELECTION + " cannot be combined with " + SEMAPHORE);
+    }
+    if (job != null && (name != null || isElection || isSemaphore)) {
+      throw usage(JOB_OPTION + " cannot be combined with a NAME, " + ELECTION + " or " + SEMAPHORE);
     }
     return isElection
         ? RecipeKeys.ELECTIONS
@@ -160,33 +298,34 @@ final class LockCommand {
   private static Map<String, List<KeyValue>> locks(Cluster cluster, String root, String name)
       throws Exception {
     boolean hasJobs = root.equals(RecipeKeys.LOCKS);
-    if (hasJobs && name != null && name.startsWith(JOB)) {
-      return jobLocks(cluster, name.substring(JOB.length()));
-    }
     String stored = name == null ? null : RecipeKeys.storedName(name);
+    if (mayMeanJob(root, name)) {
+      Map<String, List<KeyValue>> both = jobLocks(cluster, name.substring(JOB.length()));
+      both.putAll(ifPermitted(() -> plainLocks(cluster, root, stored), Map.of()));
+      return both;
+    }
     Map<String, List<KeyValue>> locks = plainLocks(cluster, root, stored);
     if (name != null && locks.isEmpty() && (!name.equals(stored) || name.contains("\\"))) {
       // The list also prints names that the mapping does not find: SafeText escapes invisible
       // characters, and an HTTP client may have put an unescaped name into its key.
-      locks.putAll(ifPermitted(() -> plainLocks(cluster, root, null)));
+      locks.putAll(ifPermitted(() -> plainLocks(cluster, root, null), Map.of()));
       locks.keySet().removeIf(lock -> !lock.equals(name) && !SafeText.line(lock).equals(name));
     }
     if (hasJobs && (name == null || Names.isName(name))) {
-      locks.putAll(ifPermitted(() -> jobLocks(cluster, name)));
+      locks.putAll(ifPermitted(() -> jobLocks(cluster, name), Map.of()));
     }
     return locks;
   }
 
-  /** Returns the locks that a search finds, or none if the user may not read its keys. */
-  private static Map<String, List<KeyValue>> ifPermitted(
-      Callable<Map<String, List<KeyValue>>> search) throws Exception {
+  /** Returns what a search finds, or {@code nothing} if the user may not read its keys. */
+  private static <T> T ifPermitted(Callable<T> search, T nothing) throws Exception {
     try {
       return search.call();
     } catch (CommandException e) {
       if (!e.is(ErrorKinds.PERMISSION_DENIED)) {
         throw e;
       }
-      return Map.of();
+      return nothing;
     }
   }
 
@@ -202,10 +341,10 @@ final class LockCommand {
       throws CommandException, InterruptedException {
     return queues(
         cluster,
-        job == null ? RecipeKeys.JOBS : RecipeKeys.JOBS + job + "/" + JOB_LOCK,
+        job == null ? RecipeKeys.JOBS : RecipeKeys.JOBS + job + "/" + JobKeys.LOCK,
         key -> {
           String[] parts = key.substring(RecipeKeys.JOBS.length()).split("/", 2);
-          return parts.length == 2 && parts[1].startsWith(JOB_LOCK) ? JOB + parts[0] : null;
+          return parts.length == 2 && parts[1].startsWith(JobKeys.LOCK) ? JOB + parts[0] : null;
         });
   }
 

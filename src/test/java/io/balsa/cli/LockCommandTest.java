@@ -16,6 +16,8 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the command {@code balsa lock} on one member. */
 class LockCommandTest {
@@ -107,12 +109,51 @@ class LockCommandTest {
     await(client.lock("job/x", new LockOptions().setHolder("web-1")));
     await(client.permit("job/x", 2, new LockOptions().setHolder("web-2")));
 
-    assertThat(cluster.run("lock", "break", "job/x", "--yes").exitCode()).isEqualTo(4);
+    await(client.put("balsa/job/x/lock/1", "web-3"));
+
+    assertThat(cluster.run("lock", "list", "job/x").out()).contains("job%2Fx ", "job/x ");
+    assertThat(cluster.run("lock", "list", "--job", "x").out()).hasLineCount(2).contains("web-3");
+    String refusal = "write --job x for the job's lock, or job%2Fx for the lock of that name";
+    assertThat(cluster.run("lock", "break", "job/x", "--yes").err()).contains(refusal);
+    assertThat(cluster.run("lock", "break", "--job", "x", "--yes").out())
+        .isEqualTo("applied: job/x taken from web-3\n");
+    assertThat(cluster.run("lock", "break", "job/x", "--yes").err()).contains(refusal);
+    assertThat(cluster.run("lock", "run", "job/x", "--", "true").err()).contains(refusal);
     assertThat(cluster.run("lock", "break", "job%2Fx", "--yes").out())
         .isEqualTo("applied: job%2Fx taken from web-1\n");
     assertThat(cluster.run("lock", "break", "--semaphore", "job/x", "--yes").out())
         .isEqualTo("applied: job%2Fx taken from web-2\n");
     await(client.close());
+  }
+
+  @Test
+  void aListSaysWhichKindsItLeavesOut() {
+    BalsaClient client = client();
+    await(client.election("unlisted").campaign(Buffer.buffer("web-1")));
+
+    assertThat(cluster.run("lock", "list", "unlisted").err())
+        .isEqualTo("balsa: this list leaves out elections; add --election\n");
+    assertThat(cluster.run("lock", "list", "unlisted", "--election").err()).isEmpty();
+    await(client.close());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "name true",
+        "name --",
+        "-- true",
+        "one two -- true",
+        "name --job j -- true",
+        "--job a/b -- true",
+        "name --wait soon -- true",
+        "name --ttl 0 -- true"
+      })
+  void runRefusesAMistakenCommandLine(String arguments) {
+    Console refused = cluster.run(("lock run " + arguments).split(" "));
+
+    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(2);
+    assertThat(refused.err()).containsPattern("expected|cannot be combined|must be");
   }
 
   private static List<String> states(String argument) {

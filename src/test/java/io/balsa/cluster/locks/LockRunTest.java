@@ -1,0 +1,215 @@
+package io.balsa.cluster.locks;
+
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cluster.BalsaJar;
+import io.balsa.cluster.Servers;
+import io.balsa.cluster.Signals;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.FencedLock;
+import io.balsa.jdk.Job;
+import io.balsa.jdk.MemberSettings;
+import io.balsa.kit.Await;
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs shell commands under {@code balsa lock run}, beside holders in Java. */
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+class LockRunTest {
+  // A shell and its child, which both ignore SIGTERM, and print their process IDs.
+  private static final String STUBBORN = "trap '' TERM; sleep 600 & echo $$ $!; wait";
+
+  @TempVertx private static Vertx vertx;
+
+  @RegisterExtension final Servers servers = new Servers();
+
+  private final BalsaMember balsa =
+      BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"));
+  private final FencedLock lock = balsa.lock("a/b");
+  private String url = "http://127.0.0.1:" + balsa.clientPorts().get(0);
+
+  @AfterEach
+  void stop() {
+    balsa.close();
+  }
+
+  private ProcessBuilder command(String options, String... command) throws IOException {
+    List<String> words = new ArrayList<>(List.of("lock", "run", "--endpoints", url));
+    words.addAll(List.of(options.split(" ")));
+    words.add("--");
+    words.addAll(List.of(command));
+    Path directory = Files.createDirectories(servers.directory());
+    return new ProcessBuilder(BalsaJar.command(directory, List.of(), words))
+        .redirectErrorStream(true);
+  }
+
+  private Process start(ProcessBuilder command) throws IOException {
+    Process process = command.start();
+    servers.closeLater(
+        () -> {
+          process.descendants().forEach(ProcessHandle::destroyForcibly);
+          process.destroyForcibly();
+        });
+    return process;
+  }
+
+  private Process run(String options, String script) throws IOException {
+    return start(command(options, "sh", "-c", script));
+  }
+
+  private static int exitCode(Process process) {
+    return Signals.awaitExit(process, Await.LIMIT);
+  }
+
+  private static String line(Process process) throws IOException {
+    return process.inputReader(StandardCharsets.UTF_8).readLine();
+  }
+
+  private static void type(Process process, String line) throws IOException {
+    process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    process.getOutputStream().flush();
+  }
+
+  /** A process that has ended has no command line, even if nobody has collected its exit code. */
+  private static boolean isRunning(String pid) {
+    try {
+      return Files.readAllBytes(Path.of("/proc", pid, "cmdline")).length > 0;
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private int queued() {
+    return balsa.list("balsa/lock/").size();
+  }
+
+  @Test
+  void theCommandAndJavaExcludeEachOtherAndTheExitCodeIsPassedOn() throws Exception {
+    lock.lock();
+    long javaToken = lock.fencingToken();
+    assertThat(exitCode(run("a/b --wait 0", "exit 0"))).isEqualTo(75);
+    assertThat(exitCode(run("a/b --wait 1", "exit 0"))).isEqualTo(75);
+    Process waiter = run("a/b", "echo $BALSA_FENCING_TOKEN; read code; exit $code");
+    until(() -> queued() == 2);
+    lock.unlock();
+
+    assertThat(Long.parseLong(line(waiter))).isGreaterThan(javaToken);
+    assertThat(lock.tryLock()).isFalse();
+    type(waiter, "7");
+    assertThat(exitCode(waiter)).isEqualTo(7);
+    assertThat(queued()).isZero();
+    assertThat(exitCode(run("a/b --wait 0", "exit 0"))).isZero();
+  }
+
+  @Test
+  void theCommandAndAJobExcludeEachOtherAndNoPeriodIsMarkedDone() throws Exception {
+    Job job = balsa.job("nightly", Duration.ofDays(365));
+    Process script = run("--job nightly", "echo begun; read line");
+    line(script);
+
+    assertThat(job.runIfDue(run -> {})).isFalse();
+    type(script, "");
+    assertThat(exitCode(script)).isZero();
+
+    assertThat(
+            job.runIfDue(
+                run -> assertThat(exitCode(run("--job nightly --wait 0", "true"))).isEqualTo(75)))
+        .isTrue();
+  }
+
+  @Test
+  void aSignalReachesTheCommandAndTheLockOutlastsItsCleanUp() throws Exception {
+    Process holder =
+        run("a/b", "trap 'echo cleaning; read line; exit 9' TERM; sleep 600 & echo $!; wait");
+    String descendant = line(holder);
+    Process waiter = run("a/b", "echo begun");
+    until(() -> queued() == 2);
+
+    Signals.send(waiter, "TERM");
+    assertThat(exitCode(waiter)).isEqualTo(143);
+    Signals.send(holder, "TERM");
+
+    assertThat(line(holder)).isEqualTo("cleaning");
+    assertThat(queued()).isOne();
+    type(holder, "");
+    assertThat(exitCode(holder)).isEqualTo(9);
+    assertThat(isRunning(descendant)).isFalse();
+    assertThat(queued()).isZero();
+  }
+
+  @Test
+  void aBrokenLockKillsTheCommandAndItsDescendants() throws Exception {
+    Process holder = run("a/b", STUBBORN);
+    List<String> pids = List.of(line(holder).split(" "));
+
+    balsa.deletePrefix("balsa/lock/");
+
+    assertThat(exitCode(holder)).isEqualTo(76);
+    assertThat(line(holder)).contains("the lock was lost");
+    assertThat(pids).noneMatch(LockRunTest::isRunning);
+  }
+
+  @Test
+  void aLockThatWasBrokenJustBeforeTheCommandsEndCountsAsLost() throws Exception {
+    Process holder = run("a/b", "echo begun; read line");
+    line(holder);
+
+    balsa.deletePrefix("balsa/lock/");
+    type(holder, "");
+
+    assertThat(exitCode(holder)).isEqualTo(76);
+  }
+
+  @Test
+  void inAPartitionTheCommandIsDeadBeforeTheNextHolderStarts() throws Exception {
+    FaultyProxy network = FaultyProxy.start(vertx, balsa.clientPorts().get(0));
+    servers.closeLater(network::stop);
+    url = network.url();
+    Process holder = run("a/b", STUBBORN);
+    List<String> pids = List.of(line(holder).split(" "));
+
+    network.freeze();
+
+    lock.run(hold -> assertThat(pids).noneMatch(LockRunTest::isRunning));
+    assertThat(exitCode(holder)).isEqualTo(76);
+  }
+
+  @Test
+  void aCommandThatCannotRunSaysWhyAndKeepsNoLock() throws Exception {
+    assertThat(exitCode(start(command("a/b", "/no/such/program")))).isEqualTo(127);
+    assertThat(queued()).isZero();
+
+    ProcessBuilder cron = command("a/b");
+    // The shell writes the bytes, because this JVM may itself lack a UTF-8 locale.
+    cron.command()
+        .addAll(0, List.of("sh", "-c", "exec \"$@\" echo \"$(printf 'caf\\303\\251')\"", "sh"));
+    cron.environment().put("LC_ALL", "C");
+    assertThat(line(start(cron))).contains("set LC_ALL=C.UTF-8");
+    cron.environment().put("LC_ALL", "C.UTF-8");
+    assertThat(line(start(cron))).isEqualTo("café");
+
+    url = Ports.freeUrl();
+    assertThat(exitCode(run("a/b", "true"))).isEqualTo(69);
+  }
+}
