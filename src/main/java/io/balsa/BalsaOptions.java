@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.config.Flag;
 import io.balsa.config.Settings;
 import io.balsa.machine.Machine;
+import io.balsa.names.Typos;
 import io.balsa.net.TlsSource;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.codegen.annotations.GenIgnore;
@@ -130,7 +131,7 @@ public class BalsaOptions {
         "options: unknown option '"
             + name
             + "'"
-            + Flag.nearest(name, flags().map(Flag::property).toList())
+            + Typos.nearest(name, flags().map(Flag::property).toList())
                 .map(nearest -> ", did you mean " + nearest + "?")
                 .orElse(""));
   }

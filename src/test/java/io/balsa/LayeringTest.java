@@ -78,7 +78,7 @@ class LayeringTest {
           entry("ApplicationVerticles", List.of("bus.MemberDeployable", "bus.StopSteps")),
           entry("Balsa", List.of("client", "data.Libraries", "member.LogProviderCheck")),
           entry("BalsaVerticle", List.of("bus.Steps")),
-          entry("BalsaOptions", List.of("config", "machine", "net.TlsSource")),
+          entry("BalsaOptions", List.of("config", "machine", "names", "net.TlsSource")),
           entry("machine", List.of("data", "names.Typos", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
           entry(
@@ -427,6 +427,7 @@ class LayeringTest {
               "config",
               List.of(
                   "data",
+                  "names",
                   "net",
                   "engine.MemberInfo",
                   "engine.MemoryBudget",
@@ -467,6 +468,7 @@ class LayeringTest {
                   "protocol.RequestKind",
                   "restore",
                   "data",
+                  "names",
                   "net",
                   "config",
                   "storage..",

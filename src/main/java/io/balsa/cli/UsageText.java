@@ -1,7 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
-import io.balsa.config.Flag;
+import io.balsa.names.Typos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +130,7 @@ final class UsageText {
         + ": "
         + complaint
         + synonym(word, candidates)
-            .or(() -> Flag.nearest(word, candidates))
+            .or(() -> Typos.nearest(word, candidates))
             .map(nearest -> ", did you mean " + nearest + "?")
             .orElse(", see " + command.qualifiedName() + " --help");
   }

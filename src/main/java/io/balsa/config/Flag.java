@@ -4,9 +4,7 @@ import io.balsa.data.LeaderPriority;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.ManagedSettings;
 import io.balsa.port.WebAccess;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -309,7 +307,6 @@ public enum Flag {
 
   private static final String PREFIX = "BALSA_";
   private static final Map<String, Flag> BY_KEY = new HashMap<>();
-  private static final int SHORT_WORD = 3; // With dashes. Many words begin with the same letter.
 
   static {
     for (Flag flag : values()) {
@@ -409,42 +406,5 @@ public enum Flag {
   /** Whether a variable is meant for Balsa. */
   static boolean claims(String variable) {
     return variable.startsWith(PREFIX);
-  }
-
-  /**
-   * The candidate that {@code word} probably misspells: the only one that begins with it, or the
-   * one that differs least.
-   */
-  public static Optional<String> nearest(String word, List<String> candidates) {
-    List<String> longer = candidates.stream().filter(each -> each.startsWith(word)).toList();
-    if (longer.size() == 1 && word.length() > SHORT_WORD) {
-      return Optional.of(longer.get(0));
-    }
-    String best = null;
-    int bestDistance = Math.max(2, word.length() / 3) + 1;
-    for (String candidate : candidates) {
-      int distance = distance(word, candidate);
-      if (distance < bestDistance) {
-        bestDistance = distance;
-        best = candidate;
-      }
-    }
-    return Optional.ofNullable(best);
-  }
-
-  /** Insertions, deletions and replacements from one word to the other (Levenshtein). */
-  private static int distance(String from, String to) {
-    int[] row = new int[to.length() + 1];
-    Arrays.setAll(row, i -> i);
-    for (int i = 1; i <= from.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= to.length(); j++) {
-        int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, 1 + Math.min(diagonal, row[j - 1]));
-      }
-    }
-    return row[to.length()];
   }
 }

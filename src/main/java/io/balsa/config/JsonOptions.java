@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Text;
+import io.balsa.names.Typos;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -137,7 +138,7 @@ public final class JsonOptions {
     }
     String word = simplified(key);
     List<String> simplified = knownNames.stream().map(JsonOptions::simplified).toList();
-    return Flag.nearest(word, simplified)
+    return Typos.nearest(word, simplified)
         .filter(nearest -> nearest.regionMatches(0, word, 0, 1)) // "feeds" is no typo of "seeds".
         .map(nearest -> knownNames.get(simplified.indexOf(nearest)))
         // A duration's unit is often left out or changed, as in "ttl" for "ttlSeconds".

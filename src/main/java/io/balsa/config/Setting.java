@@ -9,9 +9,9 @@ import io.balsa.data.Names;
 import io.balsa.data.PathText;
 import io.balsa.data.PemKeys;
 import io.balsa.data.Text;
+import io.balsa.names.Quantities;
 import io.balsa.storage.DataDir;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -53,9 +53,6 @@ public record Setting(String origin, String value, boolean given, String former)
   // Go's strconv.ParseBool, which reads etcd's settings, and the words of YAML 1.1.
   private static final Set<String> TRUE = Set.of("true", "t", "1", "yes", "on");
   private static final Set<String> FALSE = Set.of("false", "f", "0", "no", "off");
-  // Templates write large numbers as 1e+06 or 1048576.0, people as 1_000_000.
-  private static final Pattern WHOLE =
-      Pattern.compile("[0-9][0-9_]{0,24}(\\.[0-9]{1,18})?([eE]\\+?[0-9]{1,2})?");
   private static final Pattern BYTES =
       Pattern.compile("(.*?)\\s*([KMG]iB?)?", Pattern.CASE_INSENSITIVE);
   private static final String BYTE_UNITS = "KMG";
@@ -91,7 +88,7 @@ public record Setting(String origin, String value, boolean given, String former)
 
   /** A whole number within bounds. */
   long number(long min, long max, String unit) throws BadSettingException {
-    long number = whole(value);
+    long number = Quantities.whole(value);
     if (number < 0 || number < min || number > max) {
       throw refused("must be a whole number of " + unit + " from " + min + " to " + max);
     }
@@ -100,14 +97,14 @@ public record Setting(String origin, String value, boolean given, String former)
 
   /** Whether it is the number 0. For some settings, etcd takes 0 for the default. */
   boolean isZero() {
-    return whole(value) == 0;
+    return Quantities.whole(value) == 0;
   }
 
   /** Bytes: a plain number, or a number with KiB, MiB or GiB. */
   long bytes(long min, long max) throws BadSettingException {
     Matcher parts = BYTES.matcher(value);
     if (parts.matches()) {
-      long number = whole(parts.group(1));
+      long number = Quantities.whole(parts.group(1));
       String unit = parts.group(2);
       int shift =
           unit == null ? 0 : 10 * (1 + BYTE_UNITS.indexOf(Character.toUpperCase(unit.charAt(0))));
@@ -119,20 +116,8 @@ public record Setting(String origin, String value, boolean given, String former)
         "must be a number of bytes from " + min + " to " + max + ", plain or with KiB, MiB or GiB");
   }
 
-  /** The whole number that {@code text} stands for; -1 if it is not one. */
-  private static long whole(String text) {
-    if (!WHOLE.matcher(text).matches()) {
-      return -1;
-    }
-    try {
-      return new BigDecimal(text.replace("_", "")).longValueExact();
-    } catch (ArithmeticException e) { // A fraction, or too large.
-      return -1;
-    }
-  }
-
   /**
-   * Milliseconds, from a {@linkplain Spelling#durationMillis duration} or a plain number of them.
+   * Milliseconds, from a {@linkplain Quantities#durationMillis duration} or a plain number of them.
    */
   public long millis(Duration min, Duration max) throws BadSettingException {
     long millis = durationMillis(1);
@@ -152,7 +137,7 @@ public record Setting(String origin, String value, boolean given, String former)
    * as those only if it is too large for milliseconds.
    */
   long etcdMillis(Duration min, Duration max) throws BadSettingException {
-    long nanos = whole(value);
+    long nanos = Quantities.whole(value);
     boolean isNanos =
         nanos > max.toMillis() && nanos <= max.toNanos() && nanos % NANOS_PER_MILLI == 0;
     return isNanos ? nanos / NANOS_PER_MILLI : millis(min, max);
@@ -164,15 +149,15 @@ public record Setting(String origin, String value, boolean given, String former)
    * @param plainMillis the value of 1 without a unit
    */
   long durationMillis(long plainMillis) {
-    long number = whole(value);
+    long number = Quantities.whole(value);
     return number >= 0 && number <= DURATION_NUMBER_MAX
         ? number * plainMillis
-        : Spelling.durationMillis(value);
+        : Quantities.durationMillis(value);
   }
 
   /** The number, if the value is a whole one without a unit. */
   Optional<Long> plainNumber() {
-    return Optional.of(whole(value)).filter(number -> number >= 0);
+    return Optional.of(Quantities.whole(value)).filter(number -> number >= 0);
   }
 
   /** A number from 0 to 1. */
@@ -217,7 +202,7 @@ public record Setting(String origin, String value, boolean given, String former)
 
   /** The number of a port. */
   int port() throws BadSettingException {
-    long port = whole(value);
+    long port = Quantities.whole(value);
     if (port >= 1 && port <= PORT_MAX) {
       return (int) port;
     }
@@ -226,7 +211,7 @@ public record Setting(String origin, String value, boolean given, String former)
 
   /** A leader priority. */
   int priority() throws BadSettingException {
-    long priority = whole(value);
+    long priority = Quantities.whole(value);
     if (priority >= LeaderPriority.NEVER && priority <= LeaderPriority.MAX) {
       return (int) priority;
     }

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.names.Typos;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -190,7 +191,7 @@ final class YamlFile {
         Stream.of(Flag.values()).filter(flag -> flag != Flag.CONFIG_FILE).map(Flag::key).toList();
     return "unknown key "
         + BadSettingException.quoted(key)
-        + Flag.nearest(key, known)
+        + Typos.nearest(key, known)
             .map(nearest -> ": did you mean " + nearest + "?")
             .orElse(": the keys are the flags of the server without the dashes");
   }

@@ -17,7 +17,7 @@
  * <p>Values can be written as for etcd and its tools: booleans as in Go, words in any case, 0 for
  * the default of a quota. An empty variable or YAML key counts as absent. An empty flag is refused,
  * because it usually comes from a shell variable that was not set. {@link io.balsa.config.Spelling}
- * removes quotes and reads durations for all sources.
+ * removes quotes for all sources.
  *
  * <p>A value that an earlier release has taken is never refused here, since the member may have
  * data. {@link io.balsa.config.SettingsReview} lists those that are wrong or doubtful, and the

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.MemberSettings;
+import io.balsa.names.Quantities;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -421,8 +422,16 @@ final class BalsaProperties {
         name,
         value -> {
           String text = unquoted(value);
-          Duration duration = DurationText.parse(text);
-          if (DurationText.lacksUnit(text) && duration.toMillis() <= secondsMax) {
+          long number = Quantities.whole(text.replaceFirst("^\\+", "")); // Negative with a unit.
+          Duration duration =
+              Duration.ofMillis(number < 0 ? Quantities.durationMillis(text) : number);
+          if (duration.toMillis() <= 0) {
+            throw new IllegalArgumentException(
+                "found '"
+                    + text
+                    + "', expected a positive duration such as 500ms, 10s, 1m30s or PT1M");
+          }
+          if (number > 0 && number <= secondsMax) {
             if (duration.toSeconds() == 0) {
               throw new IllegalArgumentException(
                   "found '"

@@ -1,7 +1,7 @@
 package io.balsa.spring;
 
+import io.balsa.names.Typos;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -148,30 +148,11 @@ final class PropertyGroup {
    */
   void refuseSimilar(String name, String meant) {
     for (String given : given()) {
-      if (isSimilar(letters(given), letters(name))) {
+      if (Typos.count(letters(given), letters(name)) <= 1) {
         throw new IllegalArgumentException(
             spellings.get(given) + ": unknown property, did you mean " + fullName(meant) + "?");
       }
     }
-  }
-
-  /** Returns whether one letter was added, dropped or changed, or two neighbours were swapped. */
-  private static boolean isSimilar(String typed, String name) {
-    int at = Arrays.mismatch(typed.toCharArray(), name.toCharArray());
-    if (at < 0) {
-      return true;
-    }
-    String swapped =
-        new StringBuilder(typed.substring(at, Math.min(at + 2, typed.length()))).reverse()
-            + from(typed, at + 2);
-    return from(typed, at + 1).equals(from(name, at))
-        || from(typed, at).equals(from(name, at + 1))
-        || from(typed, at + 1).equals(from(name, at + 1))
-        || swapped.equals(from(name, at));
-  }
-
-  private static String from(String text, int index) {
-    return text.substring(Math.min(index, text.length()));
   }
 
   /** The property as {@code reader} converts it; a refusal gets the property's name. */
