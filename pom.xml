@@ -953,9 +953,6 @@
                 <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.42.0</version><classifier>with-dependencies</classifier></artifactItem>
                 <artifactItem><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.40.0</version><outputDirectory>${project.build.directory}/lint/eclipse</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>3.41.0-eisop1</version></artifactItem>
-                <artifactItem><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>${cyclonedx.version}</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -1663,6 +1660,8 @@
                 <javac srcdir="src/main/build/java" destdir="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" encoding="UTF-8" includeantruntime="false">
                   <compilerarg line="-proc:none -Xlint:all,-path -Werror"/>
                 </javac>
+                <!-- For .ci/lint. -->
+                <echo file="${project.build.directory}/build-classes.classpath" message="${toString:maven.plugin.classpath}"/>
                 <java classname="io.balsa.build.Inventory" classpath="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
                   <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
                   <arg file="${project.build.directory}/balsa.cdx.json"/>
