@@ -293,18 +293,6 @@ class GuestTest {
     assertThat(log).doesNotContain("cannot access");
   }
 
-  @Test
-  void onTheModulePathAMemberOnlyWarnsWithoutTheExportOfBuffers() throws IOException {
-    List<String> options = modulePath();
-    String refusal = call(options, "start").get(0);
-    String export = " --add-exports io.vertx.core/io.vertx.core.impl.buffer=io.balsa";
-    options.addAll(
-        List.of(refusal.substring(refusal.indexOf("--")).replace(export, "").split(" ")));
-
-    assertServes(run(options, Member.class, memberArguments()));
-    assertThat(log).containsOnlyOnce("a Balsa member cannot access").contains(export);
-  }
-
   /** On the module path, Vert.x is not resolved for an application that requires only Balsa. */
   @Test
   void theJdkEntryPointsLinkWithoutVertx() throws IOException {
@@ -353,17 +341,16 @@ class GuestTest {
     }
 
     @Test
-    void onTheModulePathAClientWarnsUntilItHasTheOptionsThatItNames() throws IOException {
+    void onTheModulePathAClientRunsWithTheOptionsThatItsRefusalNames() throws IOException {
       List<String> options = modulePath();
       options.add("--add-modules=ALL-DEFAULT,org.slf4j,com.fasterxml.jackson.core");
 
-      assertThat(run(options, Client.class, member.url())).containsExactly("read welcome");
+      List<String> refusals = call(options, "create", "onEventBus");
 
-      assertThat(log).containsOnlyOnce("start the JVM with --");
-      String advice = log.substring(log.indexOf("--add-modules")).lines().findFirst().orElseThrow();
-      options.addAll(List.of(advice.split(" ")));
+      assertThat(refusals).hasSize(2).allMatch(each -> each.contains("client cannot access"));
+      String refusal = refusals.get(0);
+      options.addAll(List.of(refusal.substring(refusal.indexOf("--")).split(" ")));
       assertThat(run(options, Client.class, member.url())).containsExactly("read welcome");
-      assertThat(log).doesNotContain("cannot access");
     }
   }
 

@@ -12,12 +12,6 @@ import io.vertx.core.eventbus.impl.MessageConsumerImpl;
  * consumer is unregistered. That is harmless, but an ordinary Vert.x consumer would log it.
  */
 public final class QuietConsumer {
-  // This is false on the module path. Suppressing the warning is not worth another --add-exports.
-  private static final boolean IS_EXPORTED =
-      Vertx.class
-          .getModule()
-          .isExported("io.vertx.core.eventbus.impl", QuietConsumer.class.getModule());
-
   private QuietConsumer() {}
 
   /**
@@ -27,7 +21,7 @@ public final class QuietConsumer {
   public static <T> MessageConsumer<T> of(Vertx vertx, String address, Handler<T> handler) {
     MessageConsumer<T> consumer =
         vertx.eventBus().localConsumer(address, message -> handler.handle(message.body()));
-    if (IS_EXPORTED && consumer instanceof MessageConsumerImpl<T> known) {
+    if (consumer instanceof MessageConsumerImpl<T> known) {
       known.discardHandler(late -> {});
     }
     return consumer;

@@ -41,28 +41,25 @@ public final class Libraries {
   private static final Use SLF4J = new Use("org.slf4j", "org.slf4j.Logger");
   private static final Use JACKSON =
       new Use("com.fasterxml.jackson.core", "com.fasterxml.jackson.core.JsonFactory");
-  private static final List<Use> OF_CLIENT = List.of(VERTX, SLF4J, JACKSON);
-  private static final List<Use> OF_MEMBER =
+  private static final List<Use> OF_CLIENT =
       List.of(
           VERTX,
           SLF4J,
           JACKSON,
+          new Use("io.vertx.core", "io.vertx.core.impl.future.FutureImpl"),
+          new Use("io.vertx.core", "io.vertx.core.impl.buffer.VertxByteBufAllocator"),
+          new Use("io.vertx.core", "io.vertx.core.http.impl.HttpClientBuilderInternal"),
+          new Use("io.vertx.core", "io.vertx.core.net.impl.ConnectionBase"));
+  private static final List<Use> ONLY_OF_MEMBER =
+      List.of(
           new Use("com.google.gson", "com.google.gson.Gson"),
           new Use("io.vertx.web", "io.vertx.ext.web.Router"),
           new Use("io.vertx.grpc.server", "io.vertx.grpc.server.GrpcServer"),
           new Use("io.vertx.grpc.client", "io.vertx.grpc.client.impl.GrpcClientImpl"),
-          new Use("io.vertx.core", "io.vertx.core.http.impl.CleanableHttpServer"),
           new Use("io.vertx.core", "io.vertx.core.http.impl.tcp.TcpHttpServer"),
-          new Use("io.vertx.core", "io.vertx.core.net.impl.ConnectionBase"));
-
-  // Balsa runs without these exports, but then lacks features: see port.netty.VertxExports
-  // and client.core.LazyFutures.
-  private static final List<Use> OPTIONAL_FOR_HTTP =
-      List.of(
-          new Use("io.vertx.core", "io.vertx.core.net.impl.ConnectionBase"),
-          new Use("io.vertx.core", "io.vertx.core.http.impl.HttpClientBuilderInternal"),
-          new Use("io.vertx.core", "io.vertx.core.impl.buffer.VertxByteBufAllocator"),
-          new Use("io.vertx.core", "io.vertx.core.impl.future.FutureImpl"));
+          new Use("io.vertx.core", "io.vertx.core.eventbus.impl.MessageConsumerImpl"));
+  private static final List<Use> OF_MEMBER =
+      Stream.concat(OF_CLIENT.stream(), ONLY_OF_MEMBER.stream()).toList();
 
   /**
    * A class that stands for an explicit module, or for one of its {@code impl} packages. Balsa is
@@ -79,7 +76,7 @@ public final class Libraries {
    */
   public static void checkForClient() {
     checkForEventBusClient();
-    checkHttp("a Balsa client", OF_CLIENT);
+    checkHttp("a Balsa client");
   }
 
   /**
@@ -98,7 +95,7 @@ public final class Libraries {
    */
   public static void checkForMember() {
     check("a Balsa member", "5.1", "io.vertx.core.http.HttpServerConfig", OF_MEMBER);
-    checkHttp("a Balsa member", OF_MEMBER);
+    checkHttp("a Balsa member");
   }
 
   /** {@code newClass} came with the Vert.x of {@code version}. */
@@ -131,7 +128,7 @@ public final class Libraries {
     }
   }
 
-  private static void checkHttp(String who, List<Use> uses) {
+  private static void checkHttp(String who) {
     if (isShaded()) {
       return;
     }
@@ -143,13 +140,6 @@ public final class Libraries {
           NETTY_WITH_QUERY,
           nettyVersion("netty-codec-http"),
           NETTY_WITH_QUERY);
-    }
-    Use missing = firstInaccessible(OPTIONAL_FOR_HTTP);
-    if (missing != null) {
-      warnOnce(
-          "Balsa may need more memory, Future.timeout may not withdraw a request for a lock,"
-              + " and clients may detect a frozen member late, because "
-              + inaccessible(who, missing, uses).getMessage());
     }
   }
 
@@ -230,7 +220,7 @@ public final class Libraries {
     String target = balsa.isNamed() ? balsa.getName() : "ALL-UNNAMED";
     Set<String> modules = new LinkedHashSet<>(List.of("ALL-DEFAULT"));
     Set<String> exports = new LinkedHashSet<>();
-    for (Use use : Stream.concat(uses.stream(), OPTIONAL_FOR_HTTP.stream()).toList()) {
+    for (Use use : uses) {
       modules.add(use.module());
       String name = use.className().substring(0, use.className().lastIndexOf('.'));
       if (name.contains(".impl")) {

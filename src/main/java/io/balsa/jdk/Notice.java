@@ -24,8 +24,7 @@ final class Notice<T> {
   // This object guards the next three fields.
   private List<CompletableFuture<T>> waiting = new ArrayList<>();
   private int sweepSize = SWEEP_SIZE_MIN;
-  private Throwable
-      site; // The first caller's stack trace, because one for each would be too large.
+  private Throwable site; // Only the first caller's stack trace, to save memory.
 
   Notice(CompletableFuture<T> outcome, CallbackThreads threads) {
     this.outcome = outcome;
@@ -42,7 +41,8 @@ final class Notice<T> {
 
   /**
    * Forwards the methods of {@link CompletionStage} to the caller's future. A subclass of {@link
-   * CompletableFuture} would not do, because it cannot detect that {@code anyOf} depends on it.
+   * CompletableFuture} would be unsafe: it cannot detect that {@code anyOf} depends on it, so that
+   * caller would never learn of a lost lock.
    */
   private final class Stage implements InvocationHandler {
     private final CompletableFuture<T> future = new CompletableFuture<>();

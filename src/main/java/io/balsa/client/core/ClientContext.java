@@ -110,7 +110,7 @@ public final class ClientContext {
    * The result retains no memory while it has no listener.
    */
   public <T> Future<T> toCaller(Future<T> future) {
-    return LazyFutures.ofCaller(future, scheduler);
+    return LazyFuture.ofCaller(future, scheduler);
   }
 
   private static <T> Future<T> onCaller(Future<T> future) {

@@ -16,11 +16,10 @@ import java.util.concurrent.TimeoutException;
  * One caller's view of a long-lived future, such as the end of a lease. The long-lived future
  * refers to the view only while the view has listeners, so a view that is merely polled is garbage.
  *
- * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other. Use
- * it only through {@link LazyFutures}, which checks that Vert.x allows that.
+ * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Listeners must not run under a lock.
-final class LazyFuture<T> extends FutureImpl<T> {
+public final class LazyFuture<T> extends FutureImpl<T> {
   private final FutureBase<T> source;
   private final Scheduler scheduler;
   private final Throwable site; // Null if the caller is on an event loop.
@@ -36,18 +35,17 @@ final class LazyFuture<T> extends FutureImpl<T> {
     this.site = site;
   }
 
+  /** Returns the source's outcome on the caller's context, with the caller's stack trace. */
   static <T> Future<T> ofCaller(Future<T> source, Scheduler scheduler) {
     Throwable site = Context.isOnEventLoopThread() ? null : new Throwable();
     return new LazyFuture<>((FutureBase<T>) source, ContextInternal.current(), scheduler, site);
   }
 
-  static <T> Scheduler.Pending listen(Future<T> future, Completable<T> listener) {
-    if (future instanceof FutureBase<T> removable) {
-      removable.addListener(listener);
-      return () -> removable.removeListener(listener);
-    }
-    future.onComplete(listener);
-    return Scheduler.Pending.NONE;
+  /** Adds a listener to a future. Any thread may cancel the result to remove the listener. */
+  public static <T> Scheduler.Pending listen(Future<T> future, Completable<T> listener) {
+    FutureBase<T> removable = (FutureBase<T>) future;
+    removable.addListener(listener);
+    return () -> removable.removeListener(listener);
   }
 
   @Override

@@ -17,10 +17,9 @@ import java.util.function.Supplier;
  * The Vert.x future of a call that waits for a lock. The call is withdrawn when {@code timeout} or
  * {@code await} gives up on this future, or on a future derived from it.
  *
- * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other. Use
- * it only through {@link LazyFutures}, which checks that Vert.x allows that.
+ * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other.
  */
-final class WithdrawableFuture<T> extends FutureImpl<T> {
+public final class WithdrawableFuture<T> extends FutureImpl<T> {
   private final Withdrawal withdrawal;
   private final boolean isResultLock;
 
@@ -30,8 +29,13 @@ final class WithdrawableFuture<T> extends FutureImpl<T> {
     this.isResultLock = isResultLock;
   }
 
-  /** Implements {@link LazyFutures#withdrawable}. */
-  static <T> Future<T> of(Function<Future<Void>, Future<T>> call, Consumer<T> release) {
+  /**
+   * Starts a call that waits for a lock.
+   *
+   * @param call gets a future that completes, on any thread, if the caller gives up
+   * @param release releases a lock that is granted after that; null if the result is no lock
+   */
+  public static <T> Future<T> of(Function<Future<Void>, Future<T>> call, Consumer<T> release) {
     Promise<Void> withdrawn = Promise.promise();
     Withdrawal withdrawal = new Withdrawal(withdrawn::complete);
     WithdrawableFuture<T> future =

@@ -1,7 +1,7 @@
 package io.balsa.client.rx;
 
 import io.balsa.client.core.CallCancellation;
-import io.balsa.client.core.LazyFutures;
+import io.balsa.client.core.LazyFuture;
 import io.balsa.client.core.Scheduler;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Single;
@@ -90,7 +90,7 @@ public final class RxCalls {
       if (release == null) {
         // The future may live for long, as that of rxEnded does, so a disposal stops listening.
         Future<T> result = outcome;
-        Scheduler.Pending listener = LazyFutures.listen(result, (value, failure) -> settle(result));
+        Scheduler.Pending listener = LazyFuture.listen(result, (value, failure) -> settle(result));
         cancelled.future().onComplete(none -> listener.cancel());
       } else {
         outcome.onComplete(this::settle);

@@ -8,8 +8,8 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
 import io.balsa.client.Scope;
 import io.balsa.client.core.ClientContext;
-import io.balsa.client.core.LazyFutures;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.WithdrawableFuture;
 import io.balsa.client.lock.Locks;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -26,7 +26,7 @@ public record QueueElection(
     implements Election {
   @Override
   public Future<Leadership> campaign(Buffer value, LockOptions options) {
-    return LazyFutures.withdrawable(stop -> campaign(value, options, stop), Leadership::resign);
+    return WithdrawableFuture.of(stop -> campaign(value, options, stop), Leadership::resign);
   }
 
   /** Campaigns, but stops waiting when {@code stop} completes. */

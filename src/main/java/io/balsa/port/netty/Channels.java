@@ -11,12 +11,9 @@ import io.vertx.core.net.impl.ShutdownEvent;
 final class Channels {
   private Channels() {}
 
-  /**
-   * Whether this is a server's connection or a pooled one, and Vert.x exports its channel. Code
-   * that runs in a client must check this first.
-   */
-  static boolean isAccessible(HttpConnection connection) {
-    return VertxExports.CHANNELS && connection instanceof ConnectionBase;
+  /** Whether a connection has a channel of its own, and does not wrap another connection. */
+  static boolean hasChannel(HttpConnection connection) {
+    return connection instanceof ConnectionBase;
   }
 
   static Channel of(HttpConnection connection) {

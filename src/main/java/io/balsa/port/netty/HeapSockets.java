@@ -62,9 +62,6 @@ public final class HeapSockets {
 
   /** Prepares a client connection for heap buffers. Call this before its first request. */
   public static void connected(HttpConnection connection) {
-    if (!VertxExports.HEAP_BUFFERS) {
-      return;
-    }
     Channel channel = Channels.of(connection);
     if (channel.alloc() instanceof HeapAllocator) {
       PiecewiseWrites.install(channel);
@@ -72,7 +69,7 @@ public final class HeapSockets {
   }
 
   static boolean appliesTo(Vertx vertx) {
-    return IS_SCARCE && VertxExports.HEAP_BUFFERS && !vertx.isNativeTransportEnabled();
+    return IS_SCARCE && !vertx.isNativeTransportEnabled();
   }
 
   /** Makes accepted connections use heap buffers. Each also needs {@link PiecewiseWrites}. */

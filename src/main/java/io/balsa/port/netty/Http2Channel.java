@@ -23,11 +23,9 @@ public final class Http2Channel {
     this.http2 = http2;
   }
 
-  /**
-   * Returns a connection's channel, or empty for HTTP/1.1 or if Vert.x does not export channels.
-   */
+  /** Returns a connection's channel, or empty for HTTP/1.1. */
   public static Optional<Http2Channel> of(HttpConnection connection) {
-    return Channels.isAccessible(connection)
+    return Channels.hasChannel(connection)
         ? Optional.ofNullable(
                 Channels.of(connection).pipeline().context(Http2ConnectionHandler.class))
             .map(Http2Channel::new)
@@ -41,7 +39,7 @@ public final class Http2Channel {
 
   /** Whether a connection of either HTTP version is open. Any thread may call this. */
   public static boolean isOpen(HttpConnection connection) {
-    return Channels.isAccessible(connection) && Channels.of(connection).isOpen();
+    return Channels.hasChannel(connection) && Channels.of(connection).isOpen();
   }
 
   /**
@@ -53,7 +51,7 @@ public final class Http2Channel {
    */
   public static boolean isAboveLastStream(HttpClientRequest request) {
     // Get the handler from its context, because the pipeline of a closed connection is empty.
-    if (!(Channels.isAccessible(request.connection())
+    if (!(Channels.hasChannel(request.connection())
         && Channels.vertxHandler(request.connection()).handler()
             instanceof Http2ConnectionHandler handler
         && handler.connection().goAwayReceived())) {

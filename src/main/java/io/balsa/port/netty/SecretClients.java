@@ -60,7 +60,7 @@ public final class SecretClients {
 
   /** Whether the connection of a request has proved the cluster secret. */
   public static boolean hasProved(HttpServerRequest request) {
-    return Channels.isAccessible(request.connection())
+    return Channels.hasChannel(request.connection())
         && Channels.of(request.connection()).hasAttr(PROVED);
   }
 

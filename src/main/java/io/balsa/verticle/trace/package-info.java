@@ -5,6 +5,6 @@
  * <p>Exists only where the Vert.x of the member has a tracer. {@link
  * io.balsa.verticle.trace.TracedOutbox} watches what the parts of a member send to each other, so
  * the engine knows nothing of spans. The transport sends the headers of a trace beside the entries;
- * members without a tracer, and those of version 0.1.0, ignore them.
+ * members without a tracer ignore them.
  */
 package io.balsa.verticle.trace;
