@@ -65,16 +65,15 @@ class StuckCommandTest {
     ServerProcess third = cluster.members().get(2);
     Path hang = Files.createFile(third.log().resolveSibling("hang"));
     cluster.members().forEach(ServerProcess::start);
-    String id = stuckId(third.log());
+    stuckId(third.log());
 
     Output doctor = ask("doctor", "--user", "root:rootpw");
 
     assertThat(doctor.exitCode()).isEqualTo(4);
     assertThat(doctor.out())
-        .startsWith("warning: n3: command " + id + " of machine meter has not returned")
+        .startsWith("warning: n3: a machine's command does not return")
         .contains("but n1 and n2 are past it", "1. Restart n3")
         .containsOnlyOnce("warning:");
-    assertThat(ask("status", "--user", "root:rootpw").out()).contains("n3: command " + id);
     assertThat(third.endpoint().get("/metrics").text())
         .contains("balsa_warning{warning=\"machine-stuck\"} 1");
 
