@@ -20,8 +20,7 @@ import java.util.Base64;
  */
 public final class KeyProof {
   /**
-   * The name of the header. Older members would mistake an {@code Authorization} header for a
-   * token.
+   * The name of the header. It is not {@code Authorization}, because that header carries a token.
    */
   public static final String HEADER = "balsa-key-proof";
 

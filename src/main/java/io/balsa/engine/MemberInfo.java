@@ -18,7 +18,7 @@ public record MemberInfo(long id, String name, List<String> peerUrls, List<Strin
   /**
    * What a member without a client port publishes. Every release takes an empty list for a member
    * that has never run, and would let an empty data directory take its ID. It is no host name, so
-   * nobody dials it where an older member lists it.
+   * nobody dials it.
    */
   public static final List<String> NO_CLIENT_PORT = List.of("(none)");
 

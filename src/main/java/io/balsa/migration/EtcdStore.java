@@ -69,7 +69,7 @@ public final class EtcdStore implements AutoCloseable {
   private static final long PAUSE_MILLIS = 100;
   private static final int ROUNDS_MAX = 3;
   private static final int CALLS_IN_FLIGHT_MAX = 256;
-  // A stream costs far more than a message, but older members answer its messages one by one.
+  // A stream costs far more than a message, but a store may answer its messages one by one.
   private static final int RENEWALS_PER_STREAM = 50;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
   // Half of a connection's stream IDs (RFC 9113 §5.1.1). The other half lets a call finish.

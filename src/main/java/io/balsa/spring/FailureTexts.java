@@ -13,7 +13,7 @@ enum FailureTexts {
   private static final String MASK = "******"; // As in Actuator's own endpoints.
   // What io.balsa.data.Quote has marked. A shortened text may have lost its closing mark.
   private static final Pattern MARKED = Pattern.compile("(?s)<<.*?(>>|\\z)");
-  // An unmarked result of Throwable.toString(), as members up to release 0.8.0 send it. Its end is
+  // An unmarked result of Throwable.toString(), which a library may put into a message. Its end is
   // unknown, but a semicolon most likely begins the next part of Balsa's text.
   private static final Pattern UNMARKED = Pattern.compile("(\\.[\\w$]*(?:Exception|Error): )[^;]*");
 

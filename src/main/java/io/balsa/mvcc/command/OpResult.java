@@ -69,7 +69,7 @@ public sealed interface OpResult {
    * @param refusal null if the machine has accepted it
    * @param value the encoded result, or the reason for the refusal as text
    * @param code the application's code for its refusal; null for none. Only from cluster version 4
-   *     on, because older members cannot decode it
+   *     on, because the snapshots of version 3 have no place for it
    */
   record Answered(Refusal refusal, Bytes value, String code) implements OpResult {
     public Answered {
