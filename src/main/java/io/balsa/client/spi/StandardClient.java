@@ -32,8 +32,8 @@ import io.balsa.client.core.CallCancellation;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
-import io.balsa.client.core.LazyFutures;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.WithdrawableFuture;
 import io.balsa.client.job.JobAction;
 import io.balsa.client.job.JobKeys;
 import io.balsa.client.job.JobReport;
@@ -319,7 +319,7 @@ final class StandardClient implements InternalClient {
   }
 
   private static Future<BalsaLock> withdrawable(Function<Future<Void>, Future<BalsaLock>> request) {
-    return LazyFutures.withdrawable(request, BalsaLock::unlock);
+    return WithdrawableFuture.of(request, BalsaLock::unlock);
   }
 
   @Override
@@ -355,7 +355,7 @@ final class StandardClient implements InternalClient {
                 options.getTtlSeconds(),
                 request(name, HolderLimit.EXCLUSIVE, options),
                 work);
-    return LazyFutures.withdrawable(stop -> CallCancellation.during(stop, call), null);
+    return WithdrawableFuture.of(stop -> CallCancellation.during(stop, call), null);
   }
 
   @Override
