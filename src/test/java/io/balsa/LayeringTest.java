@@ -500,7 +500,7 @@ class LayeringTest {
           "internals.CloseHooks",
           "internals.Contexts",
           "internals.ForwardingRequest",
-          "load.GrpcConnection",
+          "internals.Sockets",
           "port.netty.BootstrapInterceptor",
           "port.netty.Channels",
           "port.netty.ConnectedGrpcClient",

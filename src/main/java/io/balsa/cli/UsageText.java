@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.config.BadSettingException;
 import io.balsa.names.Typos;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -40,8 +41,10 @@ final class UsageText {
     }
     if (refused instanceof MissingParameterException missing && !missing.getMissing().isEmpty()) {
       ArgSpec argument = missing.getMissing().get(0);
+      List<String> typed = refused.getCommandLine().getParseResult().expandedArgs();
       boolean isGiven = // The parser throws the same for a flag without its value.
-          argument instanceof OptionSpec && !refused.getMessage().contains("required option");
+          argument instanceof OptionSpec option
+              && !Collections.disjoint(List.of(option.names()), typed);
       return name(argument)
           + (isGiven
               ? ": needs a value"

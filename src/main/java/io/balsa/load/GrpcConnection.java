@@ -1,6 +1,8 @@
 package io.balsa.load;
 
 import io.balsa.data.Endpoint;
+import io.balsa.internals.Contexts;
+import io.balsa.internals.Sockets;
 import io.balsa.net.ConnectFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,20 +16,23 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.AsciiString;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetSocket;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
  * One HTTP/2 connection for gRPC calls, without a client library: a general gRPC or HTTP client
- * would use more CPU than the store does. Each call is a stream of its own; the calls of one turn
- * of the event loop share a flush. Confined to the context that opened it.
+ * would use more CPU than the store does, as the benchmark {@code bench-client} shows. Each call is
+ * a stream of its own; the calls of one turn of the event loop share a flush. Confined to the
+ * context that opened it.
  *
  * <p>When its stream ids have run out, it passes new calls to a successor, and closes after its own
  * last call.
@@ -35,8 +40,8 @@ import java.util.List;
 final class GrpcConnection {
   private static final int WINDOW_BYTES = 16 << 20; // So that flow control does not limit reads.
 
-  private final ContextInternal context = ContextInternal.current();
-  private final Promise<GrpcConnection> opened = context.promise();
+  private final Context context = Vertx.currentContext();
+  private final Promise<GrpcConnection> opened = Contexts.promise(context);
   private final IntObjectMap<GrpcCall> calls = new IntObjectHashMap<>(); // By stream id.
   private final NetClient client;
   private final Endpoint endpoint;
@@ -48,16 +53,12 @@ final class GrpcConnection {
   private Future<GrpcConnection> successor; // Null until a call finds no stream id.
 
   private GrpcConnection(
-      NetClient client,
-      NetSocketInternal socket,
-      Endpoint endpoint,
-      String token,
-      int firstStream) {
+      NetClient client, NetSocket socket, Endpoint endpoint, String token, int firstStream) {
     this.client = client;
     this.writer = new FrameWriter(WINDOW_BYTES, firstStream);
     this.endpoint = endpoint;
     this.token = token;
-    this.channel = socket.channelHandlerContext();
+    this.channel = Sockets.vertxHandler(socket);
     socket.exceptionHandler(this::broke).closeHandler(none -> closed());
     channel.pipeline().addBefore(channel.name(), null, new Reader());
     flushSoon();
@@ -83,8 +84,7 @@ final class GrpcConnection {
                 .setSsl(endpoint.tls()))
         .compose(
             socket ->
-                new GrpcConnection(client, (NetSocketInternal) socket, endpoint, token, firstStream)
-                    .opened.future());
+                new GrpcConnection(client, socket, endpoint, token, firstStream).opened.future());
   }
 
   /** What all calls of a method have in common. */
@@ -107,7 +107,8 @@ final class GrpcConnection {
 
   /** Begins a call that goes on; {@code messages} receives each message of the answer. */
   Future<Void> open(Http2Headers method, byte[] message, Handler<byte[]> messages) {
-    return startCall(method, message, each -> context.dispatch(each, messages)).mapEmpty();
+    return startCall(method, message, each -> Contexts.dispatch(context, each, messages))
+        .mapEmpty();
   }
 
   private Future<byte[]> startCall(Http2Headers method, byte[] message, Handler<byte[]> messages) {
@@ -120,7 +121,7 @@ final class GrpcConnection {
     if (!channel.channel().isActive()) {
       return Future.failedFuture(closedReason());
     }
-    Promise<byte[]> outcome = context.promise();
+    Promise<byte[]> outcome = Contexts.promise(context);
     byte[] body =
         ByteBuffer.allocate(GrpcCall.PREFIX_BYTES + message.length)
             .put((byte) 0)
@@ -158,7 +159,7 @@ final class GrpcConnection {
   }
 
   private void closed() {
-    opened.tryFail("Connection was closed"); // As Vert.x says it, which ConnectFailure knows.
+    opened.tryFail(new HttpClosedException(closedReason()));
     failAll(closedReason());
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.net;
 
+import io.balsa.internals.Sockets;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -55,8 +56,8 @@ public final class ConnectFailure {
     if (refused.isPresent()) {
       return "does not respond: " + refused.get();
     }
-    if (says(failure, "Connection was closed")) {
-      return "closed the connection: "
+    if (causes(failure).anyMatch(Sockets::isClosed)) {
+      return "closed the connection: has it stopped, or "
           + (tls ? "does it require a certificate signed by its CA?" : "is it an https URL?");
     }
     if (is(failure, UnknownHostException.class) || is(failure, UnresolvedAddressException.class)) {
@@ -78,11 +79,5 @@ public final class ConnectFailure {
 
   private static boolean is(Throwable failure, Class<?> type) {
     return causes(failure).anyMatch(type::isInstance);
-  }
-
-  private static boolean says(Throwable failure, String text) {
-    return causes(failure)
-        .map(cause -> String.valueOf(cause.getMessage()))
-        .anyMatch(message -> message.contains(text));
   }
 }

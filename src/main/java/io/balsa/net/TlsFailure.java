@@ -1,9 +1,9 @@
 package io.balsa.net;
 
+import io.balsa.internals.Sockets;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import io.vertx.core.VertxException;
 import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -27,8 +27,6 @@ public final class TlsFailure {
   private static final Pattern OF_CERTIFICATE =
       Pattern.compile("bad_certificate|certificate_\\w+|unknown_ca");
   private static final String NO_TLS = "the other end speaks plain text, not TLS";
-  private static final String GONE = "Connection closed while SSL/TLS handshake was in progress";
-  private static final String CLOSED = "Connection was closed"; // The words of Vert.x.
   // This exception is matched by name, because the Netty of early Vert.x 5.0 releases lacks it.
   private static final String NO_HTTP = "InvalidLineSeparatorException";
   private static final int DEPTH_MAX = 20; // Of causes, which may form a cycle.
@@ -68,7 +66,7 @@ public final class TlsFailure {
    * @param tls whether the connection was to have it
    */
   public static Throwable ofConnecting(boolean tls, Throwable failure) {
-    if (!isClosedEarly(failure)) {
+    if (!Sockets.isClosed(failure)) {
       return failure;
     }
     return tls ? new ClosedAfterHandshake() : new ClosedWithoutResponse();
@@ -90,7 +88,7 @@ public final class TlsFailure {
 
   /** Whether a failure to connect looks like a refusal, but a port that closes can cause it too. */
   public static boolean mayBeClosingPort(Throwable failure) {
-    return isClosedEarly(failure)
+    return Sockets.isClosed(failure)
         || (failure instanceof SSLException
             && causes(failure)
                 .noneMatch(
@@ -125,17 +123,12 @@ public final class TlsFailure {
     return cause instanceof SSLException && String.valueOf(cause.getMessage()).contains(ALERT);
   }
 
-  private static boolean isClosedEarly(Throwable failure) {
-    return failure instanceof VertxException && CLOSED.equals(failure.getMessage());
-  }
-
   /** Not where the other end just went away, which is how load balancers ask who listens. */
   private static boolean isRefusal(Throwable cause) {
     return cause instanceof CertificateException
         || cause instanceof SSLException
             && !(cause instanceof SslClosedEngineException)
-            && !(cause instanceof SslHandshakeTimeoutException)
-            && !String.valueOf(cause.getMessage()).startsWith(GONE);
+            && !(cause instanceof SslHandshakeTimeoutException);
   }
 
   private static String text(Throwable tls) {
