@@ -157,9 +157,12 @@ class GivingUpTest {
     WRAPPED_TIMEOUT,
     JOB_TIMEOUT;
 
-    Future<?> run(BalsaClient client, CompletableFuture<Void> mayEnd) {
+    Future<?> run(BalsaClient client, Promise<Void> begun, CompletableFuture<Void> mayEnd) {
       Function<Object, Future<Void>> step =
-          any -> Vertx.currentContext().executeBlocking(mayEnd::join);
+          any -> {
+            begun.complete();
+            return Vertx.currentContext().executeBlocking(mayEnd::join);
+          };
       return switch (this) {
         case VERTX_TIMEOUT -> client.withLock("n", step.andThen(Cut::limited)::apply);
         case WRAPPED_TIMEOUT ->
@@ -193,8 +196,10 @@ class GivingUpTest {
   @EnumSource
   void workThatIsCutShortKeepsItsLockUntilItsBlockingStepEnds(Cut cut) {
     CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-    Future<?> call = cut.run(client, mayEnd);
+    Promise<Void> begun = Promise.promise();
+    Future<?> call = cut.run(client, begun, mayEnd);
     try {
+      await(begun.future()); // The timeouts count from here.
       never("the call ends", MOMENT, call::isComplete);
       until("the lock is held", () -> keys() > 0);
     } finally {
