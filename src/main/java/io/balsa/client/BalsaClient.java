@@ -394,7 +394,7 @@ public interface BalsaClient {
   /**
    * Returns the partitions with this name, which the instances of an application share out.
    *
-   * @param count 1 to {@value Partitions#COUNT_MAX}
+   * @param count 1 to 4,096
    * @throws RefusedException of the kind {@code invalid} if the name is empty or the count invalid
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
@@ -406,7 +406,7 @@ public interface BalsaClient {
   /**
    * Returns the typed value that is stored as JSON in this key.
    *
-   * @param type a type that {@link io.balsa.machine.Codec#json} supports, usually a record
+   * @param type a type that {@code Codec.json} supports, usually a record
    * @param defaults the value while the key is missing; it also supplies missing components
    * @throws RefusedException of the kind {@code invalid} if the key is empty, or the defaults
    *     cannot be stored

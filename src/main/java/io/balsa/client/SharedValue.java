@@ -11,7 +11,7 @@ import java.util.function.Function;
  *
  * <p>A missing key or component takes its default. The stored value is <em>bad</em> if it is not
  * JSON of the value's type, if the type's constructor rejects it, or if it has a misspelt
- * component. {@link io.balsa.machine.Codec#jsonWithDefaults} has the rules.
+ * component. {@code Codec.jsonWithDefaults} has the rules.
  *
  * @param <T> the value's type, usually a record
  */

@@ -172,7 +172,7 @@ class BalsaAutoConfigurationTest {
               assertThat(context).doesNotHaveBean(HealthIndicator.class);
               assertThat(context)
                   .getBeans(MeterBinder.class)
-                  .containsOnlyKeys("balsaMetrics", "balsaJobMetrics");
+                  .containsOnlyKeys("balsaMetrics", "balsaJobMetrics", "balsaPartitionMetrics");
             });
 
     assertThat(directory).isEmptyDirectory();

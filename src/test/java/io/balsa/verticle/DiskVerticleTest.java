@@ -27,6 +27,7 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,7 +60,11 @@ class DiskVerticleTest {
                     new StoreGate(),
                     failures::add),
                 new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
-    Entry entry = new Entry(1, 1, EntryType.NORMAL, Bytes.wrap(new byte[SEGMENT_BYTES * 3 / 5]));
+    Bytes small = Bytes.wrap(new byte[SEGMENT_BYTES / 100]); // Large entries need no spare segment.
+    List<Entry> entries =
+        LongStream.rangeClosed(1, 60)
+            .mapToObj(index -> new Entry(1, index, EntryType.NORMAL, small))
+            .toList();
 
     bus.toDisk(
         new DiskInput.Append(
@@ -68,7 +73,7 @@ class DiskVerticleTest {
                     1,
                     Message.APPEND_THREAD,
                     new HardState(1, 1, 0),
-                    List.of(entry),
+                    entries,
                     Snapshot.EMPTY,
                     true,
                     List.of()))));

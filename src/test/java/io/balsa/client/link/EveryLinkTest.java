@@ -282,16 +282,14 @@ class EveryLinkTest {
   void eachRefusalHasItsCodes(Refusal refusal) throws Exception {
     RefusalCodes codes = RefusalCodes.of(refusal);
     boolean passes = List.of(429, 503, 504).contains(codes.http());
+    boolean mayBeApplied = refusal == Refusal.ANSWER_FORGOTTEN || refusal == Refusal.ANSWER_LOST;
     for (Way way : Way.values()) {
-      answers.add(new Reply.Refused(refusal, false, "found this, expected that"));
+      answers.add(new Reply.Refused(refusal, mayBeApplied, "found this, expected that"));
       Future<PutResult> put = put(LINKS.get(way), null);
       if (passes && way != Way.IN_PROCESS) {
         assertThat(await(put).version()).as("%s", way).isPositive();
       } else {
         BalsaException refused = failure(put);
-        // Members before 0.4.0 say that a forgotten answer is a refusal.
-        boolean mayBeApplied =
-            refusal == Refusal.ANSWER_FORGOTTEN || refusal == Refusal.ANSWER_LOST;
         assertThat(refused)
             .as("%s", way)
             .isInstanceOf(mayBeApplied ? OutcomeUnknownException.class : RefusedException.class);

@@ -386,9 +386,11 @@ class PeerRefusalTest {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
-    caller.write(hello(hello -> hello.setName("n".repeat(5 * 1024 * 1024))));
+    Frame frame = hello(hello -> hello.setName("n".repeat(5 * 1024 * 1024)));
 
-    caller.awaitRefusal("frame too large: 5242919 > 4195328 bytes");
+    caller.write(frame);
+
+    caller.awaitRefusal("frame too large: " + frame.getSerializedSize() + " > 4195328 bytes");
     assertStillTakesPeers(vertx, two);
   }
 
