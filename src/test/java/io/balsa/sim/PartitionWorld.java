@@ -10,6 +10,7 @@ import io.balsa.engine.ClusterVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -49,6 +50,9 @@ final class PartitionWorld {
     BREAK_LOCK,
     STOP_CLUSTER
   }
+
+  private static final List<Disturbance> GRACEFUL =
+      List.copyOf(EnumSet.range(Disturbance.JOIN, Disturbance.ROLL_OUT));
 
   final Timeline timeline;
   private final long seed;
@@ -233,8 +237,8 @@ final class PartitionWorld {
     if (!isDisturbed) {
       return;
     }
-    int kinds = isGraceful ? Disturbance.CRASH.ordinal() : Disturbance.values().length;
-    strike(Disturbance.values()[random.nextInt(kinds)], anyInstance());
+    List<Disturbance> kinds = isGraceful ? GRACEFUL : List.of(Disturbance.values());
+    strike(kinds.get(random.nextInt(kinds.size())), anyInstance());
     timeline.after(random.nextInt(3_000) * Timeline.MILLIS, this::disturb);
   }
 

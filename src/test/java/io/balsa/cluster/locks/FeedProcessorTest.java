@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class FeedProcessorTest {
   private static final int PARTITIONS = 24;
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private record Batch(Instance instance, int partition, long offset, long token) {}
 
@@ -164,6 +164,7 @@ class FeedProcessorTest {
             "-Xmx128m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "-Dlog4j2.configurationFile=log4j2-stderr.xml",
             FeedInstance.class.getName());
     Process process =
         Subprocess.java(Stream.concat(command, Stream.of(urls)).toArray(String[]::new))

@@ -106,7 +106,7 @@ class LockRunTest {
 
   @Test
   void theCommandAndJavaExcludeEachOtherAndTheExitCodeIsPassedOn() throws Exception {
-    lock.lock();
+    assertThat(lock.tryLock()).isTrue();
     long javaToken = lock.fencingToken();
     assertThat(exitCode(run("a/b --wait 0", "exit 0"))).isEqualTo(75);
     assertThat(exitCode(run("a/b --wait 1", "exit 0"))).isEqualTo(75);
