@@ -14,12 +14,14 @@ import io.balsa.jdk.Scope;
 import io.balsa.jdk.Work;
 import io.balsa.kit.LogLines;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,12 +60,16 @@ class ContextRoutinesTest {
             });
   }
 
-  /** Returns a context that uses the member without closing it, and has a routine bean. */
   private ApplicationContextRunner leadingContext(String name) {
+    return contextWith(name, () -> lead(name));
+  }
+
+  /** Returns a context that uses the member without closing it, and has a routine bean. */
+  private ApplicationContextRunner contextWith(String name, Supplier<Routine> routine) {
     return Contexts.plain()
         .withPropertyValues("balsa.autoconfigure=temporary")
         .withBean(BalsaStore.class, () -> shared, bean -> bean.setDestroyMethodName(""))
-        .withBean(name, Routine.class, () -> lead(name));
+        .withBean(name, Routine.class, routine);
   }
 
   private Scope awaitLeading(String name) {
@@ -104,6 +110,44 @@ class ContextRoutinesTest {
 
               assertThat(scope.isCancelled()).isFalse();
               assertThat(leading).containsOnlyKeys("first");
+            });
+  }
+
+  @Test
+  void aStoppedContextGivesUpItsPartitionsAndTakesThemBackWhenItStartsAgain() {
+    Map<Integer, String> owners = new ConcurrentHashMap<>();
+    contextWith("feed", () -> work("first", owners))
+        .run(
+            first ->
+                contextWith("feed", () -> work("second", owners))
+                    .run(
+                        second -> {
+                          awaitShare(owners, "second", 2);
+
+                          second.stop();
+                          assertThat(owners).doesNotContainValue("second");
+                          awaitShare(owners, "first", 4);
+
+                          second.start();
+                          awaitShare(owners, "second", 2);
+                        }));
+  }
+
+  private static void awaitShare(Map<Integer, String> owners, String owner, int share) {
+    until(owner + " owns " + share, () -> Collections.frequency(owners.values(), owner) == share);
+  }
+
+  private Routine work(String owner, Map<Integer, String> owners) {
+    return shared
+        .partitions("feed", 4)
+        .whileOwning(
+            scope -> {
+              owners.put(scope.partition(), owner);
+              try {
+                scope.awaitCancellation();
+              } finally {
+                owners.remove(scope.partition());
+              }
             });
   }
 
