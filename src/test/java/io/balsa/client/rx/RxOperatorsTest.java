@@ -89,8 +89,8 @@ class RxOperatorsTest {
     RxJavaPlugins.setErrorHandler(null);
   }
 
-  private Completable cutShort(String name, Flowable<?> source, Operator operator) {
-    long micros = 1L << random.nextInt(16); // From a microsecond to 33 ms.
+  private Completable cutShort(String name, Flowable<?> source, Operator operator, long factor) {
+    long micros = factor << random.nextInt(16); // For 1, from a microsecond to 33 ms.
     micros += random.nextLong(micros + 1);
     Scheduler scheduler =
         random.nextBoolean()
@@ -105,12 +105,7 @@ class RxOperatorsTest {
         .onErrorComplete();
   }
 
-  @Test
-  void nothingIsLeftOrOverlapsOrIsUndeliverable() {
-    for (int i = 0; i < 20; i++) {
-      await(member.client().put("items/" + i, "v"));
-    }
-    await(member.client().latch("closed").trySet(1));
+  private void cutEachUseShort(int factor) {
     List<Completable> cases = new ArrayList<>();
     for (ClientKind kind : ClientKind.values()) {
       var sources = uses.of(kind.connect(member));
@@ -119,13 +114,27 @@ class RxOperatorsTest {
       }
       for (Operator operator : Operator.values()) {
         for (int round = 0; round < ROUNDS; round++) {
-          sources.forEach((name, use) -> cases.add(cutShort(kind + " " + name, use, operator)));
+          sources.forEach(
+              (name, use) -> cases.add(cutShort(kind + " " + name, use, operator, factor)));
         }
       }
     }
     Collections.shuffle(cases, random);
 
     await(CompletableHelper.toFuture(Completable.merge(Flowable.fromIterable(cases), CONCURRENCY)));
+  }
+
+  @Test
+  void nothingIsLeftOrOverlapsOrIsUndeliverable() {
+    for (int i = 0; i < 20; i++) {
+      await(member.client().put("items/" + i, "v"));
+    }
+    await(member.client().latch("closed").trySet(1));
+
+    // On a slow machine, no call may beat the first limits.
+    for (int factor = 1; factor <= 64 && uses.emitted.get() == 0; factor *= 4) {
+      cutEachUseShort(factor);
+    }
 
     until("every emitted resource is released", () -> uses.unreleased.get() == 0);
     Leftovers.awaitNone(member);

@@ -93,6 +93,9 @@ final class RxUses {
     uses.put("BalsaClient.mirror", Flowable.defer(() -> client.mirror(items).toFlowable()));
     uses.put("Election.observe", Flowable.defer(() -> client.election("e").observe().toFlowable()));
     uses.put("Service.observe", Flowable.defer(() -> client.service("web").observe().toFlowable()));
+    uses.put(
+        "SharedValue.observe",
+        Flowable.defer(() -> client.value("v", String.class, "default").observe().toFlowable()));
     uses.put("Admin.backup", Flowable.defer(() -> client.admin().backup().toFlowable()));
     return uses;
   }

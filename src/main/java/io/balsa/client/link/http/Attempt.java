@@ -159,9 +159,14 @@ abstract class Attempt<T> implements HttpAttempt<T> {
 
   /** The fault if the request was sent, and the time is over. */
   Fault unheard() {
+    return incomplete(limitMillis);
+  }
+
+  /** Returns the fault of a call in this request whose time is over, with the bytes received. */
+  final Fault incomplete(long callLimitMillis) {
     long bytes = transfer.receivedBytes();
     if (bytes == 0) {
-      return late(endpoint, limitMillis, true);
+      return late(endpoint, callLimitMillis, true);
     }
     UnaryOperator<String> detail =
         limit ->
@@ -171,7 +176,7 @@ abstract class Attempt<T> implements HttpAttempt<T> {
                 + ": received "
                 + bytes
                 + " B";
-    return Fault.timeout(detail.apply(limitMillis + " ms"))
+    return Fault.timeout(detail.apply(callLimitMillis + " ms"))
         .because(new TimeoutException())
         .timedOut(detail);
   }

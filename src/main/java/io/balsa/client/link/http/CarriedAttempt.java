@@ -115,7 +115,11 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
     timer.start(
         new VertxScheduler(context),
         batch.transfer(),
-        () -> fail(Attempt.late(endpoint, limitMillis, carrier != null)));
+        () ->
+            fail(
+                carrier == null
+                    ? Attempt.late(endpoint, limitMillis, false)
+                    : batch.incomplete(limitMillis)));
   }
 
   /** Adds it to the body of a batch that is being sent. */
