@@ -129,7 +129,11 @@ final class LockedCommand {
     return cluster
         .client()
         .lockAt(prefix, options, stop)
-        .onSuccess(lock -> lock.ended().onFailure(lost::complete));
+        .map(
+            lock -> {
+              lock.ended().onFailure(lost::complete);
+              return lock;
+            });
   }
 
   private Process start(BalsaLock lock) throws CommandException {

@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import io.balsa.bus.Steps;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
@@ -118,7 +119,7 @@ final class Batch {
       Future<Reply> taken =
           carried
               .ask(request, call.timeoutMillis(), by)
-              .onSuccess(reply -> take(number, call, reply));
+              .andThen(Steps.ifSucceeded(reply -> take(number, call, reply)));
       if (Requests.writesKeys(request)) {
         writes.add(taken);
       }
