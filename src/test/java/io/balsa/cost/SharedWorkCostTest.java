@@ -11,6 +11,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.LockOptions;
 import io.balsa.client.SharedValue;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class SharedWorkCostTest extends GrowthBenchmark {
   private static final int SHARE = 8;
   private static final int UPDATES = 10;
+  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(10).dividedBy(3);
 
   /** Starts an instance, and returns the number of partitions that it works. */
   private static AtomicInteger work(BalsaClient client, int count) {
@@ -76,6 +78,7 @@ class SharedWorkCostTest extends GrowthBenchmark {
 
   @Test
   void clientsUpdateOneValue() throws Exception {
+    AtomicLong nanos = new AtomicLong();
     Cost cost =
         linear(
             THREE_MEMBERS,
@@ -83,12 +86,16 @@ class SharedWorkCostTest extends GrowthBenchmark {
             (cluster, n) -> {
               List<SharedValue<Long>> values =
                   cluster.clients(n).stream().map(SharedWorkCostTest::valueOf).toList();
-              return () ->
-                  await(Future.all(values.stream().map(each -> update(each, UPDATES)).toList()));
+              return () -> {
+                long start = System.nanoTime();
+                await(Future.all(values.stream().map(each -> update(each, UPDATES)).toList()));
+                nanos.set(System.nanoTime() - start);
+              };
             });
 
-    // Each client also grants the leases of its session and its locks, and may renew them.
-    assertThat(cost.each(LOG_ENTRIES)).isLessThan(4 * UPDATES + 4);
+    // Each client also grants the leases of its session and its locks, and renews them.
+    long renewals = Duration.ofNanos(nanos.get()).dividedBy(RENEWAL_INTERVAL);
+    assertThat(cost.each(LOG_ENTRIES)).isLessThan(4 * UPDATES + 2 * (2 + renewals));
   }
 
   @Test
