@@ -94,7 +94,7 @@ class SharedWorkCostTest extends GrowthBenchmark {
             });
 
     // Each client also grants the leases of its session and its locks, and renews them.
-    long renewals = Duration.ofNanos(nanos.get()).dividedBy(RENEWAL_INTERVAL);
+    double renewals = (double) nanos.get() / RENEWAL_INTERVAL.toNanos();
     assertThat(cost.each(LOG_ENTRIES)).isLessThan(4 * UPDATES + 2 * (2 + renewals));
   }
 
