@@ -39,7 +39,7 @@ public final class ClusterVersion {
   /** From this version on, the log may have a command that raises the revision. */
   public static final int RAISED_REVISIONS = 7;
 
-  /** Of release 0.10.0, the oldest with which this release shares a cluster. */
+  /** The cluster version of 0.10.0, which is the oldest release that can be a peer. */
   public static final int OLDEST_PEER = 6;
 
   /** Of this release. */

@@ -115,10 +115,10 @@ public sealed interface Frame {
     /** This build. */
     public static final Release OWN = new Release(Version.TEXT, ClusterVersion.LATEST);
 
-    /** Of a hello that names no release. */
+    /** The release that is assumed if a hello names none. */
     static final Release UNNAMED = new Release("0.10.0 or earlier", 6);
 
-    /** Of a hello that has no directory history either. */
+    /** The release that is assumed if a hello also lacks the directory history. */
     static final Release WITHOUT_HISTORY = new Release("0.4.0 or earlier", 4);
   }
 

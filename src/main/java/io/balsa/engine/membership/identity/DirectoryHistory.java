@@ -28,7 +28,7 @@ public record DirectoryHistory(
     List<Long> runs,
     SortedMap<Long, Long> founders,
     boolean hasHistory) {
-  /** Of a process that has never recorded a start, or whose history was not sent. */
+  /** The history of a process that has never recorded a start, or has not sent its history. */
   public static final DirectoryHistory UNKNOWN =
       new DirectoryHistory(0, 0, List.of(), new TreeMap<>(), false);
 
