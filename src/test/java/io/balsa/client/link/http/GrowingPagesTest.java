@@ -334,10 +334,15 @@ class GrowingPagesTest {
   @Test
   void anotherCallDoesNotWaitForTheRestOfALargePage() {
     BalsaClient client = connect(network.url());
+    // The client sizes its windows by the rate and by the shortest round trip that it has seen. A
+    // busy machine must not make the member look distant: four round trips of 10 ms at 50 MB/s
+    // still fit into the window for a nearby member, which is 2 MiB.
+    until("a call takes under 10 ms", () -> timeOfAGet(client).toMillis() < 10);
+    network.narrow(50_000_000);
     for (int round = 0; round < 3; round++) {
       await(list(client, prefix("large/")));
     }
-    network.narrow(5_000_000);
+    network.narrow(2_000_000);
     long start = network.relayedBytes();
     Future<?> listed = list(client, prefix("large/"));
     until("the page is arriving", () -> network.relayedBytes() > start + 100_000);
@@ -357,6 +362,13 @@ class GrowingPagesTest {
                         }));
 
     assertThat(await(bytesAhead)).isLessThan(4 * MIB);
+    network.narrow(0);
     await(listed);
+  }
+
+  private static Duration timeOfAGet(BalsaClient client) {
+    long start = System.nanoTime();
+    await(client.get("odd/text"));
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 }
