@@ -92,7 +92,7 @@ final class HazelcastNode implements Presence {
     // Hazelcast tells the reason only to its log.
     return isJoining && failure instanceof IllegalStateException
         ? new NotAdmittedException(
-            "the other Hazelcast members did not admit this one; if they run another minor version of Hazelcast, finish the upgrade",
+            "the Hazelcast cluster refused this member, and Hazelcast's log says why; if the other members run another minor version of Hazelcast, upgrade them too",
             failure)
         : failure;
   }

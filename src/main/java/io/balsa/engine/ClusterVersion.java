@@ -15,9 +15,9 @@ package io.balsa.engine;
  */
 public final class ClusterVersion {
   /**
-   * Of the state before any entry. A manual cluster's founders each write that state without
-   * knowing the others' releases, so it never changes. They agree on a higher version through the
-   * log before they take the first write.
+   * The version of the state before any entry. A manual cluster's founders each write that state
+   * without knowing the others' releases, so it never changes. They agree on a higher version
+   * through the log before they take the first write.
    */
   public static final int FIRST = 2;
 

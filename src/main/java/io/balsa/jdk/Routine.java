@@ -38,8 +38,7 @@ public class Routine implements AutoCloseable {
   private volatile Runnable freeName = () -> {};
 
   // These two fields are confined to the event loop. Suspending ends the client's routine, and
-  // resuming
-  // starts a new one.
+  // resuming starts a new one.
   private ClientRoutine running;
   private boolean isSuspending;
 

@@ -39,8 +39,8 @@ final class WorkThread {
     scope.runsAs(task);
     scope.onCancellation(
         () -> {
-          if (scope.equals(
-              running.get(thread))) { // A scope is also cancelled when its work has ended.
+          // A scope is also cancelled when its work has ended.
+          if (scope.equals(running.get(thread))) {
             task.interrupt(loop.threads()::deliver);
           }
         });

@@ -24,7 +24,9 @@ public final class Typos {
     String best = null;
     int fewest = Math.max(2, word.length() / 3) + 1;
     for (String candidate : candidates) {
-      int typos = count(word, candidate);
+      // The word may be a user's text of any length, and counting takes a step for each letter.
+      boolean isFar = Math.abs(word.length() - candidate.length()) >= fewest;
+      int typos = isFar ? fewest : count(word, candidate);
       if (typos < fewest) {
         fewest = typos;
         best = candidate;

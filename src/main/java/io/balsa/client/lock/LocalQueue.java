@@ -65,8 +65,8 @@ final class LocalQueue {
   private int droppedInARow;
   private boolean isRunning;
   private boolean isLookingForRoom;
-  private boolean
-      isCrowded; // From when there are too many entries for long polls until none is left.
+  // True from when there are too many entries for long polls until no entry is left.
+  private boolean isCrowded;
 
   /**
    * Creates an empty queue.

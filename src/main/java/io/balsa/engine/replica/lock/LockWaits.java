@@ -59,8 +59,8 @@ public final class LockWaits implements ReplicaPart {
   private final LeaderContact contact;
   private final long bytesMax;
   private final Set<Wait> waits = new LinkedHashSet<>();
-  private final TreeSet<Wait> arriving =
-      new TreeSet<>(BY_AGE); // Their keys may not be applied yet.
+  // The keys of these waits may not be applied yet.
+  private final TreeSet<Wait> arriving = new TreeSet<>(BY_AGE);
   private final Map<Bytes, Queue> exclusive = new HashMap<>(); // By prefix.
   private final TreeMap<Bytes, Queue> shared = new TreeMap<>(); // By prefix.
   private final Set<Queue> due = new LinkedHashSet<>();
