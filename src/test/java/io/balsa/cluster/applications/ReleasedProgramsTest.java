@@ -86,7 +86,8 @@ class ReleasedProgramsTest extends SampleApplications {
     String ports =
         "-DargLine=-Dclient.port=%d -Dpeer.port=%d".formatted(Ports.free(), Ports.free());
 
-    assertThat(project.maven(ports, "test")).contains("seen hello", "BUILD SUCCESS");
+    assertThat(project.maven(ports, "test"))
+        .containsPattern("Tests run: [1-9]\\d+, Failures: 0, Errors: 0, Skipped: 0");
     assertThat(MavenProject.names(project.classPath())).contains("balsa-" + VERSION + ".jar");
   }
 
@@ -117,6 +118,9 @@ class ReleasedProgramsTest extends SampleApplications {
       }
     }
     Subprocess.run(javac.toArray(String[]::new)).ok();
+    // One test runs the manual's program on the classes of its checkout.
+    Path built = Files.createDirectories(checkout().resolve("target")).resolve("classes");
+    Files.createSymbolicLink(built, Path.of("target/classes").toAbsolutePath());
 
     try (MavenProject.Program tests = MavenProject.start(checkout(), java)) {
       assertThat(tests.output(0, Duration.ofMinutes(10)))

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,6 +35,7 @@ class OneWriterTest {
   @RegisterExtension final Servers servers = new Servers();
 
   private int serverCount;
+  private List<String> commonOptions = List.of();
 
   private Path data() {
     return servers.directory().resolve("volume/data").toAbsolutePath();
@@ -46,7 +48,7 @@ class OneWriterTest {
                 name,
                 servers.directory().resolve("server" + ++serverCount),
                 List.of(),
-                List.of(options)));
+                Stream.concat(commonOptions.stream(), Stream.of(options)).toList()));
     server.start(jar, Map.of("--data-dir", data().toString()));
     return server;
   }
@@ -199,11 +201,17 @@ class OneWriterTest {
     }
   }
 
+  /** A managed member delays the rise of the cluster version, so both releases can serve it. */
+  private ServerProcess foundWithTheLastRelease() {
+    commonOptions = List.of("--membership", "managed");
+    return serving(Release.newest().jar(), "old");
+  }
+
   @Test
   @Tag("upgrade")
   void thisReleaseAndTheLastExcludeEachOther() throws IOException {
     Path released = Release.newest().jar();
-    ServerProcess old = serving(released, "old");
+    ServerProcess old = foundWithTheLastRelease();
     assertIsRefused(BalsaJar.jar(), old);
     old.terminate();
 
@@ -224,6 +232,7 @@ class OneWriterTest {
   @Test
   @Tag("upgrade")
   void aPausedServerNoticesTheWritesOfTheLastRelease() throws IOException {
+    foundWithTheLastRelease().terminate();
     noticesAWriterThatHasLeft(Release.newest().jar());
   }
 }
