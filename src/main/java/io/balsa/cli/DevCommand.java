@@ -30,13 +30,15 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {
       "",
-      "BALSA_DATA_DIR, BALSA_LOG_LEVEL and the settings of state machines apply as for the server.",
-      "Other settings are ignored."
+      "BALSA_DATA_DIR, BALSA_LOG_LEVEL, BALSA_PAGE_WRITES and the settings of state machines apply",
+      "as for the server. Other settings are ignored."
     })
 final class DevCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
-  private static final List<Flag> MACHINE_FLAGS =
-      Stream.concat(MachineSettings.FLAGS.stream(), Stream.of(Flag.MACHINE_TIMEOUT)).toList();
+  private static final List<Flag> MEMBER_FLAGS =
+      Stream.concat(
+              MachineSettings.FLAGS.stream(), Stream.of(Flag.MACHINE_TIMEOUT, Flag.PAGE_WRITES))
+          .toList();
   private static final int PORT_MAX = 65_534; // The next port is for peers.
   private static final String URL = "http://127.0.0.1:";
 
@@ -69,7 +71,7 @@ final class DevCommand implements Callable<Integer> {
 
   static CommandSpec spec(Map<String, String> environment) {
     CommandSpec spec = CommandSpec.forAnnotatedObject(new DevCommand(environment));
-    FlagOptions.add(spec, MACHINE_FLAGS);
+    FlagOptions.add(spec, MEMBER_FLAGS);
     return spec;
   }
 
@@ -127,7 +129,7 @@ final class DevCommand implements Callable<Integer> {
                   Map.of())
               .with(Flag.LOG_LEVEL, logLevel)
               .sharingHeap(MEMBERS);
-      MACHINE_FLAGS.forEach(flag -> settings.given(flag).ifPresent(given -> own.with(flag, given)));
+      MEMBER_FLAGS.forEach(flag -> settings.given(flag).ifPresent(given -> own.with(flag, given)));
       members.add(MemberConfig.of(own));
     }
     Launch.run(

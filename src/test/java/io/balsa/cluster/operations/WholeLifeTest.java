@@ -51,6 +51,7 @@ class WholeLifeTest {
     assertThat(members.get(0).put("greeting", "hello").status()).isEqualTo(200);
     assertThat(members.get(2).get(ClientPort.kv("greeting")).text()).isEqualTo("hello");
     assertThat(members.get(1).get("/v1/members").json().getJsonArray("members")).hasSize(3);
+    assertThat(members.get(2).get("/page/settings.js").text()).contains("writes = true");
     saysWhoItIsAndWhatItRuns(members.get(0));
     Signals.send(dev, "TERM");
     assertThat(Signals.awaitExit(dev, STOP_LIMIT)).isZero();
@@ -67,7 +68,10 @@ class WholeLifeTest {
     String list = ports.stream().map(String::valueOf).collect(Collectors.joining(","));
     Process process =
         BalsaJar.start(
-            directory, directory.resolve("dev.log"), List.of(), List.of("dev", "--ports", list));
+            directory,
+            directory.resolve("dev.log"),
+            List.of(),
+            List.of("dev", "--page-writes", "--ports", list));
     servers.closeLater(process::destroyForcibly);
     return process;
   }
