@@ -287,9 +287,12 @@ class LayeringTest {
           entry("api.http", callsAnd("api", "logging")),
           entry("api.http.Batch", callsAnd("port.netty.JoinedBuffers")),
           entry("api.http.ItemEncoding", callsAnd("port.netty.JoinedBuffers")),
+          entry("api.http.GroupedRead", callsAnd("client.KeyValue")),
+          entry("api.http.JobsResource", callsAnd("client.job", "client.recipe.RecipeKeys")),
+          entry("api.http.LocksResource", callsAnd("client.KeyValue", "client.listing")),
           entry(
-              "api.http.JobsResource",
-              callsAnd("client.KeyValue", "client.job", "client.recipe.RecipeKeys")),
+              "api.http.PartitionsResource",
+              callsAnd("client.KeyValue", "client.partition", "client.recipe.RecipeKeys")),
           entry(
               "api.http.JobActionResource",
               callsAnd(
@@ -336,6 +339,13 @@ class LayeringTest {
               "client.recipe.RecipeKeys",
               List.of("data", "names", "net.ForeignText", "client", "client.core")),
           entry("client.job", client("core", "link", "watch", "recipe.RecipeKeys")),
+          entry(
+              "client.listing",
+              List.of(
+                  "client",
+                  "client.job.JobKeys",
+                  "client.lock.Holders",
+                  "client.recipe.RecipeKeys")),
           entry("client.partition", List.of("client", "client.recipe.RecipeKeys")),
           entry("client.scope", client("core", "link", "lock", "watch", "job", "partition")),
           entry(
@@ -459,7 +469,7 @@ class LayeringTest {
                   "client",
                   "client.core",
                   "client.job",
-                  "client.lock.Holders",
+                  "client.listing",
                   "client.partition",
                   "client.recipe.RecipeKeys",
                   "client.spi",

@@ -10,7 +10,8 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import io.balsa.client.job.JobKeys;
-import io.balsa.client.lock.Holders;
+import io.balsa.client.listing.LockKind;
+import io.balsa.client.listing.LockReport;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Names;
 import io.balsa.data.Text;
@@ -27,7 +28,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -78,31 +78,31 @@ final class LockCommand {
       throws Exception {
     Table table = new Table(NAME, "STATE", "TOKEN", "LEASE", "VALUE");
     JsonArray rows = new JsonArray();
-    String root = root(name, job, isElection, isSemaphore);
+    LockKind kind = kind(name, job, isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
-      if (job == null && root.equals(RecipeKeys.LOCKS)) {
+      if (job == null && kind == LockKind.LOCK) {
         mentionOtherKinds(cluster, name);
       }
-      (job == null ? locks(cluster, root, name) : jobLocks(cluster, job))
+      (job == null ? locks(cluster, kind, name) : read(cluster, LockKind.JOB, job))
           .forEach(
-              (lock, keys) -> {
-                int holders = new Holders(keys).count();
-                for (int i = 0; i < keys.size(); i++) {
-                  KeyValue key = keys.get(i);
-                  String state = i < holders ? "holds" : "waits";
-                  rows.add(describe(lock, key).put("state", state));
-                  table.row(
-                      SafeText.line(lock),
-                      state,
-                      Long.toString(key.createRevision()),
-                      Objects.toString(key.leaseId(), "-"),
-                      SafeText.line(key.text()));
-                }
+              (lock, report) -> {
+                report.holders().forEach(key -> addRow(table, rows, lock, "holds", key));
+                report.waiters().forEach(key -> addRow(table, rows, lock, "waits", key));
               });
     }
     PrintWriter out = spec.commandLine().getOut();
     (json ? List.of(JsonObject.of("keys", rows).encode()) : table.lines()).forEach(out::println);
     return BalsaCommand.OK;
+  }
+
+  private static void addRow(Table table, JsonArray rows, String lock, String state, KeyValue key) {
+    rows.add(describe(lock, key).put("state", state));
+    table.row(
+        SafeText.line(lock),
+        state,
+        Long.toString(key.createRevision()),
+        Objects.toString(key.leaseId(), "-"),
+        SafeText.line(key.text()));
   }
 
   /** Keeps an empty table from passing for "nothing is held". */
@@ -136,12 +136,12 @@ final class LockCommand {
       @Option(names = Confirmation.OPTION, description = Confirmation.HELP) boolean yes,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    String root = root(name, job, isElection, isSemaphore);
+    LockKind kind = kind(name, job, isElection, isSemaphore);
     String asked = nameOf(name, job);
     try (Cluster cluster = options.open(spec)) {
-      Map<String, List<KeyValue>> found =
-          job == null ? locks(cluster, root, name) : jobLocks(cluster, job);
-      if (mayMeanJob(root, name) && found.containsKey(RecipeKeys.storedName(name))) {
+      Map<String, LockReport> found =
+          job == null ? locks(cluster, kind, name) : read(cluster, LockKind.JOB, job);
+      if (mayMeanJob(kind, name) && found.containsKey(RecipeKeys.storedName(name))) {
         throw CommandException.unmet(bothSpellings(name));
       }
       String lock =
@@ -149,7 +149,7 @@ final class LockCommand {
               .min(Comparator.comparing(each -> each.startsWith(JOB))) // A job's lock comes last.
               .orElseThrow(() -> CommandException.unmet("nobody holds " + SafeText.line(asked)));
       String shown = SafeText.line(lock);
-      KeyValue holder = found.get(lock).get(0);
+      KeyValue holder = found.get(lock).holders().get(0);
       String who = SafeText.line(holder.text());
       if (!yes) {
         PrintWriter prompt = spec.commandLine().getErr(); // Standard output may be JSON.
@@ -222,7 +222,7 @@ final class LockCommand {
 
   private String prefixOf(String name, String job) {
     String asked = nameOf(name, job);
-    if (mayMeanJob(RecipeKeys.LOCKS, name)) {
+    if (mayMeanJob(LockKind.LOCK, name)) {
       throw usage(bothSpellings(asked));
     }
     try {
@@ -255,8 +255,8 @@ final class LockCommand {
     return job == null ? name : JOB + job;
   }
 
-  private static boolean mayMeanJob(String root, String name) {
-    return root.equals(RecipeKeys.LOCKS) && name != null && name.startsWith(JOB);
+  private static boolean mayMeanJob(LockKind kind, String name) {
+    return kind == LockKind.LOCK && name != null && name.startsWith(JOB);
   }
 
   private static String bothSpellings(String name) {
@@ -273,16 +273,14 @@ final class LockCommand {
     return new ParameterException(running.commandLine(), problem);
   }
 
-  private String root(String name, String job, boolean isElection, boolean isSemaphore) {
+  private LockKind kind(String name, String job, boolean isElection, boolean isSemaphore) {
     if (isElection && isSemaphore) {
       throw usage(ELECTION + " cannot be combined with " + SEMAPHORE);
     }
     if (job != null && (name != null || isElection || isSemaphore)) {
       throw usage(JOB_OPTION + " cannot be combined with a NAME, " + ELECTION + " or " + SEMAPHORE);
     }
-    return isElection
-        ? RecipeKeys.ELECTIONS
-        : isSemaphore ? RecipeKeys.SEMAPHORES : RecipeKeys.LOCKS;
+    return isElection ? LockKind.ELECTION : isSemaphore ? LockKind.SEMAPHORE : LockKind.LOCK;
   }
 
   private static JsonObject describe(String name, KeyValue key) {
@@ -291,28 +289,28 @@ final class LockCommand {
   }
 
   /**
-   * Returns the keys of each lock, oldest first. Job locks are included with the plain locks.
+   * Returns the locks by the name that the list shows. Job locks are included with the plain locks.
    *
    * @param name the lock's name, or null for all locks
    */
-  private static Map<String, List<KeyValue>> locks(Cluster cluster, String root, String name)
+  private static Map<String, LockReport> locks(Cluster cluster, LockKind kind, String name)
       throws Exception {
-    boolean hasJobs = root.equals(RecipeKeys.LOCKS);
+    boolean hasJobs = kind == LockKind.LOCK;
     String stored = name == null ? null : RecipeKeys.storedName(name);
-    if (mayMeanJob(root, name)) {
-      Map<String, List<KeyValue>> both = jobLocks(cluster, name.substring(JOB.length()));
-      both.putAll(ifPermitted(() -> plainLocks(cluster, root, stored), Map.of()));
+    if (mayMeanJob(kind, name)) {
+      Map<String, LockReport> both = read(cluster, LockKind.JOB, name.substring(JOB.length()));
+      both.putAll(ifPermitted(() -> read(cluster, kind, stored), Map.of()));
       return both;
     }
-    Map<String, List<KeyValue>> locks = plainLocks(cluster, root, stored);
+    Map<String, LockReport> locks = read(cluster, kind, stored);
     if (name != null && locks.isEmpty() && (!name.equals(stored) || name.contains("\\"))) {
       // The list also prints names that the mapping does not find: SafeText escapes invisible
       // characters, and an HTTP client may have put an unescaped name into its key.
-      locks.putAll(ifPermitted(() -> plainLocks(cluster, root, null), Map.of()));
+      locks.putAll(ifPermitted(() -> read(cluster, kind, null), Map.of()));
       locks.keySet().removeIf(lock -> !lock.equals(name) && !SafeText.line(lock).equals(name));
     }
     if (hasJobs && (name == null || Names.isName(name))) {
-      locks.putAll(ifPermitted(() -> jobLocks(cluster, name), Map.of()));
+      locks.putAll(ifPermitted(() -> read(cluster, LockKind.JOB, name), Map.of()));
     }
     return locks;
   }
@@ -329,45 +327,20 @@ final class LockCommand {
     }
   }
 
-  private static Map<String, List<KeyValue>> plainLocks(Cluster cluster, String root, String stored)
-      throws CommandException, InterruptedException {
-    return queues(
-        cluster,
-        stored == null ? root : root + stored + "/",
-        key -> key.substring(root.length()).split("/", 2)[0]);
-  }
-
-  private static Map<String, List<KeyValue>> jobLocks(Cluster cluster, String job)
-      throws CommandException, InterruptedException {
-    return queues(
-        cluster,
-        job == null ? RecipeKeys.JOBS : RecipeKeys.JOBS + job + "/" + JobKeys.LOCK,
-        key -> {
-          String[] parts = key.substring(RecipeKeys.JOBS.length()).split("/", 2);
-          return parts.length == 2 && parts[1].startsWith(JobKeys.LOCK) ? JOB + parts[0] : null;
-        });
-  }
-
   /**
-   * Reads the keys with a prefix, and groups them by lock.
+   * Reads the locks of one kind, and returns them by the name that the list shows.
    *
-   * @param lockOf returns the name of a key's lock, or null if the key belongs to no lock
+   * @param stored a lock's stored name, or null for all locks
    */
-  private static Map<String, List<KeyValue>> queues(
-      Cluster cluster, String prefix, UnaryOperator<String> lockOf)
+  private static Map<String, LockReport> read(Cluster cluster, LockKind kind, String stored)
       throws CommandException, InterruptedException {
-    Map<String, List<KeyValue>> queues = new TreeMap<>();
-    cluster.follow(
-        cluster.client().scan(prefix),
-        false,
-        key -> {
-          String lock = lockOf.apply(key.keyText());
-          if (lock != null) {
-            queues.computeIfAbsent(lock, none -> new ArrayList<>()).add(key);
-          }
-          return true;
-        });
-    queues.values().forEach(keys -> keys.sort(Comparator.comparingLong(KeyValue::createRevision)));
-    return queues;
+    List<KeyValue> keys = new ArrayList<>();
+    String prefix = stored == null ? kind.prefix() : kind.prefix(stored);
+    cluster.follow(cluster.client().scan(prefix), false, keys::add);
+    Map<String, LockReport> locks = new TreeMap<>();
+    for (LockReport lock : LockReport.of(kind, keys)) {
+      locks.put((kind == LockKind.JOB ? JOB : "") + lock.storedName(), lock);
+    }
+    return locks;
   }
 }

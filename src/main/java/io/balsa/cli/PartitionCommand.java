@@ -45,7 +45,7 @@ final class PartitionCommand {
     try (Cluster cluster = options.open(spec)) {
       cluster.follow(cluster.client().scan(prefix), false, keys::add);
     }
-    List<PartitionReport> reports = PartitionReport.of(keys);
+    List<PartitionReport> reports = PartitionReport.stream(keys).toList();
     if (name != null && reports.isEmpty()) {
       throw CommandException.unmet("no instance works the partitions " + SafeText.line(name));
     }

@@ -109,6 +109,8 @@ final class V1Loads {
             "/v1/watch?key=" + KEY,
             "/v1/history",
             "/v1/jobs",
+            "/v1/locks",
+            "/v1/partitions",
             "/metrics",
             "/",
             "/readyz")

@@ -31,6 +31,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,6 +150,15 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       refuse(called ? Problem.internalAfterCall() : Problem.internal());
       throw e;
     }
+  }
+
+  /** Runs work on a worker thread, and then the next step of the handling with its result. */
+  <T> void offload(Callable<T> work, Consumer<T> then) {
+    loop.vertx()
+        .executeBlocking(work, false)
+        .onComplete(
+            result -> run(() -> then.accept(result)),
+            failure -> failWith(new IllegalStateException(failure)));
   }
 
   @Override

@@ -68,6 +68,8 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.route(POST, Route.LEASE_KEEPALIVE, document(RequestKind.LEASE_KEEP_ALIVE));
     router.route(POST, Route.LOCK_WAIT, document(RequestKind.LOCK_WAIT));
     router.get(Route.LOCK_OLDEST, document(RequestKind.LOCK_OLDEST));
+    router.get(Route.LOCKS, LocksResource::serve);
+    router.get(Route.PARTITIONS, PartitionsResource::serve);
     router.get(Route.JOBS, JobsResource::serve);
     router.route(POST, Route.JOB_RUN, JobActionResource::run);
     router.route(POST, Route.JOB_PAUSE, JobActionResource::pause);
@@ -110,7 +112,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.get(Route.LOGGERS, loggers::list);
     router.get(Route.LOGGER, loggers::get);
     router.route(PUT, Route.LOGGER, loggers::put);
-    PageResource page = new PageResource(loop.vertx(), loop.options().web());
+    PageResource page = new PageResource(loop.options().web());
     router.get(Route.PAGE, page::index);
     router.get(Route.PAGE_FILE, page::file);
   }

@@ -112,7 +112,9 @@ final class JobActionResource {
 
   private static List<KeyValue> items(Reply.Done read, int index) {
     OpResult.Ranged found = (OpResult.Ranged) ((OpResult.Txn) read.result()).results().get(index);
-    return found.items().stream().map(JobsResource::toClientKeyValue).toList();
+    return found.items().stream()
+        .map(item -> GroupedRead.toClientKeyValue(item, JobsResource.VALUE_BYTES_MAX))
+        .toList();
   }
 
   private void write(JobState state) {

@@ -4,7 +4,6 @@ import io.balsa.data.Checks;
 import io.balsa.port.WebAccess;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +12,8 @@ import java.util.Set;
 
 /**
  * The live page, at {@code /}. Its files hold no data: they ask {@code /v1} as the user who looks
- * at them. Nothing is loaded from elsewhere, and the browser is told to see to that.
+ * at them. Nothing is loaded from elsewhere, and the browser is told to see to that. All URLs in
+ * the files are relative, so that a proxy can serve the page below a path prefix.
  */
 final class PageResource {
   private static final int OK = 200;
@@ -24,6 +24,8 @@ final class PageResource {
           "icon.svg",
           "main.js",
           "elements.js",
+          "update.js",
+          "outcomes.js",
           "api.js",
           "cluster.js",
           "health.js",
@@ -37,7 +39,10 @@ final class PageResource {
           "listing.js",
           "locks.js",
           "nodes.js",
+          "partitions.js",
           "value.js",
+          "editor.js",
+          "history.js",
           "watch.js",
           "leases.js");
   private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
@@ -47,11 +52,9 @@ final class PageResource {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
           + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  private final Vertx vertx;
   private final Buffer settings;
 
-  PageResource(Vertx vertx, WebAccess web) {
-    this.vertx = vertx;
+  PageResource(WebAccess web) {
     this.settings = Buffer.buffer("export const writes = " + web.pageWrites() + ";\n");
   }
 
@@ -75,17 +78,7 @@ final class PageResource {
   /** Reads a file and answers with it. */
   private void send(Exchange exchange, String name) {
     String resource = CHART_FILES.getOrDefault(name, "page/" + name);
-    vertx
-        .executeBlocking(() -> read(resource), false)
-        .onComplete(
-            done ->
-                exchange.run(
-                    () -> {
-                      if (done.failed()) {
-                        throw new IllegalStateException(done.cause());
-                      }
-                      reply(exchange, name, done.result());
-                    }));
+    exchange.offload(() -> read(resource), file -> reply(exchange, name, file));
   }
 
   private static Buffer read(String resource) throws IOException {

@@ -23,6 +23,8 @@ enum Route {
   LEASE_KEEPALIVE(RequestKind.LEASE_KEEP_ALIVE),
   LOCK_WAIT(RequestKind.LOCK_WAIT),
   LOCK_OLDEST(RequestKind.LOCK_OLDEST),
+  LOCKS("/v1/locks"),
+  PARTITIONS("/v1/partitions"),
   JOBS("/v1/jobs"),
   JOB_RUN("/v1/jobs/run"),
   JOB_PAUSE("/v1/jobs/pause"),
@@ -98,7 +100,7 @@ enum Route {
       case KEY, KEYS, TXN, ADD, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
       case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, MEMBER_DEMOTE, LEADER -> true;
       case COMMANDS, QUERIES, MACHINES, MACHINE, PARKED, PARKED_RETRY -> true;
-      case LOCK_OLDEST, JOBS, JOB_RUN, JOB_PAUSE, JOB_RESUME -> true;
+      case LOCK_OLDEST, LOCKS, PARTITIONS, JOBS, JOB_RUN, JOB_PAUSE, JOB_RESUME -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;
       case WATCH, LOGGERS, LOGGER, STATUS, HISTORY, METRICS, VERSION -> false;
       case PAGE, PAGE_FILE, NONE -> false;

@@ -14,8 +14,9 @@
  *
  * <p>The live page at {@code /} is files without data ({@code PageResource}). It asks this API as
  * the user who looks at it: {@code /v1/history} for the last ten minutes of this member, and {@code
- * /v1/status?member=} for the others, which this member asks on its peer port. {@code /v1/jobs}
- * applies the rules of the Java client ({@code JobReport}), so that the page needs none.
+ * /v1/status?member=} for the others, which this member asks on its peer port. {@code /v1/jobs},
+ * {@code /v1/locks} and {@code /v1/partitions} apply the rules of the Java client and the command
+ * line to a page of keys ({@code GroupedRead}), so that the live page needs no rules of its own.
  *
  * <p>The health checks ({@code HealthCheck}) take the parameters of etcd's and ignore all others.
  * The addresses of {@code --listen-metrics-urls} serve them and {@code /metrics}, and nothing else

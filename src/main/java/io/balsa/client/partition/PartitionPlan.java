@@ -93,11 +93,11 @@ public record PartitionPlan(int count, Map<String, BitSet> shares) {
     try {
       JsonObject json = new JsonObject(stored);
       int count = json.getInteger("count");
-      if (count < 1 || count > Partitions.COUNT_MAX) {
+      JsonObject ranges = json.getJsonObject("shares");
+      if (count < 1 || count > Partitions.COUNT_MAX || ranges.size() > count) {
         return null;
       }
       Map<String, BitSet> shares = new LinkedHashMap<>();
-      JsonObject ranges = json.getJsonObject("shares");
       for (String instance : ranges.fieldNames()) {
         shares.put(instance, PartitionRanges.parse(ranges.getString(instance), count));
       }

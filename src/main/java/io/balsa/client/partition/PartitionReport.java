@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Tells an operator who owns each of the partitions with one name.
@@ -32,11 +33,12 @@ public record PartitionReport(String name, List<Partition> partitions, List<Stan
   public record Standby(String instance, int count) {}
 
   /**
-   * Returns a report for each name that has an instance, sorted by name.
+   * Returns a report for each name that has an instance, sorted by name. Each report is made when
+   * the stream reaches it, because it can be much larger than its keys.
    *
    * @param items keys below {@link RecipeKeys#PARTITIONS}, read at one revision
    */
-  public static List<PartitionReport> of(List<KeyValue> items) {
+  public static Stream<PartitionReport> stream(List<KeyValue> items) {
     Map<String, List<KeyValue>> byName = new TreeMap<>();
     for (KeyValue item : items) {
       String name = item.keyText().substring(RecipeKeys.PARTITIONS.length()).split("/", 2)[0];
@@ -44,8 +46,7 @@ public record PartitionReport(String name, List<Partition> partitions, List<Stan
     }
     return byName.entrySet().stream()
         .map(named -> of(named.getKey(), named.getValue()))
-        .filter(report -> !report.partitions().isEmpty())
-        .toList();
+        .filter(report -> !report.partitions().isEmpty());
   }
 
   private static PartitionReport of(String name, List<KeyValue> items) {

@@ -39,6 +39,15 @@ public final class RecipeKeys {
     return name.isEmpty() || Names.isName(name) ? name : NameEscaping.escape(name);
   }
 
+  /**
+   * Reverses {@link #storedName}: {@code orders%2F42} becomes {@code orders/42}. A name that ends
+   * in a hash cannot be reversed, and is returned unchanged.
+   */
+  public static String writtenName(String stored) {
+    String name = NameEscaping.unescape(stored);
+    return storedName(name).equals(stored) ? name : stored;
+  }
+
   /** The prefix of the keys of all holders and waiters of a lock. */
   public static String lock(String name) {
     return LOCKS + mapped("lock", name) + "/";
@@ -100,8 +109,8 @@ public final class RecipeKeys {
    * both.
    */
   private static String unshared(String what, String name) {
-    String other = NameEscaping.unescape(name);
-    if (!other.equals(name) && storedName(other).equals(name)) {
+    String other = writtenName(name);
+    if (!other.equals(name)) {
       throw ClientErrors.invalid(
           Text.format(
               "%1$s name: found '%2$s', which is the escaped form of '%3$s' and would share its"

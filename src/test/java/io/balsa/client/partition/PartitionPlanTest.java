@@ -102,6 +102,7 @@ class PartitionPlanTest {
   @ValueSource(
       strings = {
         "",
+        "{\"count\":1,\"shares\":{\"a\":\"0\",\"b\":\"0\"}}",
         "{\"count\":4097,\"shares\":{}}",
         "{\"count\":6,\"shares\":{\"a\":\"0-6\"}}",
         "{\"count\":6,\"shares\":{\"a\":\"3-1\"}}",

@@ -1,0 +1,122 @@
+package io.balsa.api.http;
+
+import static io.balsa.kit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.PutOptions;
+import io.balsa.kit.Http;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the HTTP resources {@code /v1/locks} and {@code /v1/partitions} on one member. */
+class LocksResourceTest {
+  @TempMember private static TestMember member;
+
+  @AfterEach
+  void cleanUp() {
+    await(member.client().deletePrefix(Buffer.buffer("balsa/")));
+  }
+
+  @Test
+  void theOldestKeysHoldAsFarAsTheirNamesAllow() {
+    put("balsa/semaphore/pool/z-of-2", "first");
+    put("balsa/semaphore/pool/y-of-2", "second");
+    put("balsa/semaphore/pool/x-of-2", "third");
+
+    JsonObject pool = firstLock("?kind=semaphore");
+
+    assertThat(field(pool, "holders", "value")).containsExactly("first", "second");
+    assertThat(field(pool, "waiters", "value")).containsExactly("third");
+    assertThat(get("/v1/locks").getJsonArray("locks")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lock, lock/orders%2F42/1, orders/42",
+    "lock, lock/50%/1, 50%",
+    "lock, lock/a%41/1, a%41",
+    "election, election/50%25%20off/1, 50% off",
+    "job, job/a%2Fb/lock/1, a%2Fb"
+  })
+  void aNameIsSpeltAsItsUserWroteIt(String kind, String key, String name) {
+    put("balsa/job/a/record", "no lock");
+    put("balsa/" + key, "");
+
+    assertThat(firstLock("?kind=" + kind).getString("name")).isEqualTo(name);
+  }
+
+  @Test
+  void aLongQueueIsCountedWholeAndListedInPart() {
+    put("balsa/lock/busy/z", "€".repeat(1_000));
+    await(
+        Future.all(
+            IntStream.range(0, 1_100)
+                .mapToObj(i -> member.client().put("balsa/lock/busy/" + i, ""))
+                .toList()));
+    put("balsa/lock/a/1", "");
+
+    JsonObject page = get("/v1/locks");
+    JsonObject busy = firstLock("?after=" + page.getString("next"));
+
+    assertThat(field(page, "locks", "name")).containsExactly("a");
+    assertThat(field(busy, "holders", "value")).containsExactly("€".repeat(341));
+    assertThat(busy.getInteger("waiterCount")).isEqualTo(1_100);
+    assertThat(busy.getJsonArray("waiters")).hasSize(100);
+  }
+
+  @Test
+  void partitionsWithTheSameOwnerAndAssigneeShareAnElement() {
+    String body = Http.send("POST", member.url() + "/v1/leases", "{\"ttlSeconds\":900}").body();
+    PutOptions leased = new PutOptions().setLeaseId(new JsonObject(body).getString("id"));
+    for (String key : List.of("group/4096/a", "owner/4096/7/a", "group/8/b")) {
+      String instance = key.endsWith("a") ? "web-1" : "web-2";
+      await(member.client().put("balsa/partitions/mail%2Fout/" + key, instance, leased));
+    }
+
+    assertThat(get("/v1/partitions").getJsonArray("names"))
+        .isEqualTo(
+            new JsonArray(
+                """
+                [{"name": "mail/out", "count": 4096,
+                  "shares": [{"partitions": "0-6,8-4095", "owner": null, "assignee": "web-1"},
+                             {"partitions": "7", "owner": "web-1", "assignee": "web-1"}],
+                  "standby": [{"instance": "web-2", "count": 8}]}]
+                """));
+  }
+
+  @Test
+  void refusesAnUnknownKind() {
+    assertThat(Http.get(member.port(), "/v1/locks?kind=latch").statusCode()).isEqualTo(400);
+  }
+
+  private static void put(String key, String value) {
+    await(member.client().put(key, value));
+  }
+
+  private static JsonObject get(String path) {
+    HttpResponse<String> answer = Http.get(member.port(), path);
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return new JsonObject(answer.body());
+  }
+
+  private static JsonObject firstLock(String query) {
+    return get("/v1/locks" + query).getJsonArray("locks").getJsonObject(0);
+  }
+
+  private static List<String> field(JsonObject parent, String list, String name) {
+    return parent.getJsonArray(list).stream()
+        .map(each -> ((JsonObject) each).getString(name))
+        .toList();
+  }
+}
