@@ -65,7 +65,8 @@ class PageResourceTest {
             .isNotEmpty()
             .allSatisfy(
                 name ->
-                    assertThat(client.send("GET", name.replaceFirst("^\\./", "/page/")).status())
+                    assertThat(
+                            client.send("GET", "/" + name.replaceFirst("^\\./", "page/")).status())
                         .as(name)
                         .isEqualTo(200));
       }

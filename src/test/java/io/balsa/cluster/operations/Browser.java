@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
@@ -49,7 +50,11 @@ final class Browser implements AutoCloseable {
                 "--disable-quic",
                 "--no-first-run",
                 "--disable-background-networking",
-                "--disable-sync");
+                "--disable-component-update",
+                "--disable-sync",
+                "--no-proxy-server",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost");
+    options.setAcceptInsecureCerts(true); // The tests sign their own certificates.
     if (System.getProperty("user.name").equals("root")) {
       options.addArguments("--no-sandbox"); // It does not start as root otherwise.
     }
@@ -79,14 +84,48 @@ final class Browser implements AutoCloseable {
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
   }
 
+  void reload() {
+    driver.navigate().refresh();
+  }
+
+  void back() {
+    driver.navigate().back();
+  }
+
   /** Waits until the page shows a text. */
   void await(String text) {
+    await("the page shows " + text, () -> text().contains(text));
+  }
+
+  /** Waits for a condition, and describes the page if it does not come true. */
+  void await(String what, BooleanSupplier condition) {
     try {
-      until("the page shows " + text, LIMIT, () -> text().contains(text));
+      until(what, LIMIT, condition);
     } catch (AssertionError late) {
       throw new AssertionError(
           "%s; it shows:%n%s%n%s".formatted(late.getMessage(), text(), requests()), late);
     }
+  }
+
+  /** Waits until the field that a CSS selector finds has this text. */
+  void awaitField(String selector, String text) {
+    await(selector + " has the text " + text, () -> text.equals(field(selector)));
+  }
+
+  /** Returns the text in a field, or null if there is no such field. */
+  String field(String selector) {
+    return (String) script("return document.querySelector(arguments[0])?.value", selector);
+  }
+
+  /** Returns the tables, and the page itself, if they are wider than their place. */
+  List<?> overflowing() {
+    return (List<?>)
+        script(
+            """
+            return [...document.querySelectorAll("html, nav, .scroll")]
+              .filter(each => each.scrollWidth > each.clientWidth)
+              .map(each => `${each.ariaLabel ?? each.tagName} ${each.scrollWidth} px`);
+            """);
   }
 
   /** The page has one message for a timeout, a lost connection and a bad body; these differ. */
@@ -130,15 +169,32 @@ final class Browser implements AutoCloseable {
     return driver.switchTo().activeElement();
   }
 
-  /** Clicks the link or button whose first line is this text. */
+  /** Clicks the link, button or summary whose first line is this text. */
   void click(String text) {
+    WebElement target = clickable(text);
+    script("arguments[0].scrollIntoView({ block: 'center' })", target); // Clear of sticky messages.
+    target.click();
+  }
+
+  /** Returns a link, button or summary like {@link #click}, once it is shown. */
+  WebElement clickable(String text) {
     String find =
-        "return [...document.querySelectorAll('a, button')].find(each => each.checkVisibility() && each.innerText.split('\\n')[0] === arguments[0])";
-    Await.value(
-            "something to click: " + text,
-            LIMIT,
-            () -> Optional.ofNullable((WebElement) script(find, text)))
-        .click();
+        "return [...document.querySelectorAll('a, button, summary')].find(each => each.checkVisibility() && each.innerText.split('\\n')[0] === arguments[0])";
+    return Await.value(
+        "something to click: " + text,
+        LIMIT,
+        () -> Optional.ofNullable((WebElement) script(find, text)));
+  }
+
+  /** Begins a sequence of actions of the mouse or the keyboard. */
+  Actions actions() {
+    return new Actions(driver);
+  }
+
+  /** Fills in the login form, and sends it. */
+  void logIn(String user, String password) {
+    append("[name=user]", user);
+    append("[name=password]", password + "\n");
   }
 
   /** Types at the end of the field that a CSS selector finds. */

@@ -115,9 +115,7 @@ class JobButtonsTest {
     TestUsers users = new TestUsers(url).enable();
     users.permit(users.token("root"), "READ", "balsa/job/", "balsa/job0");
     browser.go(url);
-    browser.script("sessionStorage.setItem('balsa-token', arguments[0])", users.token("u"));
-    browser.go("about:blank");
-    browser.go(url);
+    browser.logIn("u", "upw");
 
     browser.click("Pause");
 

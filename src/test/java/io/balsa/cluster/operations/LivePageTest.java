@@ -164,7 +164,7 @@ class LivePageTest {
     const real = fetch;
     window.fetch = async (path, options) => {
       const answer = await real(path, options);
-      if (!path.startsWith("/v1/status")) return answer;
+      if (!path.startsWith("v1/status")) return answer;
       const status = await answer.json();
       if (status.self.name === "n3") throw new TypeError("no answer");
       const { id } = (await members).members.find(each => each.name === "n3");
@@ -199,9 +199,9 @@ class LivePageTest {
     window.fetch = async (path, options) => {
       asked.push(path);
       const answer = await real(path, options);
-      if (path !== "/v1/members" && path !== "/v1/status") return answer;
+      if (path !== "v1/members" && path !== "v1/status") return answer;
       const body = await answer.json();
-      if (path === "/v1/members") {
+      if (path === "v1/members") {
         body.members.forEach(each => Object.assign(each, { state: "active", zone: "east" }));
         body.members.push(...["absent", "stopped"].map((state, i) => ({
           id: `dead${i}`, name: "n1", peerUrls: [], clientUrls: [], learner: true, state, zone: markup })));
@@ -222,8 +222,8 @@ class LivePageTest {
         .doesNotContain("dead0");
     assertThat(browser.texts(".steps li"))
         .satisfiesExactly(
-            newest -> assertThat(newest).endsWith(" swap " + MARKUP),
-            oldest -> assertThat(oldest).endsWith(" enroll " + MARKUP));
+            newest -> assertThat(newest).endsWith(" swap: " + MARKUP),
+            oldest -> assertThat(oldest).endsWith(" enroll: " + MARKUP));
     assertThat(browser.script("return asked.join()")).asString().doesNotContain("dead");
     browser.script("document.querySelector('.gone summary').click()");
     browser.await("dead1");
@@ -249,7 +249,7 @@ class LivePageTest {
     const real = fetch;
     window.fetch = async (path, options) => {
       const answer = await real(path, options);
-      if (!path.startsWith("/v1/status")) return answer;
+      if (!path.startsWith("v1/status")) return answer;
       const status = await answer.json();
       const { id } = (await members).members.find(each => each.name === "n3");
       status.hashes.diverged = [{ id, sinceIndex: 7 }];
@@ -299,12 +299,12 @@ class LivePageTest {
 
     for (String key : List.of("binary", "control", "mixed")) {
       browser.click(key);
-      browser.await("edit/" + key);
-      assertThat(browser.text()).contains("cannot be edited here").doesNotContain("Save");
+      browser.await("cannot be edited here");
+      assertThat(browser.text()).contains("edit/" + key).doesNotContain("Save");
     }
 
     browser.click("leased");
-    browser.await("edit/leased");
+    browser.await("Save");
     assertThat(browser.texts("button:disabled")).as("nothing was typed").contains("Save");
     browser.append("textarea", "c=3\n");
     browser.click("Save");
@@ -395,7 +395,7 @@ class LivePageTest {
     const real = fetch;
     window.fetch = async (path, options) => {
       const answer = await real(path, options);
-      if (!path.startsWith("/v1/status")) return answer;
+      if (!path.startsWith("v1/status")) return answer;
       const status = await answer.json();
       const commands = status.self.id === status.leader?.id ? 1200 : 5;
       status.machines = [{ name: arguments[0], version: 2, commands, refusals: 3, dueTimers: 4, parkedTimers: 1 }];
@@ -434,9 +434,9 @@ class LivePageTest {
           .startsWith("Warning failing, job billing 3 attempts")
           .contains(MARKUP + "\\u202exxx");
       assertThat(browser.script("return document.title")).isEqualTo("1 job has a warning · Balsa");
-      assertFitsTheScreen(".jobs");
+      assertFitsTheScreen();
       browser.resize(390, 800);
-      assertFitsTheScreen(".jobs");
+      assertFitsTheScreen();
       assertThat(browser.barriers()).isEmpty();
 
       stopping.begin("billing");
@@ -513,7 +513,7 @@ class LivePageTest {
     }
     browser.go(member.base() + "/#/leases");
 
-    browser.await("web-1 pid 4711"); // The leases, with their keys, are shown before the locks.
+    browser.await("web-1 pid 4711");
     assertThat(browser.texts("[data-title='Held by'], [data-title=Waiting]"))
         .containsExactly("web-1 pid 4711", "web-2 pid 815");
     assertKeysTakeOneLine();
@@ -522,7 +522,7 @@ class LivePageTest {
     browser.go(cluster.members().get(1).endpoint().base() + "/#/leases");
     browser.script("window.confirm = () => true");
     browser.click("Break");
-    browser.await("balsa/lock/nightly was taken from web-1 pid 4711.");
+    browser.await("The lock nightly: Taken from web-1 pid 4711.");
     browser.await("nobody");
     assertThat(browser.texts("[data-title='Held by']")).containsExactly("web-2 pid 815");
 
@@ -549,7 +549,8 @@ class LivePageTest {
     browser.await(MARKUP);
 
     for (int i = 0; i < 30 && !browser.focused().getText().equals("config"); i++) {
-      browser.type(Keys.TAB);
+      boolean isInList = "entry".equals(browser.focused().getDomAttribute("class"));
+      browser.type(isInList ? Keys.ARROW_DOWN : Keys.TAB);
     }
     browser.type(Keys.ENTER);
     browser.await("- two\n+ three");
@@ -592,7 +593,8 @@ class LivePageTest {
     browser.script(
         """
     const real = fetch;
-    window.fetch = async () => {
+    window.fetch = async (path, options) => {
+      if (!path.startsWith("v1/watch")) return real(path, options);
       window.fetch = real;
       return new Response(new ReadableStream({
         pull: stream => stream.error(new DOMException("BodyStreamBuffer was aborted", "AbortError")) }));
@@ -622,6 +624,7 @@ class LivePageTest {
 
     others.forEach(ServerProcess::kill);
     browser.await("Interrupted: ");
+    browser.await("This member knows no leader. What you see here may be out of date.");
     assertThat(browser.texts("[role=status]")).singleElement().asString().contains("leader");
     browser.click("Cluster");
     browser.await("No quorum: " + member.name() + " reaches 1 of 3 voters");
@@ -675,16 +678,6 @@ class LivePageTest {
   }
 
   private static void assertFitsTheScreen() {
-    assertFitsTheScreen("body");
-  }
-
-  /** Of the tables, only those within this element count. */
-  private static void assertFitsTheScreen(String selector) {
-    assertThat(
-            browser.script(
-                "return [...document.querySelectorAll(`html, nav, ${arguments[0]} .scroll`)].filter(each => each.scrollWidth > each.clientWidth).length",
-                selector))
-        .as("elements that scroll sideways")
-        .isEqualTo(0L);
+    assertThat(browser.overflowing()).isEmpty();
   }
 }

@@ -103,7 +103,11 @@ class ProxiesTest {
         http {
           access_log off; client_body_temp_path body; proxy_temp_path proxy;
           fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
-          server { listen 127.0.0.1:%2$d; location / { proxy_pass %1$s; } }
+          server {
+            listen 127.0.0.1:%2$d;
+            location / { proxy_pass %1$s; }
+            location /balsa/ { proxy_pass %1$s/; }
+          }
           server { listen 127.0.0.1:%3$d http2; location / { proxy_pass %1$s; } }
           upstream two { server 127.0.0.1:%4$d max_fails=0; server 127.0.0.1:%5$d backup; }
           server { listen 127.0.0.1:%6$d; location / { proxy_pass http://two; } }
@@ -309,15 +313,25 @@ class ProxiesTest {
   }
 
   @Test
-  void thePageWritesByPostUnlessAProxyDropsTheHeader() {
+  void thePageWritesByPost() {
     try (RecordingProxy proxy = new RecordingProxy(vertx, member.port()).repeating();
-        RecordingProxy old = new RecordingProxy(vertx, member.port()).droppingMethodHeader();
         Browser browser = Browser.open()) {
       editAndDelete(browser, proxy.url());
-      editAndDelete(browser, old.url());
 
       assertThat(writes(proxy)).containsExactly("POST 200", "POST 200");
-      assertThat(writes(old)).containsExactly("POST 405", "PUT 200", "POST 405", "DELETE 200");
+    }
+  }
+
+  /** With a path in proxy_pass, nginx would turn the key a//b in a URL's path into a/b. */
+  @Test
+  void thePageWritesTheRightKeyBelowAPathPrefix() {
+    try (Browser browser = Browser.open()) {
+      browser.go(url(Proxy.NGINX) + "/balsa#/keys");
+      browser.append("[name=key]", "a//b/../c");
+      browser.append("[name=value]", "exact\n");
+      browser.awaitField("textarea", "exact");
+
+      assertThat(await(member.client().get("a//b/../c")).text()).isEqualTo("exact");
     }
   }
 
@@ -337,8 +351,7 @@ class ProxiesTest {
   private static List<String> writes(RecordingProxy proxy) {
     Supplier<List<String>> writes =
         () ->
-            proxy.relayed("/v1/kv/").stream()
-                .filter(each -> !each.method().equals("GET"))
+            proxy.relayed("/v1/txn").stream()
                 .map(each -> each.method() + " " + each.status())
                 .toList();
     until(() -> writes.get().stream().filter(each -> each.endsWith("200")).count() >= 2);

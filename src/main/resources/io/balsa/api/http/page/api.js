@@ -1,14 +1,24 @@
-const TOKEN = "balsa-token";
+const TOKEN = `balsa-token ${location.pathname}`; // A proxy may serve several clusters at one origin.
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const CONTROL = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/; // All control characters but tab and line ends.
 const ANSWER_MILLIS = 20_000;
 const ALIVE_MILLIS = 2000;
+const PAGES_MAX = 16;
 const OWN_PAGE = { "Balsa-Page": "1" }; // Proves the origin to a member behind a proxy that rewrites Host.
 const PROXY_FAILURES = [502, 503, 504];
+const OUT_OF_RANGE = 11; // The gRPC code with which etcd's gateway refuses a compacted revision.
 
 export const NO_ANSWER = "no-answer";
+export const STATUS_MILLIS = 5000; // A member that takes longer to tell its status counts as silent.
 
-/** Why a request failed. A write that is not refused may have been applied. */
+/** When the member last answered any request. */
+export let lastAnswer = new Date();
+
+/**
+ * Why a request failed. A write that is not refused may have been applied.
+ *
+ * @param kind the kind of an error of /v1, or the numeric code of an error of etcd's gateway
+ */
 export class Problem extends Error {
   constructor(status, kind, detail, isRefused = false) {
     super(detail);
@@ -31,32 +41,55 @@ function within(millis, signal) {
   return AbortSignal.any([AbortSignal.timeout(millis), ...(signal ? [signal] : [])]);
 }
 
-/** The document of an error response. A proxy that reaches no member sends a page of its own. */
-function problemOf(response) {
-  return response.json().catch(() => (PROXY_FAILURES.includes(response.status) ? lost() : {}));
+/** Reads an error response. A proxy that reaches no member sends a page of its own. */
+async function problemOf(response) {
+  const { status } = response;
+  const { type, code, detail, message, outcome } = await response.json()
+    .catch(() => (PROXY_FAILURES.includes(status) ? lost() : {}));
+  const text = detail ?? message?.replace(/^etcdserver: /, "") ?? `status ${status}`;
+  return new Problem(status, type?.split(":").pop() ?? code, text, outcome === "refused");
 }
 
+/** The path is relative to the page, and never holds a key: browsers and proxies normalize paths. */
 async function send(path, options) {
   const token = sessionStorage.getItem(TOKEN);
   const headers = { ...OWN_PAGE, ...options.headers, ...(token ? { Authorization: token } : {}) };
   const response = await fetch(path, { ...options, headers, cache: "no-store" }).catch(lost);
-  if (!response.ok) {
-    const problem = await problemOf(response);
-    const kind = String(problem.type ?? "").split(":").pop();
-    const detail = problem.detail ?? problem.message ?? `status ${response.status}`;
-    throw new Problem(response.status, kind, detail, problem.outcome === "refused");
+  const problem = response.ok ? null : await problemOf(response);
+  lastAnswer = new Date();
+  if (problem) {
+    throw problem;
   }
   return response;
 }
 
-/** Asks for a JSON document. */
+/** Asks for a JSON document. A caller that has aborted never gets a late answer. */
 export async function ask(path, { signal, millis = ANSWER_MILLIS, ...options } = {}) {
-  return (await send(path, { ...options, signal: within(millis, signal) })).json().catch(lost);
+  const answer = await (await send(path, { ...options, signal: within(millis, signal) })).json().catch(lost);
+  signal?.throwIfAborted();
+  return answer;
+}
+
+function post(path, request, signal) {
+  return ask(path, { method: "POST", body: JSON.stringify(request), signal });
+}
+
+/** Reads the first pages of a list, which each page has in the given field. */
+export async function readPages(path, parameters, field, signal) {
+  const all = [];
+  let pages = 0;
+  let after = null;
+  do {
+    const page = await ask(`${path}?${new URLSearchParams({ ...parameters, ...(after && { after }) })}`, { signal });
+    all.push(...page[field]);
+    after = page.next;
+  } while (++pages < PAGES_MAX && after);
+  return { all, pages, isComplete: !after };
 }
 
 /** The revision at which to read a prefix. If it cannot be read, this says why in more words than range. */
 export async function revisionFor(prefix, signal) {
-  return (await ask(`/v1/kv?prefix=${escaped(prefix)}&limit=1&keysOnly=true`, { signal })).revision;
+  return (await ask(`v1/kv?prefix=${escaped(prefix)}&limit=1&keysOnly=true`, { signal })).revision;
 }
 
 /**
@@ -64,12 +97,7 @@ export async function revisionFor(prefix, signal) {
  * because a page of /v1/kv cannot start at any key.
  */
 export async function range(from, end, limit, revision, signal) {
-  const base64 = (key) => btoa(String.fromCharCode(...key));
-  const answer = await ask("/v3/kv/range", {
-    method: "POST",
-    body: JSON.stringify({ key: base64(from), range_end: base64(end), limit, revision, keys_only: true }),
-    signal,
-  });
+  const answer = await post("v3/kv/range", { key: base64(from), range_end: base64(end), limit, revision, keys_only: true }, signal);
   return {
     keys: (answer.kvs ?? []).map((item) => fromBase64(item.key)),
     count: Number(answer.count ?? 0),
@@ -79,68 +107,47 @@ export async function range(from, end, limit, revision, signal) {
 /** A key with its value, as of a revision or now; null if it was not there or that is compacted. */
 export async function read(key, revision, signal) {
   try {
-    const response = await send(`${keyPath(key)}${revision ? `?revision=${revision}` : ""}`,
-      { signal: within(ANSWER_MILLIS, signal) });
-    const number = (name) => Number(response.headers.get(name));
-    return {
-      value: new Uint8Array(await response.arrayBuffer().catch(lost)),
-      modRevision: Number(response.headers.get("ETag").replaceAll('"', "")),
-      createRevision: number("Balsa-Create-Revision"),
-      version: number("Balsa-Version"),
-      lease: response.headers.get("Balsa-Lease"),
+    const [item] = (await post("v3/kv/range", { key: base64(key), revision }, signal)).kvs ?? [];
+    return !item ? null : {
+      value: fromBase64(item.value ?? ""),
+      modRevision: Number(item.mod_revision),
+      createRevision: Number(item.create_revision),
+      version: Number(item.version),
+      lease: item.lease && BigInt.asUintN(64, BigInt(item.lease)).toString(16),
     };
   } catch (problem) {
-    if (problem.status === 404 || problem.status === 410) {
+    if (problem.kind === OUT_OF_RANGE) {
       return null;
     }
     throw problem;
   }
 }
 
-/** Sends a PUT or DELETE as a POST, which a proxy does not repeat. An older member refuses that. */
-async function write(method, path, options) {
-  try {
-    return await ask(path, { ...options, method: "POST", headers: { ...options.headers, "Balsa-Method": method } });
-  } catch (problem) {
-    if (problem.status === 405 || (problem.status === 403 && !problem.kind)) {
-      return ask(path, { ...options, method });
-    }
-    throw problem;
+/**
+ * Writes a key if it still has this mod revision, which is 0 for a key that does not exist.
+ *
+ * @returns the key's new mod revision
+ */
+export function put(key, modRevision, text, lease) {
+  const conflict = modRevision === 0 ? "the key exists" : "the key was changed or deleted after you opened it";
+  return writeIf(key, "modRevision", modRevision, conflict, { put: { keyBase64: base64(key), valueBase64: base64(utf8(text)), lease } });
+}
+
+/** Deletes a key if its "modRevision" or "createRevision", the target, still has this value. */
+export function remove(key, target, revision) {
+  return writeIf(key, target, revision, "the key was changed or deleted meanwhile", { delete: { keyBase64: base64(key) } });
+}
+
+async function writeIf(key, target, value, conflict, operation) {
+  const answer = await post("v1/txn", { compare: [{ keyBase64: base64(key), target, op: "=", value }], then: [operation] });
+  if (!answer.succeeded) {
+    throw new Problem(412, "precondition-failed", conflict, true);
   }
-}
-
-/** Writes a key that does not exist. */
-export function create(key, value) {
-  return write("PUT", keyPath(key), { body: value, headers: { "If-None-Match": "*" } });
-}
-
-/** Gives a key a new value, if it is still as it was read. It keeps its lease. */
-export function replace(key, item, value) {
-  const lease = item.lease ? `?lease=${item.lease}` : "";
-  return write("PUT", keyPath(key) + lease, { body: value, headers: ifUnchanged(item) });
-}
-
-/** Deletes a key, if it is still as it was read. */
-export function remove(key, item) {
-  return write("DELETE", keyPath(key), { headers: ifUnchanged(item) });
-}
-
-function ifUnchanged(item) {
-  return { "If-Match": `"${item.modRevision}"` };
+  return answer.revision;
 }
 
 export async function logIn(name, password) {
-  const response = await fetch("/v3/auth/authenticate", {
-    method: "POST",
-    headers: { ...OWN_PAGE, "Content-Type": "application/json" },
-    body: JSON.stringify({ name, password }),
-    signal: within(ANSWER_MILLIS),
-  }).catch(lost);
-  if (!response.ok) {
-    const problem = await problemOf(response);
-    throw new Problem(response.status, "login", problem.message ?? problem.detail ?? `status ${response.status}`);
-  }
-  sessionStorage.setItem(TOKEN, (await response.json()).token);
+  sessionStorage.setItem(TOKEN, (await post("v3/auth/authenticate", { name, password })).token);
 }
 
 export function logOut() {
@@ -153,10 +160,15 @@ export function isLoggedIn() {
 
 /** The bytes of a field, which is text or base64. */
 export function bytesOf(item, name) {
-  if (item[name] !== undefined) {
-    return new TextEncoder().encode(item[name]);
-  }
-  return fromBase64(item[`${name}Base64`] ?? "");
+  return item[name] === undefined ? fromBase64(item[`${name}Base64`] ?? "") : utf8(item[name]);
+}
+
+export function utf8(text) {
+  return new TextEncoder().encode(text);
+}
+
+function base64(bytes) {
+  return btoa(Array.from(bytes, (each) => String.fromCharCode(each)).join(""));
 }
 
 export function fromBase64(text) {
@@ -183,12 +195,8 @@ export function hex(value) {
   return [...value].map((each) => each.toString(16).padStart(2, "0"));
 }
 
-export function escaped(key) {
+function escaped(key) {
   return hex(key).map((digits) => `%${digits}`).join("");
-}
-
-function keyPath(key) {
-  return `/v1/kv/${escaped(key)}`;
 }
 
 /**
@@ -206,7 +214,7 @@ export async function watch(prefix, after, signal, take) {
   };
   heard();
   try {
-    const response = await send(`/v1/watch?prefix=${escaped(prefix)}`, {
+    const response = await send(`v1/watch?prefix=${escaped(prefix)}`, {
       headers: { "Balsa-Alive-Ms": ALIVE_MILLIS, ...(after !== null && { "Last-Event-ID": after }) },
       signal: AbortSignal.any([signal, silence.signal]),
     });

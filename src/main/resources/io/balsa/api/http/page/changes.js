@@ -1,11 +1,12 @@
-import { element, moment } from "./elements.js";
+import { element, note, timeline } from "./elements.js";
+import { update } from "./update.js";
 
 const ENTRIES_MAX = 100;
 
 /** What changed in the cluster, the newest first. */
 export class Changes {
   constructor() {
-    this.view = element("ol", { class: "list" }, element("li", { class: "quiet" }, "Nothing in the last ten minutes."));
+    this.view = element("div", {}, note("Nothing in the last ten minutes."));
     this.entries = [];
     this.before = null;
     this.down = new Set(); // The ids of the members that were listed as down, and have not answered since.
@@ -64,8 +65,7 @@ export class Changes {
 
   add(text, date = new Date()) {
     this.entries = [{ text, date }, ...this.entries].sort((one, other) => other.date - one.date).slice(0, ENTRIES_MAX);
-    this.view.replaceChildren(...this.entries.map((entry) =>
-      element("li", {}, element("span", { class: "quiet" }, `${moment(entry.date)} `), entry.text)));
+    update(this.view, timeline("Elections and changes", this.entries, ENTRIES_MAX));
   }
 }
 

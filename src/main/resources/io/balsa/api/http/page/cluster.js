@@ -1,18 +1,19 @@
 import { ask, NO_ANSWER } from "./api.js";
 import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
-import { bytes, element, gauge, moment, number, repeat, table } from "./elements.js";
+import { bytes, element, gauge, moment, note, number, repeat, table } from "./elements.js";
 import { findings, linkableMembers, readCluster, stateOf, tolerance, troubles } from "./health.js";
 import { Jobs } from "./jobs.js";
 import { GoneLearners, mode, Steps } from "./managed.js";
 import { nodesCard } from "./nodes.js";
+import { update } from "./update.js";
 
 const POLL_MILLIS = 1000;
 
 /** The members, how they are, and what this member did in the last ten minutes. */
 export function show({ view, signal, report }) {
   const title = element("h1", { role: "status" }, "Cluster");
-  const about = element("p", { class: "quiet" });
+  const about = note();
   const advice = element("ul", { class: "card findings", "aria-label": "Findings" });
   const figures = element("dl", { class: "card figures" });
   const members = element("div", { class: "card", hidden: true });
@@ -38,7 +39,7 @@ export function show({ view, signal, report }) {
         report(null);
         return;
       }
-      const history = await ask(`/v1/history?after=${charts.last}`, { signal });
+      const history = await ask(`v1/history?after=${charts.last}`, { signal });
       last = { cluster, date: new Date() };
       showCluster(cluster);
       changes.update(cluster, history);
@@ -56,16 +57,16 @@ export function show({ view, signal, report }) {
     const { own, leader, members: all } = cluster;
     jobs.update(leader !== null);
     headline(wrong, all.length === 1 ? "The only member is up" : `All ${all.length} members are up`, jobs.troubles(), jobs.notes());
-    about.textContent = `${leader ? `${leader.name} is the leader. ` : ""}Cluster ${cluster.id}, cluster version ${own.clusterVersion}.${mode(own)}`;
+    update(about, leader && `${leader.name} is the leader. `, `Cluster ${cluster.id}, cluster version ${own.clusterVersion}.${mode(own)}`);
     showFindings(findings(cluster));
-    figures.replaceChildren(...totals(cluster));
+    update(figures, ...totals(cluster));
     members.hidden = false;
-    memberRows.replaceChildren(memberTable(cluster));
+    update(memberRows, memberTable(cluster));
     gone.update(cluster.gone);
     steps.update(own.steps);
     showMachines(cluster);
-    chartsTitle.textContent = `The last ten minutes on ${own.self.name}, which serves this page`;
-    memory.replaceChildren(element("h2", {}, "Memory budget"), memoryTable(all));
+    update(chartsTitle, `The last ten minutes on ${own.self.name}, which serves this page`);
+    update(memory, element("h2", {}, "Memory budget"), memoryTable(all));
   }
 
   /** Counts begin at a member's start, so they come from one member. Earlier releases report none. */
@@ -73,8 +74,8 @@ export function show({ view, signal, report }) {
     const source = [leader?.status, ...reports].find((status) => status?.machines?.length > 0);
     machines.hidden = !source;
     if (source) {
-      machines.replaceChildren(element("h2", {}, "State machines"), machineTable(source.machines),
-        element("p", { class: "quiet" }, `Commands and refusals since the start of ${source.self.name}.`));
+      update(machines, element("h2", {}, "State machines"), machineTable(source.machines),
+        note(`Commands and refusals since the start of ${source.self.name}.`));
     }
   }
 
@@ -100,21 +101,14 @@ export function show({ view, signal, report }) {
   }
 
   function headline(wrong, otherwise, ofJobs = [], notes = []) {
-    const text = [wrong.join(" · ") || otherwise, ...ofJobs, ...notes].join(" · ");
-    if (title.textContent !== text) { // A screen reader reads out each change.
-      title.textContent = text;
-    }
+    update(title, [wrong.join(" · ") || otherwise, ...ofJobs, ...notes].join(" · "));
     title.className = wrong.length + ofJobs.length > 0 ? "bad" : "good";
     document.title = [...wrong, ...ofJobs, "Balsa"].join(" · ");
   }
 
-  /** Leaves equal findings alone, so that a command can be selected and copied. */
   function showFindings(all) {
-    const items = all.map((finding) =>
-      element("li", {}, element("strong", { class: "bad" }, finding.title), finding.text, ...finding.links ?? []));
-    if (items.map((item) => item.textContent).join("") !== advice.textContent) {
-      advice.replaceChildren(...items);
-    }
+    update(advice, ...all.map((finding) => element("li", { "data-key": finding.title },
+      element("strong", { class: "bad" }, finding.title), finding.text, ...finding.links ?? [])));
   }
 }
 

@@ -1,9 +1,14 @@
+const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
+const SHORT_CHARACTERS = 160;
+const LINES_MAX = 5;
+const INVISIBLE = /(?![\t\n\r\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
 /** Makes an element. Children are elements or text; nothing here reads markup. */
 export function element(tag, attributes = {}, ...children) {
   const made = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (name.startsWith("on")) {
-      made.addEventListener(name.slice(2), value);
+      made[name] = value;
     } else if (value === true) {
       made.setAttribute(name, "");
     } else if (value !== false && value !== null && value !== undefined) {
@@ -17,21 +22,46 @@ export function element(tag, attributes = {}, ...children) {
 /**
  * A table; on a narrow screen each row is a card. A cell is an element or text, and a column of
  * numbers is aligned right.
+ *
+ * @param ids identify the rows for update; by default, the text of a row's first cell does
  */
-export function table(caption, titles, rows) {
+export function table(caption, titles, rows, ids = rows.map(([first]) => first.textContent)) {
   const isNumeric = titles.map((_, column) => rows.some((cells) => typeof cells[column] === "number"));
   const head = titles.map((title, i) => element("th", { scope: "col", class: isNumeric[i] && "number" }, title));
   return element("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": caption },
     element("table", {},
       element("thead", {}, element("tr", {}, ...head)),
-      element("tbody", {}, ...rows.map((cells) => row(titles, cells, isNumeric)))));
+      element("tbody", {}, ...rows.map((cells, i) => row(titles, cells, isNumeric, ids[i])))));
 }
 
 /** A row of a table with these titles. */
-export function row(titles, cells, isNumeric = []) {
-  return element("tr", {}, ...cells.map((content, i) =>
+export function row(titles, cells, isNumeric = [], id = null) {
+  return element("tr", { "data-key": id }, ...cells.map((content, i) =>
     element("td", { "data-title": titles[i], class: isNumeric[i] && "number" },
       typeof content === "number" ? number(content) : content)));
+}
+
+/** A paragraph in grey. */
+export function note(...children) {
+  return element("p", { class: "quiet" }, ...children);
+}
+
+/** The first few of some texts, one to a line. The others can be unfolded. */
+export function lines(texts) {
+  const rest = texts.slice(LINES_MAX);
+  return element("div", { class: "value" },
+    ...texts.slice(0, LINES_MAX).map((text) => element("div", {}, element("code", {}, plain(text)))),
+    rest.length === 0 ? null : element("details", {},
+      element("summary", {}, `and ${number(rest.length)} more`),
+      element("pre", { tabindex: "0" }, rest.map((text) => plain(text)).join("\n"))));
+}
+
+/** A list of events, each with a date and a text. It says so if it is full, because older events are then lost. */
+export function timeline(label, events, eventsMax) {
+  return element("ol", { class: "list", "aria-label": label },
+    ...events.map(({ date, text }) => element("li", { "data-key": `${date.getTime()} ${text}` },
+      element("span", { class: "quiet" }, `${moment(date)} `), text)),
+    events.length < eventsMax ? null : element("li", { class: "quiet" }, `Only the newest ${eventsMax} are kept.`));
 }
 
 /** A use and its limit, in bytes, with a bar. */
@@ -45,9 +75,6 @@ export function field(label, input, className) {
   return element("label", { class: className }, label, input);
 }
 
-const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
-const SHORT_CHARACTERS = 160;
-
 export function bytes(count) {
   let unit = 0;
   let value = count;
@@ -58,9 +85,20 @@ export function bytes(count) {
   return `${value < 10 && unit > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
 }
 
-/** The beginning of a long text, for a list or a table. */
-export function shortened(text) {
-  return text.length > SHORT_CHARACTERS ? `${text.slice(0, SHORT_CHARACTERS)}…` : text;
+/** Users' text, with an escape for each character that is invisible or reorders the rest. */
+export function plain(text) {
+  return text.replace(INVISIBLE, (each) => `\\u${each.codePointAt(0).toString(16).padStart(4, "0")}`);
+}
+
+/** The beginning of users' text, for a list or a table. */
+export function shortened(text, charactersMax = SHORT_CHARACTERS) {
+  const whole = String(text);
+  return plain(whole.slice(0, charactersMax)) + (whole.length > charactersMax ? "…" : "");
+}
+
+/** Ends a message with a full stop, unless it has an end already. */
+export function sentence(text) {
+  return /[.?!]$/.test(text) ? text : `${text}.`;
 }
 
 export function number(value) {

@@ -1,7 +1,5 @@
-import { ask } from "./api.js";
+import { ask, STATUS_MILLIS } from "./api.js";
 import { counted, duration, moment } from "./elements.js";
-
-const ANSWER_MILLIS = 5000;
 
 /**
  * Asks the member that serves this page for all members and their status.
@@ -13,17 +11,17 @@ const ANSWER_MILLIS = 5000;
  * A managed member that has no cluster yet gives only its own status, and what it is waiting for.
  */
 export async function readCluster(signal) {
-  const get = (path) => ask(path, { signal, millis: ANSWER_MILLIS });
-  const own = await get("/v1/status");
+  const get = (path) => ask(path, { signal, millis: STATUS_MILLIS });
+  const own = await get("v1/status");
   const waiting = own.warnings?.find(({ name }) => name === "waiting")?.detail;
   if (waiting) {
     return { own, waiting };
   }
-  const listed = await get("/v1/members");
+  const listed = await get("v1/members");
   const isGone = ({ id, learner, state }) => learner && ["stopped", "absent"].includes(state) && id !== own.self.id;
   const expected = listed.members.filter((member) => !isGone(member));
   const statuses = await Promise.all(expected.map(({ id }) =>
-    (id === own.self.id ? own : get(`/v1/status?member=${id}`).catch(() => null))));
+    (id === own.self.id ? own : get(`v1/status?member=${id}`).catch(() => null))));
   const reports = statuses.filter(Boolean);
   const members = expected.map((member, i) => ({
     ...member,

@@ -1,6 +1,6 @@
 import { ask } from "./api.js";
 import { element } from "./elements.js";
-import { writeFailure } from "./value.js";
+import { attempt } from "./outcomes.js";
 
 const RESULTS = { run: "A run was requested.", pause: "The job is paused.", resume: "The job is resumed." };
 
@@ -8,20 +8,19 @@ const RESULTS = { run: "A run was requested.", pause: "The job is paused.", resu
  * The buttons that run, pause and resume a job.
  *
  * @param label the job's name as it is shown
- * @param latest returns the job as it was last read, because a button may outlive many readings
- * @param tell is given the outcome of a command
  */
-export function actionButtons(label, latest, tell) {
-  const send = (action, parameters) =>
-    ask(`/v1/jobs/${action}?${queryOf({ name: latest().name, ...parameters })}`, { method: "POST" })
-      .then(() => RESULTS[action], writeFailure).then((text) => tell(`${label}: ${text}`));
+export function actionButtons(label, job) {
+  const send = (action, parameters) => attempt(`Job ${label}`, RESULTS[action],
+    ask(`v1/jobs/${action}?${new URLSearchParams({ name: job.name, ...parameters })}`, { method: "POST" }));
   const run = () => {
-    const parameters = confirmRun(label, latest());
+    const parameters = confirmRun(label, job);
     return parameters && send("run", parameters);
   };
-  const button = (text, onclick) => element("button", { type: "button", "aria-label": `${text}: ${label}`, onclick }, text);
-  return element("div", { class: "job-actions" }, ...(latest().paused ? [button("Resume", () => send("resume"))]
-    : [button("Run now", run), button("Pause", () => send("pause"))]));
+  const button = (id, text, onclick) =>
+    element("button", { type: "button", "data-key": id, "aria-label": `${text}: ${label}`, onclick }, text);
+  return element("div", { class: "job-actions" },
+    job.paused ? null : button("run", "Run now", run),
+    job.paused ? button("pause", "Resume", () => send("resume")) : button("pause", "Pause", () => send("pause")));
 }
 
 /** Returns the request's parameters, or null if the operator declines. */
@@ -41,8 +40,4 @@ function confirmRun(label, job) {
   }
   const lastDone = prompt(`When did the last done period before ${period} start? The run gets this time as lastDone().`);
   return lastDone === null ? null : { again: true, lastDone };
-}
-
-function queryOf(parameters) {
-  return Object.entries(parameters).map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
 }

@@ -1,17 +1,17 @@
-import { ask } from "./api.js";
-import { counted, duration, element, moment, number, table } from "./elements.js";
+import { readPages } from "./api.js";
+import { counted, duration, element, moment, note, number, shortened, table, timeline } from "./elements.js";
 import { actionButtons } from "./job-actions.js";
+import { onRefresh } from "./outcomes.js";
 import { RowAnchor } from "./row-anchor.js";
 import { writes } from "./settings.js";
+import { update } from "./update.js";
 
 const POLL_MILLIS = 2000; // For each page of the answer, so that many jobs cost no more per second.
 const IDLE_POLL_MILLIS = 5000;
-const PAGES_MAX = 16;
 const ROWS_MAX = 50;
 const EVENTS_MAX = 20;
 const NAME_CHARACTERS = 128;
 const MESSAGE_CHARACTERS = 700; // A warning that quotes a whole message.
-const INVISIBLE = /(?![\t\n\r\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** A card with the jobs, hidden while there are none. The member derives their states and warnings. */
 export class Jobs {
@@ -19,18 +19,16 @@ export class Jobs {
     this.signal = signal;
     this.content = element("div");
     this.anchor = new RowAnchor(this.content, signal);
-    this.log = element("ol", { class: "list", "aria-label": "Job events" });
-    this.past = element("div", { hidden: true }, element("h3", {}, "Since this page was opened"), this.log);
-    this.outcome = element("p", { role: "status" });
-    const zone = element("p", { class: "quiet" },
-      `Times are in your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}. Times that end in Z are in UTC.`);
-    this.view = element("div", { class: "card jobs", hidden: true }, element("h2", {}, "Jobs"), this.outcome, this.content, zone, this.past);
+    this.past = element("div");
+    const zone = note(`Times are in your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}. Times that end in Z are in UTC.`);
+    this.view = element("div", { class: "card jobs", hidden: true }, element("h2", {}, "Jobs"), this.content, zone, this.past);
     this.known = new Map(); // The jobs of the last answer, by name.
     this.events = [];
     this.warned = 0;
     this.paused = 0;
     this.dueAt = 0; // Infinity while a request is under way, and for a user who may not read jobs.
     this.hasLeader = false;
+    onRefresh(signal, () => { this.dueAt = this.dueAt === Infinity ? Infinity : 0; });
   }
 
   /** For the headline; empty if all is well. */
@@ -56,10 +54,10 @@ export class Jobs {
     this.dueAt = Infinity;
     let pause = IDLE_POLL_MILLIS;
     try {
-      const all = await readJobs(this.signal);
-      pause = all.jobs.length === 0 ? IDLE_POLL_MILLIS : all.pages * POLL_MILLIS;
+      const { all, pages, isComplete } = await readPages("v1/jobs", {}, "jobs", this.signal);
+      pause = all.length === 0 ? IDLE_POLL_MILLIS : pages * POLL_MILLIS;
       if (this.hasLeader) {
-        this.show(all);
+        this.show(all, isComplete);
       }
     } catch (problem) {
       pause = problem.status === 401 || problem.status === 403 ? Infinity : pause;
@@ -72,15 +70,14 @@ export class Jobs {
   showUnknown(reason) {
     this.warned = 0;
     this.paused = 0;
-    this.replace(element("p", { class: "quiet" }, `The jobs cannot be read: ${reason}`));
+    this.replace(note(`The jobs cannot be read: ${reason}`));
   }
 
-  show({ jobs, isComplete }) {
-    const earlier = this.events;
+  show(jobs, isComplete) {
     for (const job of jobs.filter(({ name }) => this.known.has(name))) {
       eventsOf(this.known.get(job.name), job, this.lastEvent(job.name)).forEach((event) => this.add(job.name, event));
     }
-    if (this.events !== earlier) {
+    if (this.events.length > 0) {
       this.showEvents();
     }
     this.known = new Map(jobs.map((job) => [job.name, job]));
@@ -91,28 +88,13 @@ export class Jobs {
       + " preferring those with warnings. The command balsa job list shows all.";
     this.view.hidden = jobs.length === 0;
     this.replace(
-      ...(this.warned > 0 ? [warningList(shown)] : []),
-      jobTable(shown, ({ name }) => actionButtons(nameOf(name), () => this.known.get(name), (text) => this.tell(text))),
-      ...(shown.length < jobs.length || !isComplete ? [element("p", { class: "quiet" }, scope)] : []));
+      this.warned > 0 ? warningList(shown) : null,
+      jobTable(shown),
+      shown.length < jobs.length || !isComplete ? note(scope) : null);
   }
 
-  /** Shows the outcome of a command, and reads the jobs at the next update. */
-  tell(text) {
-    this.outcome.textContent = text;
-    this.anchor.restore();
-    this.dueAt = this.dueAt === Infinity ? Infinity : 0;
-  }
-
-  /** Leaves equal parts alone, so that a message can be selected and copied. A button keeps its focus. */
   replace(...parts) {
-    const focused = document.activeElement?.getAttribute("aria-label");
-    const old = [...this.content.children];
-    if (old.length === parts.length) {
-      parts.forEach((part, i) => part.isEqualNode(old[i]) || old[i].replaceWith(part));
-    } else {
-      this.content.replaceChildren(...parts);
-    }
-    [...this.content.querySelectorAll("button")].find((button) => button.getAttribute("aria-label") === focused)?.focus({ preventScroll: true });
+    update(this.content, ...parts);
     this.anchor.restore();
   }
 
@@ -128,22 +110,9 @@ export class Jobs {
   }
 
   showEvents() {
-    this.past.hidden = false;
-    this.log.replaceChildren(...this.events.map(({ name, date, text }) =>
-      element("li", {}, element("span", { class: "quiet" }, `${moment(date)} `), `${nameOf(name)}: ${text}`)));
+    const events = this.events.map(({ name, date, text }) => ({ date, text: `${nameOf(name)}: ${text}` }));
+    update(this.past, element("h3", {}, "Since this page was opened"), timeline("Job events", events, EVENTS_MAX));
   }
-}
-
-async function readJobs(signal) {
-  const jobs = [];
-  let pages = 0;
-  let next = null;
-  do {
-    const page = await ask(`/v1/jobs${next ? `?after=${next}` : ""}`, { signal });
-    jobs.push(...page.jobs);
-    next = page.next;
-  } while (++pages < PAGES_MAX && next);
-  return { jobs, pages, isComplete: !next };
 }
 
 function hasWarning(job) {
@@ -172,7 +141,7 @@ function eventsOf(before, job, lastEvent) {
     events.push({ text: `${counted(job.missed - before.missed, "period")} ended without a success` });
   }
   if (isNew("lastFailure")) {
-    const message = plain(job.lastFailure.message, MESSAGE_CHARACTERS);
+    const message = shortened(job.lastFailure.message, MESSAGE_CHARACTERS);
     events.push({ message, text: `attempt ${job.lastFailure.number} failed on ${instanceOf(job.lastFailure)}: ${message}` });
   }
   if (isNew("lastSuccess") && (before.failures > 0 || events.length > 0 || (lastEvent && !lastEvent.isSuccess))) {
@@ -196,13 +165,13 @@ function isWithdrawn(run, job) {
 
 function warningList(jobs) {
   return element("ul", { class: "list findings", "aria-label": "Job warnings" }, ...jobs.flatMap((job) =>
-    Object.entries(job.warnings).map(([name, text]) => element("li", {},
-      element("strong", { class: "bad" }, `Warning ${name}, job ${nameOf(job.name)}`), plain(text, MESSAGE_CHARACTERS)))));
+    Object.entries(job.warnings).map(([name, text]) => element("li", { "data-key": `${name} ${job.name}` },
+      element("strong", { class: "bad" }, `Warning ${name}, job ${nameOf(job.name)}`), shortened(text, MESSAGE_CHARACTERS)))));
 }
 
-function jobTable(jobs, actionsOf) {
+function jobTable(jobs) {
   const titles = ["Name", "State", "Last success", "Last failure", "Failures in a row", "Missed periods", "Next period"];
-  const made = table("Jobs", writes ? [...titles, "Actions"] : titles, jobs.map((job) => [
+  return table("Jobs", writes ? [...titles, "Actions"] : titles, jobs.map((job) => [
     element("strong", { class: "name" }, nameOf(job.name)),
     stateCell(job),
     job.lastSuccess ? element("div", { class: "run" }, ...attemptLines(job.lastSuccess))
@@ -211,10 +180,8 @@ function jobTable(jobs, actionsOf) {
     job.failures,
     job.missed,
     element("span", { class: "whole" }, job.nextMillis === null || job.paused ? "–" : at(job.nextMillis)),
-    ...(writes ? [actionsOf(job)] : []),
-  ]));
-  made.querySelectorAll("tbody tr").forEach((row, i) => row.setAttribute("data-key", jobs[i].name));
-  return made;
+    ...(writes ? [actionButtons(nameOf(job.name), job)] : []),
+  ]), jobs.map((job) => job.name));
 }
 
 /** A client of 0.5.0 holds the lock without recording its run. */
@@ -232,7 +199,7 @@ function stateCell({ running, holder, failures, warnings, paused, pausedAtMillis
 /** A failure that a success has followed is history, and is shown in grey. */
 function failureCell({ lastFailure, failures }) {
   return element("div", { class: `run failure ${failures > 0 ? "" : "quiet"}` }, ...attemptLines(lastFailure),
-    element("code", { class: failures > 0 && "bad" }, plain(lastFailure.message, MESSAGE_CHARACTERS)));
+    element("code", { class: failures > 0 && "bad" }, shortened(lastFailure.message, MESSAGE_CHARACTERS)));
 }
 
 /** A run that never reported its end has no duration. */
@@ -252,12 +219,5 @@ function instanceOf(attempt) {
 }
 
 function nameOf(text) {
-  return plain(text, NAME_CHARACTERS);
-}
-
-/** Users' text, shortened, with an escape for each character that is invisible or reorders the rest. */
-function plain(text, charactersMax) {
-  const whole = String(text);
-  return whole.slice(0, charactersMax).replace(INVISIBLE, (each) => `\\u${each.codePointAt(0).toString(16).padStart(4, "0")}`)
-    + (whole.length > charactersMax ? "…" : "");
+  return shortened(text, NAME_CHARACTERS);
 }

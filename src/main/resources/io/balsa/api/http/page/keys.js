@@ -1,127 +1,129 @@
-import { asText, create, hex, textOf } from "./api.js";
+import { asText, hex, put, textOf, utf8 } from "./api.js";
+import { unsavedKeys } from "./editor.js";
 import { counted, element, field, number, shortened } from "./elements.js";
 import { children, descendants, foldersOf } from "./listing.js";
+import { attempt, guardUnload, onRefresh } from "./outcomes.js";
 import { writes } from "./settings.js";
-import { describe, writeFailure } from "./value.js";
+import { update } from "./update.js";
+import { ValueCard } from "./value.js";
 
 const PAGE = 100;
 const SEARCHED_MAX = 50_000; // For one page of a search, which has to read every key.
 
-const utf8 = (text) => new TextEncoder().encode(text);
+// There is only one such form, so that its text outlives a change of the folder or the view.
+const newKey = newKeyForm();
 
 /** The keys below a prefix, by folder and page by page; or those that contain a text. */
 export function show({ view, signal, report, query }) {
-  const prefix = prefixOf(query);
+  const prefix = bytesIn(query, "prefix") ?? utf8("");
   const part = query.get("part") ?? "";
   const folders = foldersOf(prefix);
-  const starts = [prefix]; // The first key of each page up to the one that is shown.
+  const starts = history.state?.starts ?? [prefix]; // The first key of each page up to the one that is shown.
+  let entries = [];
   let nextStart = null;
   let listing = null; // Ends the reading of a page.
-  let opening = null; // Ends the reading of a value.
 
+  const unsaved = element("p", { class: "bad" });
   const found = element("p", { class: "quiet", role: "status" });
-  const list = element("ul", { class: "list", "aria-label": "Keys" });
+  const list = element("ul", { class: "list keys", "aria-label": "Keys", onkeydown: moveFocus });
   const previous = element("button", { type: "button", onclick: () => turn(() => starts.pop()) }, "Previous");
   const next = element("button", { type: "button", onclick: () => turn(() => starts.push(nextStart)) }, "Next");
   const pager = element("div", { class: "pager", hidden: true }, previous, next);
-  const detail = element("div", { class: "card" });
+  const hint = element("p", { class: "quiet hint" }, "The arrow keys move through the list.");
+  const value = new ValueCard(bytesIn(query, "key"), signal);
+  newKey.elements.key.defaultValue = asText(prefix) ?? "";
+  newKey.addEventListener("added", ({ detail }) => open(detail), { signal });
   view.append(
     element("h1", {}, "Keys"),
     searchForm(),
-    ...(writes ? [newKeyForm()] : []),
-    element("div", { class: "split" }, element("div", { class: "card" }, path(folders), found, list, pager), detail),
+    ...(writes ? [newKey] : []),
+    unsaved,
+    element("div", { class: "split" }, element("div", { class: "card" }, path(folders), found, list, hint, pager), value.view),
   );
   showPage();
+  onRefresh(signal, readPage);
 
   function turn(move) {
     move();
-    found.scrollIntoView({ block: "center" });
-    showPage();
+    history.replaceState({ starts }, "");
+    showPage().then(() => list.querySelector(".entry")?.focus());
   }
 
-  async function showPage() {
+  function showPage() {
+    entries = [];
+    showEntries();
+    update(found, "Reading…");
+    next.disabled = true;
+    previous.disabled = starts.length === 1;
+    return readPage();
+  }
+
+  async function readPage() {
     listing?.abort();
     listing = new AbortController();
     const mine = AbortSignal.any([signal, listing.signal]);
-    list.replaceChildren();
-    found.textContent = "Reading…";
-    nextStart = null;
-    next.disabled = true;
-    previous.disabled = starts.length === 1;
+    const matches = [];
+    let rest = null;
     let searched = 0;
     try {
       for await (const entry of (part ? descendants : children)(prefix, starts.at(-1), mine)) {
-        if (list.childElementCount === PAGE || searched === SEARCHED_MAX) {
-          nextStart = entry.key;
+        if (matches.length === PAGE || searched === SEARCHED_MAX) {
+          rest = entry.key;
           break;
         }
         searched++;
         if (textOf(entry.key).includes(part)) {
-          list.append(element("li", {}, entry.count ? folderLink(entry) : keyButton(entry.key)));
+          matches.push(entry);
         }
       }
+      [entries, nextStart] = [matches, rest];
+      showEntries();
       next.disabled = nextStart === null;
       pager.hidden = next.disabled && previous.disabled;
-      found.textContent = (pager.hidden ? "" : `Page ${starts.length}: `) + summary(searched);
+      update(found, (pager.hidden ? "" : `Page ${starts.length}: `) + summary(searched));
       report(null);
     } catch (problem) {
       if (!mine.aborted) {
-        found.textContent = "";
+        update(found, "The keys could not be read.");
         report(problem);
       }
     }
   }
 
   function summary(searched) {
-    const folderCount = list.querySelectorAll("a").length;
-    const keys = counted(list.childElementCount - folderCount, "key");
+    const folderCount = entries.filter(({ count }) => count).length;
+    const keys = counted(entries.length - folderCount, "key");
     if (part) {
       return `${keys} found among ${number(searched)}`;
     }
     return folderCount > 0 ? `${counted(folderCount, "folder")}, ${keys}` : keys;
   }
 
-  /** A key without the folders that the path above the list shows. */
-  function nameOf(key) {
-    return element("code", {}, shortened(textOf(key.slice(folders.at(-1)?.length)) || textOf(key)));
+  /** The list is one stop of the Tab key: the open key, or else the first entry. */
+  function showEntries() {
+    const stop = entries.find(({ key, count }) => !count && value.shows(key)) ?? entries[0];
+    update(list, ...entries.map((entry) =>
+      element("li", { "data-key": entry.key.join() }, entryOf(entry, entry === stop ? 0 : -1))));
+    const links = unsavedKeys().filter((key) => !value.shows(key))
+      .flatMap((key) => [" ", element("a", { href: address({ prefix, part, key }) }, shortened(textOf(key)))]);
+    update(unsaved, links.length > 0 ? "Unsaved edits:" : null, ...links);
   }
 
-  function folderLink({ key, count }) {
-    return element("a", { class: "entry", href: address(key) },
-      nameOf(key), element("span", { class: "quiet whole" }, counted(count, "key")));
+  /** A folder or a key, without the folders that the path above the list shows. */
+  function entryOf({ key, count }, tabindex) {
+    const name = element("code", {}, shortened(textOf(key.slice(folders.at(-1)?.length)) || textOf(key)));
+    return count
+      ? element("a", { class: "entry", tabindex, href: address({ prefix: key }) },
+        name, element("span", { class: "quiet whole" }, counted(count, "key")))
+      : element("button", { type: "button", class: "entry", tabindex, "aria-current": value.shows(key) && "true", onclick: () => open(key) }, name);
   }
 
-  function keyButton(key) {
-    const button = element("button", {
-      type: "button",
-      class: "entry",
-      onclick: () => {
-        list.querySelector("[aria-current]")?.removeAttribute("aria-current");
-        button.setAttribute("aria-current", "true");
-        open(key);
-      },
-    }, nameOf(key));
-    return button;
-  }
-
-  async function open(key) {
-    opening?.abort();
-    opening = new AbortController();
-    const mine = AbortSignal.any([signal, opening.signal]);
-    try {
-      detail.replaceChildren(...await describe(key, mine, { saved: () => open(key), deleted: () => refresh(key) }));
-      detail.scrollIntoView({ block: "nearest" });
-      report(null);
-    } catch (problem) {
-      if (!mine.aborted) {
-        report(problem);
-      }
+  function open(key) {
+    if (!value.shows(key)) {
+      history.pushState({ starts }, "", address({ prefix, part, key }));
     }
-  }
-
-  function refresh(key) {
-    showPage();
-    open(key);
+    value.open(key);
+    showEntries();
   }
 
   function searchForm() {
@@ -130,7 +132,7 @@ export function show({ view, signal, report, query }) {
     return element("form", {
       onsubmit: (event) => {
         event.preventDefault();
-        const target = address(utf8(prefixInput.value), partInput.value);
+        const target = address({ prefix: utf8(prefixInput.value), part: partInput.value });
         if (target === location.hash) {
           showPage();
         } else {
@@ -140,40 +142,57 @@ export function show({ view, signal, report, query }) {
     }, field("Prefix", prefixInput, "grow"), field("Contains", partInput, "grow"),
     element("button", { class: "main" }, "Search"));
   }
+}
 
-  function newKeyForm() {
-    const name = element("input", { name: "key", value: asText(prefix), required: true, spellcheck: "false" });
-    const value = element("input", { name: "value", spellcheck: "false" });
-    const trouble = element("p", { class: "bad", role: "alert" });
-    return element("div", {}, element("form", {
-      onsubmit: (event) => {
-        event.preventDefault();
-        const key = utf8(name.value);
-        trouble.textContent = "";
-        create(key, value.value).then(() => refresh(key), (problem) => { trouble.textContent = writeFailure(problem); });
-      },
-    }, field("New key", name, "grow"), field("Value", value, "grow"), element("button", {}, "Add")), trouble);
+function moveFocus(event) {
+  const all = [...event.currentTarget.querySelectorAll(".entry")];
+  const now = all.indexOf(event.target);
+  const target = all[{ ArrowUp: now - 1, ArrowDown: now + 1, Home: 0, End: all.length - 1 }[event.key]];
+  if (target) {
+    event.preventDefault();
+    all.forEach((entry) => { entry.tabIndex = entry === target ? 0 : -1; });
+    target.focus();
   }
+}
+
+/** The form fires the event "added" with the new key. Add stays disabled until there is new text, so a double click adds one key. */
+function newKeyForm() {
+  const name = element("input", { name: "key", required: true, spellcheck: "false" });
+  const value = element("input", { name: "value", spellcheck: "false" });
+  const add = element("button", { disabled: true }, "Add");
+  const form = element("form", {
+    oninput: () => { add.disabled = false; },
+    onsubmit: async (event) => {
+      event.preventDefault();
+      add.disabled = true;
+      const [key, text] = [name.value, value.value];
+      if (!await attempt(`Key ${shortened(key)}`, "Added.", put(utf8(key), 0, text))) {
+        add.disabled = false;
+      } else if (name.value === key && value.value === text) {
+        form.reset();
+        form.dispatchEvent(new CustomEvent("added", { detail: utf8(key) }));
+      }
+    },
+  }, field("New key", name, "grow"), field("Value", value, "grow"), add);
+  guardUnload(() => value.value !== "");
+  return form;
 }
 
 /** Links to the root and to each folder. */
 function path(folders) {
   return element("p", {}, element("a", { href: "#/keys" }, "All keys"), ...folders.flatMap((folder, i) => [
     " › ",
-    element("a", { href: address(folder) }, element("code", {}, textOf(folder.slice(folders[i - 1]?.length)))),
+    element("a", { href: address({ prefix: folder }) }, element("code", {}, textOf(folder.slice(folders[i - 1]?.length)))),
   ]));
 }
 
-/** The address of this view. A prefix that is not text is given in hexadecimal. */
-function address(prefix, part = "") {
-  const text = asText(prefix);
-  return `#/keys?${new URLSearchParams({
-    ...(text === null ? { hex: hex(prefix).join("") } : { prefix: text }),
-    ...(part && { part }),
-  })}`;
+/** The address of this view. A prefix or key that is not text is given in hexadecimal. */
+function address({ prefix, part, key }) {
+  const parameter = (name, bytes) => (asText(bytes) === null ? { [`${name}Hex`]: hex(bytes).join("") } : { [name]: asText(bytes) });
+  return `#/keys?${new URLSearchParams({ ...parameter("prefix", prefix), ...(part && { part }), ...(key && parameter("key", key)) })}`;
 }
 
-function prefixOf(query) {
-  const pairs = query.get("hex")?.match(/[0-9a-f]{2}/g);
-  return pairs ? Uint8Array.from(pairs, (pair) => parseInt(pair, 16)) : utf8(query.get("prefix") ?? "");
+function bytesIn(query, name) {
+  const pairs = query.get(`${name}Hex`)?.match(/[0-9a-f]{2}/g);
+  return pairs ? Uint8Array.from(pairs, (pair) => parseInt(pair, 16)) : query.get(name) ? utf8(query.get(name)) : null;
 }

@@ -1,53 +1,76 @@
-import { ask, fromBase64, textOf } from "./api.js";
-import { counted, element, number, repeat, table } from "./elements.js";
-import { lockTable, skipIfHidden } from "./locks.js";
+import { ask, fromBase64, readPages, textOf } from "./api.js";
+import { counted, element, lines, note, repeat, table } from "./elements.js";
+import { LOCK_KINDS, lockList } from "./locks.js";
+import { partitionList } from "./partitions.js";
+import { RowAnchor } from "./row-anchor.js";
+import { update } from "./update.js";
 
 const POLL_MILLIS = 2000;
 const LEASES_MAX = 200;
-const KEYS_MAX = 5;
 
-/** The leases with their keys, and who holds which lock or was elected. */
+/** Who holds which lock, who owns which partition, and the leases with their keys. */
 export function show({ view, signal, report }) {
-  const count = element("p", { class: "quiet", role: "status" });
-  const leases = element("div");
-  const locks = element("div");
-  const outcome = element("p", { role: "alert" });
-  const scope = element("p", { class: "quiet", hidden: true }, `Only those of the first ${LEASES_MAX} leases are shown.`);
+  const [locks, partitions, leases] = [1, 2, 3].map(() => element("div", {}, note("Reading…")));
+  const card = (title, content) => element("div", { class: "card" }, element("h2", {}, title), content);
+  const anchor = new RowAnchor(locks, signal);
+  const denials = new Map(); // The lists that this user may not read. Each refusal would count as a failed request.
   view.append(
     element("h1", {}, "Leases and locks"),
-    element("div", { class: "card" }, element("h2", {}, "Locks and elections"), scope, locks, outcome),
-    element("div", { class: "card" }, element("h2", {}, "Leases"), count, leases),
+    card("Locks and elections", locks),
+    card("Partitions", partitions),
+    card("Leases", leases),
   );
 
   repeat(POLL_MILLIS, signal, async () => {
     try {
-      const all = (await ask("/v1/leases", { signal })).leases;
-      const shown = (await Promise.all(all.slice(0, LEASES_MAX)
-        .map((lease) => ask(`/v1/leases/${lease.id}`, { signal }).catch(skipIfHidden))))
-        .filter((lease) => lease !== null);
-      scope.hidden = all.length <= LEASES_MAX;
-      count.textContent = (scope.hidden ? "" : `The first ${LEASES_MAX} of `) + counted(all.length, "lease");
-      leases.replaceChildren(...(shown.length > 0 ? [leaseTable(shown)] : []));
-      locks.replaceChildren(await lockTable(shown, signal, (text) => { outcome.textContent = text; }));
+      const [listed, owners, ...kinds] = await Promise.all([
+        ask("v1/leases", { signal }),
+        readList("partitions", "v1/partitions", {}, "names"),
+        ...LOCK_KINDS.map((kind) => readList(`${kind}s`, "v1/locks", { kind }, "locks")),
+      ]);
+      update(locks, ...lockList(kinds, listed.leases));
+      anchor.restore();
+      update(partitions, ...partitionList(owners));
+      update(leases, ...await leaseList(listed.leases, signal));
       report(null);
     } catch (problem) {
       report(problem);
     }
   });
+
+  /** Returns `all` the elements that could be read, and a `gap` that explains why others are missing. */
+  async function readList(noun, path, parameters, field) {
+    try {
+      if (denials.has(noun)) {
+        throw denials.get(noun);
+      }
+      const { all, isComplete } = await readPages(path, parameters, field, signal);
+      return { all, gap: isComplete ? null : note(`There are too many ${noun} to read them all.`) };
+    } catch (problem) {
+      if (problem.status === 403) {
+        denials.set(noun, problem);
+      }
+      return { all: [], gap: note(`The ${noun} cannot be read: ${problem.message}`) };
+    }
+  }
 }
 
-function leaseTable(leases) {
-  return table("Leases", ["Lease", "Seconds left", "TTL", "Keys"], leases.map((lease) => {
+async function leaseList(all, signal) {
+  const read = await Promise.all(all.slice(0, LEASES_MAX).map(({ id }) => ask(`v1/leases/${id}`, { signal }).catch(skipIfHidden)));
+  const rows = read.filter(Boolean).map((lease) => {
     const keys = [...lease.keys, ...(lease.keysBase64 ?? []).map((key) => textOf(fromBase64(key)))];
-    const more = keys.length - KEYS_MAX;
-    return [
-      element("code", { class: "name whole" }, lease.id),
-      lease.remainingSeconds,
-      lease.ttlSeconds,
-      element("div", { class: "value" },
-        ...keys.slice(0, KEYS_MAX).map((key) => element("div", {}, element("code", {}, key))),
-        more > 0 ? `and ${number(more)} more` : null,
-        keys.length === 0 ? "none" : null),
-    ];
-  }));
+    return [element("code", { class: "name whole" }, lease.id), lease.remainingSeconds, lease.ttlSeconds, keys.length === 0 ? "none" : lines(keys)];
+  });
+  return [
+    note(all.length > LEASES_MAX ? `The first ${LEASES_MAX} of ` : "", counted(all.length, "lease")),
+    rows.length === 0 ? null : table("Leases", ["Lease", "Seconds left", "TTL", "Keys"], rows),
+  ];
+}
+
+/** Null for a lease that has ended meanwhile, or that this user may not read. */
+function skipIfHidden(problem) {
+  if (problem.status === 403 || problem.status === 404) {
+    return null;
+  }
+  throw problem;
 }

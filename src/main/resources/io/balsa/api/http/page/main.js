@@ -1,19 +1,23 @@
-import { isLoggedIn, logIn, logOut } from "./api.js";
+import { ask, isLoggedIn, lastAnswer, logIn, logOut, NO_ANSWER, STATUS_MILLIS } from "./api.js";
 import { show as cluster } from "./cluster.js";
-import { element, field } from "./elements.js";
+import { element, field, moment, repeat } from "./elements.js";
 import { show as keys } from "./keys.js";
 import { show as leases } from "./leases.js";
+import { refreshView } from "./outcomes.js";
+import { writes } from "./settings.js";
+import { update } from "./update.js";
 import { show as watch } from "./watch.js";
 
 const VIEWS = { cluster, keys, watch, leases };
+const POLL_MILLIS = 1000;
 const content = document.getElementById("content");
 const logOutButton = document.getElementById("log-out");
 let shown = null; // Ends what the present view does.
 
 /** Shows the view that the address names: #/view?name=value. */
 function show() {
-  const [path, query] = location.hash.slice(2).split("?");
-  const name = VIEWS[path] ? path : "cluster";
+  const [path, ...query] = location.hash.slice(2).split("?");
+  const name = Object.hasOwn(VIEWS, path) ? path : "cluster";
   shown?.abort();
   shown = new AbortController();
   for (const link of document.querySelectorAll("nav a")) {
@@ -26,26 +30,58 @@ function show() {
   document.title = "Balsa";
   logOutButton.hidden = !isLoggedIn();
   const { signal } = shown;
-  const trouble = element("p", { class: "card bad", role: "alert", hidden: true });
+  const trouble = element("p", { class: "card bad trouble", role: "alert" });
   const view = element("div");
   content.replaceChildren(trouble, view);
-  /** Tells the user why something was not done; null takes that back. */
+  let failure = null; // Why the view could not read something.
+  let outage = null; // Why it can read nothing at all.
+  /** Tells the user why something could not be read; null takes that back. */
   const report = (problem) => {
     if (signal.aborted) {
       return;
     }
     if (problem?.status === 401) {
-      shown.abort();
-      logOut();
-      logOutButton.hidden = true;
-      document.title = "Balsa";
-      content.replaceChildren(logInForm());
+      askToLogIn();
       return;
     }
-    trouble.hidden = problem === null;
-    trouble.textContent = problem?.message ?? "";
+    failure = problem;
+    update(trouble, outage ?? failure?.message);
   };
-  VIEWS[name]({ view, signal, report, query: new URLSearchParams(query) });
+  VIEWS[name]({ view, signal, report, query: new URLSearchParams(query.join("?")) });
+  if (name !== "cluster") { // That view reports outages in detail.
+    repeat(POLL_MILLIS, signal, async () => {
+      const before = outage;
+      outage = await findOutage(signal, report);
+      update(trouble, outage ?? failure?.message);
+      if (before && !outage && !signal.aborted) {
+        refreshView();
+      }
+    });
+  }
+}
+
+/** Says why this member cannot serve a view; null if it can. */
+async function findOutage(signal, report) {
+  const consequence = "What you see here may be out of date.";
+  try {
+    const { leader } = await ask("v1/status", { signal, millis: STATUS_MILLIS });
+    return leader ? null : `This member knows no leader. ${consequence}`;
+  } catch (problem) {
+    if (problem.status === 401) {
+      report(problem);
+    }
+    // A timeout alone proves nothing: the browser may have queued the request behind others.
+    const isSilent = problem.kind === NO_ANSWER && Date.now() - lastAnswer >= STATUS_MILLIS;
+    return isSilent ? `This member has not responded since ${moment(lastAnswer)}. ${consequence}` : null;
+  }
+}
+
+function askToLogIn() {
+  shown.abort();
+  logOut();
+  logOutButton.hidden = true;
+  document.title = "Balsa";
+  content.replaceChildren(logInForm());
 }
 
 function logInForm() {
@@ -68,10 +104,15 @@ function logInForm() {
 
 logOutButton.addEventListener("click", () => {
   logOut();
-  show();
+  location.reload(); // The next user must not see this user's drafts and outcomes.
+});
+document.querySelector(".skip").addEventListener("click", (event) => {
+  event.preventDefault(); // The fragment of the address names the view.
+  content.focus();
 });
 addEventListener("hashchange", () => {
   show();
   content.focus();
 });
+document.getElementById("read-only").hidden = writes;
 show();

@@ -1,4 +1,7 @@
-import { counted, element, moment, table } from "./elements.js";
+import { counted, element, note, table, timeline } from "./elements.js";
+import { update } from "./update.js";
+
+const STEPS_MAX = 32; // As many as a member reports.
 
 /** The learners that rollouts have left behind, folded away. */
 export class GoneLearners {
@@ -6,21 +9,21 @@ export class GoneLearners {
     this.title = element("summary", { class: "quiet" });
     this.list = element("div");
     this.view = element("details", { class: "gone", hidden: true }, this.title,
-      element("p", { class: "quiet" }, "They hold nothing back. Each may return, or is forgotten a day after it became absent."),
+      note("They hold nothing back. Each may return, or is forgotten a day after it became absent."),
       this.list);
   }
 
   update(gone) {
     this.view.hidden = gone.length === 0;
-    this.title.textContent = counted(gone.length, "stopped or absent learner");
-    replaceIfChanged(this.list, table("Stopped or absent learners", ["Name", "ID", "State", "Zone", "Peer URL"],
+    update(this.title, counted(gone.length, "stopped or absent learner"));
+    update(this.list, table("Stopped or absent learners", ["Name", "ID", "State", "Zone", "Peer URL"],
       gone.map(({ name, id, state, zone, peerUrls }) => [
         element("strong", { class: "name" }, name),
         element("code", {}, id),
         state,
         zone || "–",
         element("code", {}, peerUrls.join(" ")),
-      ])));
+      ]), gone.map(({ id }) => id)));
   }
 }
 
@@ -34,9 +37,8 @@ export class Steps {
   /** Earlier releases report no steps. */
   update(steps = []) {
     this.view.hidden = steps.length === 0;
-    replaceIfChanged(this.list, element("ol", { class: "list" }, ...[...steps].reverse().map(({ clockMillis, kind, reason }) =>
-      element("li", {}, element("span", { class: "quiet" }, `${moment(new Date(clockMillis))} `),
-        element("strong", {}, kind), ` ${reason}`))));
+    const events = steps.map(({ clockMillis, kind, reason }) => ({ date: new Date(clockMillis), text: `${kind}: ${reason}` }));
+    update(this.list, timeline("Automatic steps", events.reverse(), STEPS_MAX));
   }
 }
 
@@ -44,11 +46,4 @@ export class Steps {
 export function mode({ managed, foundsAlways }) {
   return (managed ? " It manages its own members." : "")
     + (foundsAlways ? " After a total loss it starts empty (found=always)." : "");
-}
-
-/** Leaves equal content alone, so that it can be scrolled and selected. */
-function replaceIfChanged(parent, content) {
-  if (parent.textContent !== content.textContent) {
-    parent.replaceChildren(content);
-  }
 }

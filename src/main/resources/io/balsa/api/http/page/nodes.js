@@ -1,5 +1,6 @@
 import { ask } from "./api.js";
-import { element, number, repeat, shortened, table } from "./elements.js";
+import { element, note, number, repeat, shortened, table } from "./elements.js";
+import { update } from "./update.js";
 
 const POLL_MILLIS = 5000;
 const PREFIX = "balsa/vertx-nodes/";
@@ -16,7 +17,7 @@ export function nodesCard(signal) {
     }
     try {
       // From this member's own state, which needs no leader.
-      show(await ask(`/v1/kv?prefix=${PREFIX}&limit=${NODES_MAX}&consistency=serializable`, { signal }));
+      show(await ask(`v1/kv?prefix=${PREFIX}&limit=${NODES_MAX}&consistency=serializable`, { signal }));
     } catch (problem) {
       isDenied = problem.status === 401 || problem.status === 403;
       card.hidden = true;
@@ -27,10 +28,10 @@ export function nodesCard(signal) {
     const rows = items.map(rowOf).filter(Boolean);
     const more = count - items.length;
     card.hidden = rows.length === 0;
-    card.replaceChildren(
+    update(card,
       element("h2", {}, "Vert.x nodes"),
-      table("Vert.x nodes", ["Cluster", "Node", "Event bus", "Consumers", "Process"], rows),
-      ...(more > 0 ? [element("p", { class: "quiet" }, `and ${number(more)} more`)] : []));
+      table("Vert.x nodes", ["Cluster", "Node", "Event bus", "Consumers", "Process"], rows, rows.map(([, node]) => node.textContent)),
+      more > 0 ? note(`and ${number(more)} more, below the key prefix ${PREFIX}`) : null);
   }
 
   return card;

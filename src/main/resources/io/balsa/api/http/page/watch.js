@@ -1,20 +1,24 @@
-import { bytesOf, NO_ANSWER, Problem, textOf, watch } from "./api.js";
-import { element, field, repeat, row, shortened, table, time } from "./elements.js";
+import { bytesOf, NO_ANSWER, Problem, textOf, utf8, watch } from "./api.js";
+import { element, field, note, number, repeat, row, sentence, shortened, table, time } from "./elements.js";
+import { update } from "./update.js";
 
 const EVENTS_MAX = 500;
 const RETRY_MILLIS = 1000;
 const TITLES = ["Received", "Revision", "Change", "Key", "Value"];
 const TEMPORARY = [NO_ANSWER, "no-leader", "stopping", "timeout", "too-many-requests"];
 
-/** The changes of keys as they happen. An interrupted watch resumes, and misses no change. */
+/** The changes of keys as they happen. An interrupted watch resumes, and misses no change. A new watch starts a new table. */
 export function show({ view, signal, report, query }) {
   const prefix = element("input", { name: "prefix", value: query.get("prefix") ?? "", spellcheck: "false" });
   const button = element("button", { class: "main" }, "Watch");
   const state = element("p", { class: "quiet", role: "status" }, "Not watching.");
+  const cut = note();
   const events = table("Changes", TITLES, []);
   const rows = events.querySelector("tbody");
   let watching = null; // Ends the present watch.
+  let since = null; // The present watch began after this revision.
   let revision = null; // All changes up to this one were received.
+  let received = 0;
 
   view.append(
     element("h1", {}, "Watch"),
@@ -28,14 +32,22 @@ export function show({ view, signal, report, query }) {
         }
       },
     }, field("Key prefix", prefix, "grow"), button),
-    element("div", { class: "card" }, state, events),
+    element("div", { class: "card watch" }, state, cut, events),
   );
+  if (query.has("prefix")) {
+    start();
+  }
 
   function start() {
     watching = new AbortController();
+    since = null;
     revision = null;
+    received = 0;
+    update(rows);
+    update(cut);
+    history.replaceState(null, "", `#/watch?${new URLSearchParams({ prefix: prefix.value })}`);
     const mine = AbortSignal.any([signal, watching.signal]);
-    const keys = new TextEncoder().encode(prefix.value);
+    const keys = utf8(prefix.value);
     button.textContent = "Stop";
     prefix.readOnly = true;
     tell("Connecting…");
@@ -68,11 +80,11 @@ export function show({ view, signal, report, query }) {
 
   function interrupted(reason) {
     const missing = revision === null ? "" : ` Changes after revision ${revision} will follow.`;
-    tell(`Interrupted: ${reason}. Reconnecting.${missing}`, "bad");
+    tell(`Interrupted: ${sentence(reason)} Reconnecting.${missing}`, "bad");
   }
 
   function tell(text, className = "quiet") {
-    state.textContent = text;
+    update(state, text);
     state.className = className;
   }
 
@@ -84,6 +96,8 @@ export function show({ view, signal, report, query }) {
         while (rows.childElementCount > EVENTS_MAX) {
           rows.lastElementChild.remove();
         }
+        received += data.changes.length;
+        update(cut, received > EVENTS_MAX ? `The newest ${EVENTS_MAX} of ${number(received)} changes are shown.` : null);
         break;
       case "progress":
         break;
@@ -97,8 +111,9 @@ export function show({ view, signal, report, query }) {
         throw new Problem(data.status, data.kind, `The watch ended: ${data.detail ?? type}`);
     }
     if (id !== null) {
+      since ??= type === "change" ? id - 1 : id;
       revision = id;
-      tell(`Watching. Received all changes up to revision ${revision}.`);
+      tell(`Watching since revision ${since}. Received all changes up to revision ${revision}.`);
     }
   }
 }

@@ -1,0 +1,103 @@
+import { asText, put, remove, textOf } from "./api.js";
+import { element, note, shortened } from "./elements.js";
+import { attempt, guardUnload } from "./outcomes.js";
+import { update } from "./update.js";
+
+/**
+ * The edits by key. They outlive the editor, so that no navigation, refusal or login loses text.
+ * A draft has the typed `text`, and the `stored` text and mod `revision` that it is based on.
+ */
+const drafts = new Map();
+
+const isUnsaved = (draft) => draft.isSaving || draft.text !== draft.stored;
+
+guardUnload(() => unsavedKeys().length > 0);
+
+export function unsavedKeys() {
+  return [...drafts.values()].filter(isUnsaved).map(({ key }) => key);
+}
+
+export function storedValue(item) {
+  return element("pre", { tabindex: "0", role: "region", "aria-label": "Value" }, textOf(item.value));
+}
+
+/**
+ * The form that saves or deletes a key. A text area turns every line end into LF, so a value is
+ * edited only if Save can restore its line ends.
+ *
+ * @param item the key as it was just read; null if it does not exist
+ */
+export function editor(key, item) {
+  const subject = `Key ${shortened(textOf(key))}`;
+  const revision = item?.modRevision ?? 0;
+  const text = item && asText(item.value);
+  const [lineEnd = "\n", ...otherEnds] = new Set(text?.match(/\r\n|\r|\n/g));
+  const stored = text === null || otherEnds.length > 0 ? null : text.replaceAll(lineEnd, "\n"); // Null if not editable.
+  const draft = draftOf(key, stored, revision);
+  // While a save is under way, the newer revision may be its own.
+  const hasConflict = () => !draft.isSaving && (item ? revision > draft.revision : draft.revision > 0);
+  const redraw = (form) => update(form, ...fields());
+
+  function fields() {
+    const deleteButton = item && button("Delete", () =>
+      confirm(`Delete ${textOf(key)}?`) && attempt(subject, "Deleted.", remove(key, "modRevision", revision)));
+    if (draft.text === null) {
+      const reason = text === null ? "is not text" : "has mixed line endings";
+      return item ? [storedValue(item), note(`This value ${reason}, so it cannot be edited here.`), deleteButton] : [];
+    }
+    const conflict = item ? "This key was changed after you began to edit it. Its stored value is shown above your text."
+      : "This key was deleted after you began to edit it. Your text is kept below.";
+    return [
+      hasConflict() ? element("div", {}, element("p", { class: "bad" }, conflict), item && storedValue(item)) : null,
+      Object.assign(element("textarea", { "aria-label": "New value", spellcheck: "false" }), { value: draft.text }),
+      element("button", { class: "main", disabled: draft.isSaving || !isUnsaved(draft) }, hasConflict() ? "Overwrite" : "Save"),
+      deleteButton,
+      isUnsaved(draft) && !draft.isSaving ? button("Discard my edit", ({ target }) => {
+        Object.assign(draft, { text: stored, stored, revision });
+        redraw(target.form);
+      }) : null,
+    ];
+  }
+
+  function save(form) {
+    if (hasConflict() && !confirm("Overwrite the change that was made after you began to edit?")) {
+      return;
+    }
+    const sent = draft.text;
+    const write = put(key, hasConflict() ? revision : draft.revision, sent.replaceAll("\n", lineEnd), item?.lease)
+      .then((written) => Object.assign(draft, { stored: sent, revision: written }))
+      .finally(() => {
+        draft.isSaving = false;
+        redraw(form);
+      });
+    draft.isSaving = true;
+    redraw(form);
+    attempt(subject, "Saved.", write);
+  }
+
+  return element("form", {
+    class: "editor",
+    oninput: ({ target }) => {
+      draft.text = target.value;
+      redraw(target.form);
+    },
+    onsubmit: (event) => {
+      event.preventDefault();
+      save(event.target);
+    },
+  }, ...fields());
+}
+
+/** Returns a key's unsaved draft, or else a new one. Drafts with nothing to save are forgotten. */
+function draftOf(key, stored, revision) {
+  drafts.forEach((draft, id) => isUnsaved(draft) || drafts.delete(id));
+  const old = drafts.get(key.join());
+  if (!old || (old.text === stored && !old.isSaving)) { // A save with an unknown outcome may have stored the text.
+    drafts.set(key.join(), { key, text: stored, stored, revision, isSaving: false });
+  }
+  return drafts.get(key.join());
+}
+
+function button(text, onclick) {
+  return element("button", { type: "button", "data-key": text, onclick }, text);
+}
