@@ -19,6 +19,7 @@ import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -180,6 +181,11 @@ final class Deployment implements AutoCloseable {
   /** Returns the path of a file in this run's directory. */
   String file(String name) {
     return directory.resolve(name).toString();
+  }
+
+  /** Returns the leader's JSON document at this path of the HTTP API. */
+  JsonObject get(String path) {
+    return new JsonObject(Http.get(members.get(members.size() - 1).port(), path).body());
   }
 
   /** Returns the lines of all members' Prometheus metrics. */

@@ -8,6 +8,7 @@ import static io.balsa.cost.Setup.EMBEDDED;
 import static io.balsa.cost.Setup.HTTP;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
@@ -19,6 +20,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.jdk.FencedSemaphore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,6 +103,20 @@ class LockCostTest extends GrowthBenchmark {
           concurrently(n, i -> client.lock("held" + i, LONG_TTL));
           return () ->
               concurrently(300, i -> client.lock("name" + i, LONG_TTL).compose(BalsaLock::unlock));
+        });
+  }
+
+  @Test
+  void theLivePageListsALongQueue() throws Exception {
+    linear(
+        HTTP,
+        500,
+        (cluster, n) -> {
+          concurrently(n, i -> cluster.local().put("balsa/lock/name/" + i, "instance"));
+          return () -> {
+            JsonObject lock = cluster.get("/v1/locks").getJsonArray("locks").getJsonObject(0);
+            assertThat(lock.getInteger("waiterCount")).isEqualTo(n - 1);
+          };
         });
   }
 

@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.internals.Contexts;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Once;
 import io.balsa.port.EventLoopState;
@@ -152,10 +153,12 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     }
   }
 
-  /** Runs work on a worker thread, and then the next step of the handling with its result. */
+  /**
+   * Runs work on a worker thread, and then the next step of the handling with its result. It avoids
+   * the application's workers, which may all be waiting for a lock when an operator looks for it.
+   */
   <T> void offload(Callable<T> work, Consumer<T> then) {
-    loop.vertx()
-        .executeBlocking(work, false)
+    Contexts.executeInInternalPool(loop.vertx().getOrCreateContext(), work)
         .onComplete(
             result -> run(() -> then.accept(result)),
             failure -> failWith(new IllegalStateException(failure)));

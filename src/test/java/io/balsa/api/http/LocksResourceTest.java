@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.PutOptions;
@@ -8,11 +9,15 @@ import io.balsa.kit.Http;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +98,29 @@ class LocksResourceTest {
                              {"partitions": "7", "owner": "web-1", "assignee": "web-1"}],
                   "standby": [{"instance": "web-2", "count": 8}]}]
                 """));
+  }
+
+  @Test
+  void theListAndThePageAreServedWhileAllWorkersOfTheApplicationWait() {
+    put("balsa/lock/stuck/1", "");
+    CountDownLatch release = new CountDownLatch(1);
+    CountDownLatch busy = new CountDownLatch(VertxOptions.DEFAULT_WORKER_POOL_SIZE);
+    Callable<Boolean> wait =
+        () -> {
+          busy.countDown();
+          return release.await(5, TimeUnit.MINUTES);
+        };
+    try {
+      for (int i = 0; i < VertxOptions.DEFAULT_WORKER_POOL_SIZE; i++) {
+        member.vertx().executeBlocking(wait, false);
+      }
+      until("all workers wait", () -> busy.getCount() == 0);
+
+      assertThat(firstLock("").getString("name")).isEqualTo("stuck");
+      assertThat(Http.get(member.port(), "/page/locks.js").statusCode()).isEqualTo(200);
+    } finally {
+      release.countDown();
+    }
   }
 
   @Test
