@@ -17,7 +17,6 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -105,10 +104,11 @@ class LocksResourceTest {
     put("balsa/lock/stuck/1", "");
     CountDownLatch release = new CountDownLatch(1);
     CountDownLatch busy = new CountDownLatch(VertxOptions.DEFAULT_WORKER_POOL_SIZE);
-    Callable<Boolean> wait =
+    Callable<Void> wait =
         () -> {
           busy.countDown();
-          return release.await(5, TimeUnit.MINUTES);
+          release.await();
+          return null;
         };
     try {
       for (int i = 0; i < VertxOptions.DEFAULT_WORKER_POOL_SIZE; i++) {
