@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class Checks {
   private static final int WAIT_SECONDS = 60;
-  private static final Pattern LINK = Pattern.compile("\"(/page/|\\./)([\\w.]+)\"");
+  private static final Pattern LINK = Pattern.compile("\"(page/|\\./)([\\w.]+)\"");
 
   private Checks() {}
 
