@@ -57,12 +57,9 @@ public final class DeployFiles {
     }
   }
 
-  /** Runs a program that must succeed; says so where this machine does not have it. */
+  /** Runs a program that must succeed. Skips the rest of the test if the program is missing. */
   static void checkIfInstalled(String... command) {
-    if (Subprocess.isInstalled(command[0])) {
-      Subprocess.run(command).ok();
-    } else {
-      System.out.println("not installed, so not asked: " + command[0]);
-    }
+    Subprocess.assumeInstalled(command[0]);
+    Subprocess.run(command).ok();
   }
 }

@@ -79,10 +79,7 @@ class SystemdTest {
     // How exposed a unit is, from 0 to 100; a service with no protection has 96.
     DeployFiles.checkIfInstalled(
         "systemd-analyze", "security", "--offline=true", "--threshold=25", file);
-    if (Subprocess.isInstalled("systemd-analyze")) {
-      // It also complains that /opt/balsa/balsa is missing: only its words on our file count.
-      assertThat(Subprocess.run("systemd-analyze", "verify", file).out())
-          .doesNotContain(file + ":");
-    }
+    // It also complains that /opt/balsa/balsa is missing: only its words on our file count.
+    assertThat(Subprocess.run("systemd-analyze", "verify", file).out()).doesNotContain(file + ":");
   }
 }

@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 
 /**
  * The source of every test's random choices: {@code -Dseed=N}, or 1. So a user's build and {@code
- * .ci/run} always run the same cases, while {@code .ci/full} passes a fresh seed.
+ * .ci/run} always run the same cases, while {@code .ci/part} passes a fresh seed.
  *
  * <p>Do not keep a seed in a static field: a soak runs a test with many seeds in one JVM.
  */

@@ -31,18 +31,22 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
  * Checks the table {@code src/test/suites}, so that every test is run by {@code mvn verify} or by
- * {@code .ci/full}.
+ * {@code .ci/part}.
  */
 @Tag("extended")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "src/test/run needs the Bash of Linux")
 class SuitesTest {
   private static final String SCRIPT = "src/test/run";
 
+  private static final Path TABLE = Path.of("src/test/suites");
+  private static final List<String> PARTS = List.of("core", "store", "cluster", "programs");
+
   /** Properties of Maven, JUnit and pom.xml. */
   private static final Set<String> OF_THE_BUILD =
       Set.of(
           "excludedGroups",
           "groups",
+          "jvm",
           "junit.jupiter.execution.timeout.default",
           "surefire.timeout",
           "test",
@@ -98,7 +102,7 @@ class SuitesTest {
 
   @BeforeAll
   static void findSuitesAndTests() throws IOException {
-    for (String line : Files.readAllLines(Path.of("src/test/suites"))) {
+    for (String line : Files.readAllLines(TABLE)) {
       if (line.matches("[a-z].*")) {
         String[] words = line.split("[ :]", 3);
         suites.add(new Suite(words[0], words[1], properties("--print", words[1])));
@@ -130,6 +134,45 @@ class SuitesTest {
         .filteredOn(method -> !isRunBy("soak", method))
         .as("tests that nothing runs: add their classes to src/test/suites")
         .isEmpty();
+  }
+
+  @Test
+  void everySuiteBelongsToOnePart() throws IOException {
+    for (Suite suite : suites) {
+      List<String> parts = words(suite, "part");
+      if (suite.kind().equals("suite")) {
+        assertThat(parts).as("the part of " + suite.name()).singleElement().isIn(PARTS);
+      } else {
+        assertThat(parts).as("only a suite runs in a part: " + suite.name()).isEmpty();
+      }
+    }
+    assertThat(suites).extracting(Suite::name).doesNotContainAnyElementsOf(PARTS);
+  }
+
+  @Test
+  void everyNeededProgramCanBeInstalled() throws IOException {
+    String installer = Files.readString(Path.of(".ci/install"));
+    for (Suite suite : suites) {
+      for (String program : words(suite, "needs")) {
+        assertThat(installer).containsPattern("\n    (\\S+ \\| )*" + program + "( \\| \\S+)*\\)");
+      }
+    }
+  }
+
+  @Test
+  void everyExcusedSkipNamesATestOfItsSuiteAndHasAReason() throws IOException {
+    String[] entries = Files.readString(Path.of("src/test/excused")).split("\n\n", -1);
+    for (String entry : List.of(entries).subList(1, entries.length)) {
+      assertThat(entry).matches("\\S+ \\w+#\\S+: .+(\n  \\S.*)+\n?");
+      String[] words = entry.split("[ :]", 3);
+      assertThat(suites)
+          .as(entry)
+          .anyMatch(
+              suite ->
+                  suite.name().equals(words[0])
+                      && methods.stream()
+                          .anyMatch(method -> method.isNamedBy(words[1]) && suite.runs(method)));
+    }
   }
 
   /** With unseeded randomness, a change could fail {@code .ci/run} by bad luck. */
@@ -204,6 +247,17 @@ class SuitesTest {
 
     assertThat(output.exitCode()).isEqualTo(2);
     assertThat(output.out()).contains("no test class or suite no-such");
+  }
+
+  /** Returns the words of the suite's lines that begin with the field's name. */
+  private static List<String> words(Suite suite, String field) throws IOException {
+    return Files.readAllLines(TABLE).stream()
+        .dropWhile(line -> !line.startsWith(suite.kind() + " " + suite.name() + ":"))
+        .skip(1)
+        .takeWhile(line -> line.startsWith(" "))
+        .filter(line -> line.startsWith("  " + field + " "))
+        .flatMap(line -> Stream.of(line.strip().split(" +")).skip(1))
+        .toList();
   }
 
   private static List<Path> sources(String folder) throws IOException {

@@ -318,7 +318,7 @@ class PlantedFaultsTest {
   }
 
   @Test
-  @Tag("slow") // The kit draws the seeds of run(), so only .ci/full may depend on them.
+  @Tag("slow") // The kit draws the seeds of run(), so only .ci/part may depend on them.
   void theSeedOfAFailureRepeatsIt() {
     Simulation<Long> simulation =
         Simulation.of(Tally.class)
