@@ -32,7 +32,7 @@
     <release.scm/>
     <release.developer/>
 
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <vertx.version>5.2.3</vertx.version>
@@ -44,15 +44,15 @@
     <protobuf.oldest>3.25.8</protobuf.oldest>
     <!-- The oldest of Spring Boot 4, so that io.balsa.spring uses nothing newer. -->
     <spring-boot.version>4.0.10</spring-boot.version>
+    <aws.version>2.61.10</aws.version>
     <!-- The last whose test suite is published. -->
-    <aws.version>2.59.7</aws.version>
     <shedlock.version>6.6.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <junit.version>5.14.5</junit.version>
-    <kubernetes-model.version>7.4.0</kubernetes-model.version>
+    <junit.version>6.1.3</junit.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <jmh.version>1.37</jmh.version>
     <asm.version>9.11.1</asm.version>
-    <cyclonedx.version>12.2.0</cyclonedx.version>
+    <cyclonedx.version>13.5.0</cyclonedx.version>
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
@@ -105,6 +105,13 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.23.1</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-bom</artifactId>
         <version>2.26.1</version>
@@ -121,7 +128,7 @@
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
-        <version>1.68.0</version>
+        <version>1.69.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -136,7 +143,7 @@
         <!-- That of Vert.x is older than Gson needs. -->
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>io.reactivex.rxjava3</groupId>
@@ -147,7 +154,7 @@
         <!-- Only for jetcd, in tests. -->
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
-        <version>5.1.2</version>
+        <version>5.2.4</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
@@ -424,7 +431,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <!-- A lock of the JDK API lasts until the end of a Spring transaction. -->
+      <!-- A lock of the JDK API lasts until the end of a Spring transaction. The version of
+           the Spring Boot above. -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
       <version>7.0.11</version>
@@ -487,13 +495,13 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.46.0</version>
+      <version>4.55.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.11.0</version>
+      <version>4.14.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -578,7 +586,7 @@
     <dependency>
       <groupId>org.quartz-scheduler</groupId>
       <artifactId>quartz</artifactId>
-      <version>2.5.0</version>
+      <version>2.5.2</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -656,7 +664,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -665,10 +673,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions/>
               </rules>
@@ -692,15 +700,15 @@
           <dependency>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>extra-enforcer-rules</artifactId>
-            <version>1.12.1</version>
+            <version>1.14.0</version>
           </dependency>
         </dependencies>
       </plugin>
       <plugin>
-        <!-- Not bound to a phase, since the formatter refuses newer JVMs: see .ci/lint. -->
+        <!-- Not bound to a phase: see .ci/lint. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -712,7 +720,8 @@
               <include>src/test/vertx/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
-              <version>1.28.0</version>
+              <!-- Version 2 formats a fifth of the files differently. -->
+              <version>1.37.0</version>
             </googleJavaFormat>
             <removeUnusedImports/>
           </java>
@@ -724,7 +733,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <!-- For IDEs, which do not run the two generators. -->
@@ -756,14 +765,14 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.oldest}</protocVersion>
+          <protoc>${protobuf.oldest}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>
-          <jvmMavenPlugins>
-            <jvmMavenPlugin>
+          <plugins>
+            <plugin kind="jvm-maven">
               <groupId>io.vertx</groupId>
               <artifactId>vertx-grpc-protoc-plugin2</artifactId>
               <version>${vertx-grpc-plugin.version}</version>
@@ -772,8 +781,12 @@
                 <!-- Only clients: the generated servers do not compile with the newer Vert.x. -->
                 <jvmArg>--grpc-client</jvmArg>
               </jvmArgs>
-            </jvmMavenPlugin>
-          </jvmMavenPlugins>
+              <jvmConfigArgs>
+                <jvmConfigArg>--sun-misc-unsafe-memory-access=allow</jvmConfigArg>
+                <jvmConfigArg>-XX:TieredStopAtLevel=1</jvmConfigArg>
+              </jvmConfigArgs>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>
@@ -875,7 +888,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <!-- Not bound to a phase: see core-bench in src/test/suites. -->
@@ -945,13 +958,13 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Not bound to a phase: see .ci/lint. Later versions of Error Prone need Java 21. -->
+            <!-- Not bound to a phase: see .ci/lint. -->
             <id>linters</id>
             <configuration>
               <outputDirectory>${project.build.directory}/lint/tools</outputDirectory>
               <artifactItems>
-                <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.42.0</version><classifier>with-dependencies</classifier></artifactItem>
-                <artifactItem><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.40.0</version><outputDirectory>${project.build.directory}/lint/eclipse</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.54.0</version><classifier>with-dependencies</classifier></artifactItem>
+                <artifactItem><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.47.0</version><outputDirectory>${project.build.directory}/lint/eclipse</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>3.41.0-eisop1</version></artifactItem>
               </artifactItems>
             </configuration>
@@ -1027,7 +1040,7 @@
         <!-- Maven Central reads the POM without resolving its properties. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>deploy</phase>
@@ -1094,7 +1107,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Cluster tests start target/balsa.jar: they run in the integration-test phase, unless
                src/test/run names them. -->
@@ -1128,7 +1141,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <includes>
             <include>io/balsa/cluster/**/*Test.java</include>
@@ -1194,7 +1207,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <phase>install</phase>
@@ -1421,7 +1434,7 @@
         <!-- Lists the libraries that each jar bundles, with the licences that they declare. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.1</version>
+        <version>2.11.1</version>
         <configuration>
           <includedScopes>compile,runtime</includedScopes>
           <excludedGroups>tools\.jackson\..*</excludedGroups>
@@ -1480,7 +1493,7 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <excludes>
-                  <!-- Jackson 3, which Vert.x adds to builds on JDK 21 and later. -->
+                  <!-- Jackson 3, which Vert.x brings, but does not need beside Jackson 2. -->
                   <exclude>tools.jackson.*:*</exclude>
                 </excludes>
               </artifactSet>

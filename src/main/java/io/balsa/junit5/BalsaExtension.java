@@ -66,6 +66,7 @@ public final class BalsaExtension implements ParameterResolver {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // JUnit 5 lacks the successor of getOrComputeIfAbsent.
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     Libraries.checkForMember(); // Vertx.vertx() itself fails with an old Netty.
     Vertx vertx =

@@ -137,7 +137,7 @@ public final class Fuzzer<T> {
     try {
       while (true) {
         thread.join(SECONDS.toMillis(1));
-        long cpu = THREADS.getThreadCpuTime(thread.getId());
+        long cpu = THREADS.getThreadCpuTime(thread.threadId());
         if (!thread.isAlive()) {
           return;
         }

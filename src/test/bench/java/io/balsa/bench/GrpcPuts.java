@@ -216,7 +216,8 @@ public final class GrpcPuts {
                             .listen(0, "127.0.0.1")
                             .map(
                                 server ->
-                                    new Server(server.actualPort(), Thread.currentThread().getId()))
+                                    new Server(
+                                        server.actualPort(), Thread.currentThread().threadId()))
                             .onComplete(promise)));
     return await(started);
   }

@@ -221,7 +221,7 @@ class AuthCallsTest {
     ThreadMXBean cpu = ManagementFactory.getThreadMXBean();
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().startsWith("balsa-passwords"))
-        .mapToLong(thread -> cpu.getThreadCpuTime(thread.getId()))
+        .mapToLong(thread -> cpu.getThreadCpuTime(thread.threadId()))
         .sum();
   }
 
