@@ -112,6 +112,14 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- For the tests' Kubernetes model, which needs a newer one than Vert.x brings. -->
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>3.3.1</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-bom</artifactId>
         <version>2.26.1</version>
@@ -151,10 +159,10 @@
         <version>3.1.12</version>
       </dependency>
       <dependency>
-        <!-- Only for jetcd, in tests. -->
+        <!-- Only for jetcd, in tests. Its newest release needs a newer Vert.x than ours. -->
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
-        <version>5.2.4</version>
+        <version>5.1.2</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
@@ -720,8 +728,8 @@
               <include>src/test/vertx/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
-              <!-- Version 2 formats a fifth of the files differently. -->
-              <version>1.37.0</version>
+              <!-- The newest that Spotless can run. -->
+              <version>1.36.1</version>
             </googleJavaFormat>
             <removeUnusedImports/>
           </java>
@@ -1527,6 +1535,14 @@
                   <artifact>io.netty:netty-transport-native-epoll:jar:linux-aarch_64</artifact>
                   <excludes>
                     <exclude>META-INF/maven/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- The same files as in our Jackson. -->
+                  <artifact>software.amazon.awssdk:third-party-jackson-core</artifact>
+                  <excludes>
+                    <exclude>META-INF/FastDoubleParser-*</exclude>
+                    <exclude>META-INF/Schubfach-LICENSE</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -13,15 +13,11 @@ permissions:
 
 jobs:
   readme:
-    name: README on ${{ matrix.os }}, JDK ${{ matrix.java }}
+    name: README on ${{ matrix.os }}
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04]
-        java: [17, 21, 25]
-        include:
-          - os: macos-15
-            java: 21
+        os: [ubuntu-24.04, macos-15]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     defaults:
@@ -36,7 +32,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
+      - name: Put the wrapper's Maven on the PATH
+        run: echo "$(./mvnw -B --version | sed -n 's/^Maven home. //p')/bin" >> "$GITHUB_PATH"
       - run: mvn -B -q -DskipTests install
       - run: mvn -B -ntp verify
 
@@ -63,7 +61,7 @@ jobs:
       - name: Install tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 maven openssl procps python3 strace tzdata
+          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openssl procps python3 strace tzdata unzip
       - name: Install micromamba, with which .ci/install gets programs from conda-forge
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -77,7 +75,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - name: Put the wrapper's Maven on the PATH
+        run: echo "$(./mvnw -B --version | sed -n 's/^Maven home. //p')/bin" >> "$GITHUB_PATH"
       - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -8,7 +8,6 @@
 -printseeds /dev/null
 
 -dontnote
--libraryjars <java.home>/jmods(!**.jar;!module-info.class)
 
 # The methods of VarHandle accept any signature.
 -dontwarn java.lang.invoke.VarHandle

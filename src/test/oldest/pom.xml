@@ -52,7 +52,7 @@
     <profile>
       <id>proguard</id>
       <dependencies>
-        <dependency><groupId>com.guardsquare</groupId><artifactId>proguard-base</artifactId><version>7.7.0</version></dependency>
+        <dependency><groupId>com.guardsquare</groupId><artifactId>proguard-base</artifactId><version>7.10.0</version></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -46,7 +46,6 @@ class SuitesTest {
       Set.of(
           "excludedGroups",
           "groups",
-          "jvm",
           "junit.jupiter.execution.timeout.default",
           "surefire.timeout",
           "test",

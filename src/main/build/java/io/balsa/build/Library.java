@@ -10,7 +10,8 @@ import java.util.jar.JarFile;
 import java.util.zip.ZipFile;
 
 /**
- * The content of a jar, as Java 25 sees it.
+ * The content of a jar, as Java 17 sees it. Vert.x's classes for later versions look for Jackson 3,
+ * so the shaded jar would use the application's copy of that library.
  *
  * @param name the file name without {@code .jar}: the artifact and its version
  * @param files by path
@@ -19,7 +20,7 @@ record Library(String name, SortedMap<String, byte[]> files) {
   static Library read(Path jar) throws IOException {
     SortedMap<String, byte[]> files = new TreeMap<>();
     try (JarFile file =
-        new JarFile(jar.toFile(), false, ZipFile.OPEN_READ, Runtime.Version.parse("25"))) {
+        new JarFile(jar.toFile(), false, ZipFile.OPEN_READ, Runtime.Version.parse("17"))) {
       for (JarEntry entry : file.versionedStream().toList()) {
         if (!entry.isDirectory()) {
           try (InputStream content = file.getInputStream(entry)) {
