@@ -13,8 +13,11 @@ import io.balsa.jdk.Item;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Subprocess;
-import java.io.File;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +44,7 @@ class WindowsTest {
           System.getProperty(
               "windows.jdk",
               System.getProperty("user.home") + "/.cache/balsa/windows-jdk/Library/lib/jvm"));
+  private static final int MAJOR_VERSION_OFFSET = 6;
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension static final Servers servers = new Servers();
@@ -55,7 +59,10 @@ class WindowsTest {
     home =
         Files.createDirectories(
             servers.directory().resolve("Program Files (x86)").toAbsolutePath());
-    Files.copy(BalsaJar.jar(), home.resolve("balsa.jar"));
+    Path jar = Files.copy(BalsaJar.jar(), home.resolve("balsa.jar"));
+    try (FileSystem content = FileSystems.newFileSystem(jar)) {
+      copyForJava24(content.getPath("io/balsa"), content.getPath("io/balsa"));
+    }
     Files.copy(BalsaJar.jar().resolveSibling("balsa.cmd"), home.resolve("balsa.cmd"));
     start("wine", "wineboot", "--init").output(0);
   }
@@ -76,8 +83,11 @@ class WindowsTest {
 
   @Test
   void theTestsOfStorageRestoreAndEmbeddedMembersPass() throws IOException {
+    Path classes = home.resolve("classes");
+    copyForJava24(Path.of("target/classes"), classes);
+    copyForJava24(Path.of("target/test-classes"), classes);
     String classPath =
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        Stream.of((classes + ":" + System.getProperty("java.class.path")).split(":"))
             .map(entry -> "Z:" + Path.of(entry).toAbsolutePath())
             .collect(Collectors.joining(";"));
     Path options = Files.writeString(home.resolve("options"), "-cp \"" + classPath + "\"");
@@ -135,6 +145,22 @@ class WindowsTest {
     assertHas(clients.get(0), written);
     assertThat(balsa("get", "missing", "--endpoints", clients.get(0)).output(4))
         .contains("does not exist");
+  }
+
+  /**
+   * Copies the classes of a folder, and marks them as classes of Java 24, because a JDK 25 for
+   * Windows is not available from every package source. Their code stays as it is.
+   */
+  private static void copyForJava24(Path folder, Path destination) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+        byte[] bytes = Files.readAllBytes(file);
+        ByteBuffer.wrap(bytes).putShort(MAJOR_VERSION_OFFSET, (short) ClassFile.JAVA_24_VERSION);
+        Path copy = destination.resolve(folder.relativize(file));
+        Files.createDirectories(copy.getParent());
+        Files.write(copy, bytes);
+      }
+    }
   }
 
   private static void member(int index, List<String> clients, List<String> peers)
