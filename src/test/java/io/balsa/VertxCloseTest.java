@@ -65,7 +65,7 @@ class VertxCloseTest {
               @Override
               public Future<?> start() {
                 client = BalsaClient.onEventBus(vertx, timeoutMillis);
-                var unused = onStart.apply(client);
+                var _ = onStart.apply(client);
                 return Future.succeededFuture();
               }
 

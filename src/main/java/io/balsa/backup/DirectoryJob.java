@@ -4,6 +4,7 @@ import io.balsa.backupstore.BackupThreads;
 import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -85,9 +86,7 @@ final class DirectoryJob<T> implements Progress {
     }
     if (progressed.millisSince(began) > BackupDirectory.WRITE_MILLIS_MAX) {
       throw new StorageException(
-          "gave up after "
-              + TimeUnit.MILLISECONDS.toHours(BackupDirectory.WRITE_MILLIS_MAX)
-              + " h");
+          "gave up after " + Duration.ofMillis(BackupDirectory.WRITE_MILLIS_MAX).toHours() + " h");
     }
   }
 

@@ -12,6 +12,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -136,7 +137,7 @@ public final class ShutdownBackup {
     }
     if (clock.get().millisSince(began) >= MILLIS_MAX - CLEANUP_MILLIS - CHECK_MILLIS) {
       job.cancel();
-      warn("it takes longer than " + TimeUnit.MILLISECONDS.toSeconds(MILLIS_MAX) + " s");
+      warn("it takes longer than " + Duration.ofMillis(MILLIS_MAX).toSeconds() + " s");
       after(CLEANUP_MILLIS, ended::tryComplete);
     } else {
       after(CHECK_MILLIS, () -> enforceTimeout(job, ended));

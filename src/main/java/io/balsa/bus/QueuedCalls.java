@@ -148,38 +148,32 @@ final class QueuedCalls {
 
   /** Returns the size of the keys and values in a request. */
   private static long bytes(Request request) {
-    if (request instanceof Request.Write write) {
-      return bytes(write.op());
-    } else if (request instanceof Request.Read read) {
-      return bytes(read.op());
-    } else if (request instanceof Request.MachineCommand command) {
-      return command.command().length();
-    } else if (request instanceof Request.MachineQuery query) {
-      return query.query().length();
-    } else if (request instanceof Request.WatchOpen watch) {
-      return bytes(watch.keys().range()) + watch.keys().suffix().length();
-    } else if (request instanceof Request.LockWait wait) {
-      return 2L * wait.key().length();
-    }
-    return 0;
+    return switch (request) {
+      case Request.Write write -> bytes(write.op());
+      case Request.Read read -> bytes(read.op());
+      case Request.MachineCommand command -> command.command().length();
+      case Request.MachineQuery query -> query.query().length();
+      case Request.WatchOpen watch -> bytes(watch.keys().range()) + watch.keys().suffix().length();
+      case Request.LockWait wait -> 2L * wait.key().length();
+      default -> 0;
+    };
   }
 
   private static long bytes(Op op) {
-    if (op instanceof Op.Put put) {
-      return (long) put.key().length() + put.value().length();
-    } else if (op instanceof Op.Range range) {
-      return bytes(range.keys());
-    } else if (op instanceof Op.DeleteRange delete) {
-      return bytes(delete.keys());
-    } else if (op instanceof Op.Txn txn) {
-      return txn.compares().stream()
-              .mapToLong(compare -> CALL_BYTES + bytes(compare.keys()) + compare.value().length())
-              .sum()
-          + Stream.concat(txn.then().stream(), txn.otherwise().stream())
-              .mapToLong(each -> CALL_BYTES + bytes(each))
-              .sum();
-    }
-    return 0;
+    return switch (op) {
+      case Op.Put put -> (long) put.key().length() + put.value().length();
+      case Op.Range range -> bytes(range.keys());
+      case Op.DeleteRange delete -> bytes(delete.keys());
+      case Op.Txn txn ->
+          txn.compares().stream()
+                  .mapToLong(
+                      compare -> CALL_BYTES + bytes(compare.keys()) + compare.value().length())
+                  .sum()
+              + Stream.concat(txn.then().stream(), txn.otherwise().stream())
+                  .mapToLong(each -> CALL_BYTES + bytes(each))
+                  .sum();
+      default -> 0;
+    };
   }
 
   private static long bytes(KeyRange keys) {

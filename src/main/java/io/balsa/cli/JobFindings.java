@@ -42,7 +42,7 @@ final class JobFindings {
         findings.add(finding(kind, JobText.warning(job, kind), steps));
       }
     }
-    return findings;
+    return List.copyOf(findings);
   }
 
   private static Finding finding(String kind, String text, List<Step> steps) {

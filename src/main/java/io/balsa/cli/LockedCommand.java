@@ -155,7 +155,7 @@ final class LockedCommand {
     long ttlMillis = TimeUnit.SECONDS.toMillis(options.getTtlSeconds());
     CompletableFuture.anyOf(child.onExit(), lost, signalled).join();
     if (signalled.isDone() && !lost.isDone()) {
-      var unused = tree.alive(); // A shell dies of the signal, and leaves its own child running.
+      var _ = tree.alive(); // A shell dies of the signal, and leaves its own child running.
       child.destroy();
       CompletableFuture.anyOf(child.onExit(), lost).join();
       stop(tree, ttlMillis, lost);

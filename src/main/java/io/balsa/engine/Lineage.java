@@ -66,7 +66,7 @@ public record Lineage(List<Lineage.Link> links) {
     for (Link link : links) {
       path.add(0, link);
       if (link.predecessor() == ancestor && ancestor != 0) {
-        return path;
+        return List.copyOf(path);
       }
     }
     return List.of();

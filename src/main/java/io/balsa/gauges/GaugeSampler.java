@@ -84,7 +84,7 @@ public final class GaugeSampler implements AutoCloseable {
 
   private synchronized void sampleAfter(Duration delay) {
     if (!executor.isShutdown()) {
-      var unused = // A sample catches its own failures.
+      var _ = // A sample catches its own failures.
           executor.schedule(() -> sampleAfter(sample()), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
   }

@@ -40,7 +40,7 @@ final class CloseDeadline {
     long leftNanos = limit.toNanos();
     while (!closed.isDone() && leftNanos > 0) {
       try {
-        var unused = done.await(Math.min(leftNanos, Watchdog.ROUND_NANOS), TimeUnit.NANOSECONDS);
+        var _ = done.await(Math.min(leftNanos, Watchdog.ROUND_NANOS), TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         isInterrupted = true;
       }

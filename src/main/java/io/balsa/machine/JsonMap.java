@@ -39,7 +39,7 @@ final class JsonMap extends JsonType {
 
   JsonMap(Class<?> raw, JsonType keys, JsonType values) {
     super(raw);
-    this.keys = keys == JsonPlain.INSTANCE ? JsonTypes.of(String.class) : keys;
+    this.keys = keys instanceof JsonPlain ? JsonTypes.of(String.class) : keys;
     this.values = values;
     factory = raw == EnumMap.class ? this::enumMap : FACTORIES.get(raw);
     isSorted = SortedMap.class.isAssignableFrom(raw);

@@ -66,10 +66,10 @@ final class JsonTypes {
 
   private static boolean outlivesBalsa(Class<?> type) {
     ClassLoader loader = JsonTypes.class.getClassLoader();
-    while (loader != null && loader != type.getClassLoader()) {
+    while (loader != null && !loader.equals(type.getClassLoader())) {
       loader = loader.getParent();
     }
-    return loader == type.getClassLoader();
+    return loader != null || type.getClassLoader() == null;
   }
 
   /** Returns the type of a value that has no declared type, based on its runtime class. */
@@ -82,7 +82,7 @@ final class JsonTypes {
         }
       }
     }
-    return own == JsonPlain.INSTANCE ? new Unsupported(Object.class) : own;
+    return own instanceof JsonPlain ? new Unsupported(Object.class) : own;
   }
 
   /**
@@ -120,7 +120,7 @@ final class JsonTypes {
 
   private JsonType variable(TypeVariable<?> variable, Map<Type, JsonType> variables) {
     JsonType argument = variables.getOrDefault(variable, JsonPlain.INSTANCE);
-    if (argument != JsonPlain.INSTANCE) {
+    if (!(argument instanceof JsonPlain)) {
       return argument;
     }
     Map<Type, JsonType> inBound = new HashMap<>(variables);

@@ -38,7 +38,7 @@ final class MemberReadiness implements AutoCloseable {
 
   /** Polls the member's status for as long as it can affect readiness. */
   synchronized MemberReadiness follow(BalsaStore member) {
-    var unused =
+    var _ =
         sampler.scheduleWithFixedDelay(
             () -> sample(member), 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     return this;

@@ -55,33 +55,41 @@ final class SignalCodec {
 
   static void write(ProtoWriter out, Message.Signal.Content content) {
     int end = out.size();
-    if (content instanceof PeerSignal.Priority report) {
-      out.number(2, READINESS.indexOf(report.readiness()));
-      out.number(1, report.priority());
-      out.message(PRIORITY, end);
-    } else if (content instanceof Disk disk) {
-      out.number(1, DISKS.indexOf(disk));
-      out.message(DISK, end);
-    } else if (content instanceof PeerSignal.LeaderMoved) {
-      out.message(LEADER_MOVED, end);
-    } else if (content instanceof PeerSignal.Watched report) {
-      out.number(1, report.isWatched() ? 1 : 0);
-      out.message(WATCHED, end);
-    } else if (content instanceof PeerSignal.Condition report) {
-      out.bool(4, report.isStopping()).bool(3, report.isNew()).bool(2, report.isHung());
-      out.text(1, report.node()).message(CONDITION, end);
-    } else if (content instanceof PeerSignal.Assessment assessment) {
-      out.text(2, assessment.criticalNode());
-      for (long id : new TreeMap<>(assessment.impairments()).descendingKeySet()) {
-        int memberEnd = out.size();
-        out.number(2, IMPAIRMENTS.indexOf(assessment.of(id))).fixed64(1, id).message(1, memberEnd);
+    switch (content) {
+      case PeerSignal.Priority report -> {
+        out.number(2, READINESS.indexOf(report.readiness()));
+        out.number(1, report.priority());
+        out.message(PRIORITY, end);
       }
-      out.message(ASSESSMENT, end);
-    } else if (content instanceof PeerSignal.Queued queued) {
-      out.number(1, queued.ahead());
-      out.message(QUEUED, end);
-    } else {
-      throw new InvariantException("wire: not a signal of the peer protocol: " + content);
+      case Disk disk -> {
+        out.number(1, DISKS.indexOf(disk));
+        out.message(DISK, end);
+      }
+      case PeerSignal.LeaderMoved _ -> out.message(LEADER_MOVED, end);
+      case PeerSignal.Watched report -> {
+        out.number(1, report.isWatched() ? 1 : 0);
+        out.message(WATCHED, end);
+      }
+      case PeerSignal.Condition report -> {
+        out.bool(4, report.isStopping()).bool(3, report.isNew()).bool(2, report.isHung());
+        out.text(1, report.node()).message(CONDITION, end);
+      }
+      case PeerSignal.Assessment assessment -> {
+        out.text(2, assessment.criticalNode());
+        for (long id : new TreeMap<>(assessment.impairments()).descendingKeySet()) {
+          int memberEnd = out.size();
+          out.number(2, IMPAIRMENTS.indexOf(assessment.of(id)))
+              .fixed64(1, id)
+              .message(1, memberEnd);
+        }
+        out.message(ASSESSMENT, end);
+      }
+      case PeerSignal.Queued queued -> {
+        out.number(1, queued.ahead());
+        out.message(QUEUED, end);
+      }
+      default ->
+          throw new InvariantException("wire: not a signal of the peer protocol: " + content);
     }
   }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Evaluates the manual's alert rules for jobs with {@code promtool}. */
 class JobAlertsTest {
+  @SuppressWarnings("InlineFormatString") // It is too long for that.
   private static final String TEST =
       """
       rule_files: [rules.yml]

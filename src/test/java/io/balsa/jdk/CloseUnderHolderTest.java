@@ -34,7 +34,7 @@ class CloseUnderHolderTest {
   private final BalsaStore store = BalsaStore.connect(Stores.url(member));
   private final LogLines log = LogLines.of(BareLock.class.getPackage());
 
-  private record Held(CompletionStage<BalsaException> lost, Runnable release) {
+  record Held(CompletionStage<BalsaException> lost, Runnable release) {
     Held(Hold hold) {
       this(hold.lost(), hold::close);
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InterruptedWorkTest {
   private static final Duration YEAR = Duration.ofDays(366);
 
-  private enum Stop {
+  enum Stop {
     CLOSE_ROUTINE,
     SUSPEND_GROUP,
     CLOSE_STORE
@@ -70,7 +70,7 @@ class InterruptedWorkTest {
     }
   }
 
-  private enum OwnClose {
+  enum OwnClose {
     ROUTINE,
     ROUTINE_ASYNC,
     STORE,
@@ -154,7 +154,7 @@ class InterruptedWorkTest {
   void aRunThatAnotherThreadHasCancelledIsNotDoneByClosingItsRoutineToo() {
     BiConsumer<Routine, JobRun> work =
         (routine, run) -> {
-          var unused = CompletableFuture.runAsync(routine::closeAsync);
+          var _ = CompletableFuture.runAsync(routine::closeAsync);
           returnAtInterrupt();
           routine.close();
         };

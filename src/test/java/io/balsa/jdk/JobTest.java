@@ -83,7 +83,7 @@ class JobTest {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("job 'j' is already scheduled");
 
-    var unused = first.closeAsync();
+    var _ = first.closeAsync();
     job.schedule(run -> {});
     first.close();
     assertThatThrownBy(() -> job.schedule(run -> {})).isInstanceOf(RefusedException.class);

@@ -64,7 +64,7 @@ class NoticeTest {
     List<CompletableFuture<Void>> entered =
         Stream.generate(CompletableFuture<Void>::new).limit(20).toList();
     for (CompletableFuture<Void> each : entered) {
-      var unused =
+      var _ =
           notice
               .stage()
               .thenRun(

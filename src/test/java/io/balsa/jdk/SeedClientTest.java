@@ -309,7 +309,7 @@ class SeedClientTest {
     }
   }
 
-  private record Mistake(UnaryOperator<ClientSettings> settings, String message) {}
+  record Mistake(UnaryOperator<ClientSettings> settings, String message) {}
 
   static Stream<Mistake> mistakes() {
     return Stream.of(

@@ -197,7 +197,7 @@ class TrustedLockTest {
     CompletionStage<Void> closed = closing.closeAsync();
 
     assertThat(done(hold.lost()).kind()).isEqualTo(ErrorKinds.CLIENT_CLOSED);
-    var unused = hold.closeAsync();
+    var _ = hold.closeAsync();
     assertThat(done(lease.lost()).kind()).isEqualTo(ErrorKinds.CLIENT_CLOSED);
     proxy.thaw();
     done(closed);

@@ -30,7 +30,7 @@ class BodyCreditTest {
   private static final int CALL_BYTES = 4_096; // What a call reserves without its body.
 
   /** The ways to send a put. */
-  private enum Api {
+  enum Api {
     GRPC,
     GATEWAY,
     HTTP

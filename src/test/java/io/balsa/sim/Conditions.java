@@ -113,6 +113,7 @@ final class Conditions {
     return List.copyOf(members.values());
   }
 
+  @SuppressWarnings("ReferenceEquality") // It asks for the same object.
   boolean isWell(SimProcess process) {
     Member member = members.get(process.host.memberId());
     return member != null && member.process == process && member.condition == Condition.WELL;

@@ -153,6 +153,7 @@ final class Histories {
    * @param isBesideRival whether another process with the caller's member id has a working stream
    *     to the listener
    */
+  @SuppressWarnings("ReferenceEquality") // It asks for the same object.
   void heard(SimProcess listener, SimProcess caller, boolean isBesideRival) {
     Identity identity = caller.engine.identity;
     long member = identity.memberId();
@@ -189,6 +190,7 @@ final class Histories {
    * Returns whether two processes with one id belong to separately bootstrapped clusters, with the
    * listener in the caller's cluster.
    */
+  @SuppressWarnings("ReferenceEquality") // It asks for the same object.
   private static boolean areApart(SimProcess listener, SimProcess caller, SimProcess other) {
     History its = other.disk.history;
     History own = listener.disk.history;

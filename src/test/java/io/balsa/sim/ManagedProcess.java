@@ -283,6 +283,7 @@ final class ManagedProcess extends SimProcess implements Run {
   }
 
   /** The processes at known addresses that would prove a sole voter's directory to be a copy. */
+  @SuppressWarnings("ReferenceEquality") // It asks for the same object.
   private List<SimProcess> witnesses(Identity identity, StartupLogState logState) {
     return world.running().stream()
         .filter(

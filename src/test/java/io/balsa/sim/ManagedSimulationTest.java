@@ -26,6 +26,7 @@ class ManagedSimulationTest {
   private static final ManagedScenario LONG =
       FailureScenario.TWO_HUNDRED_REPLACEMENTS_LEAVE_NOTHING;
 
+  @SuppressWarnings("ReferenceEquality") // It asks for the same object.
   static List<ManagedScenario> scenarios() {
     return ManagedScenario.named().stream().filter(scenario -> scenario != LONG).toList();
   }

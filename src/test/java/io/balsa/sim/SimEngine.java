@@ -122,6 +122,7 @@ final class SimEngine implements Outbox {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // It asks for the same object.
     long blockedNanos(SimProcess.Action next) {
       DiskTrouble trouble = process.host.diskTrouble;
       if (trouble.isHung()) {

@@ -345,6 +345,7 @@ final class SimStreams {
 
   // ---- Inbound streams
 
+  @SuppressWarnings("ReferenceEquality") // It asks for the same object.
   private void called(Stream stream, Rival ifAny) {
     Frame.Hello hello = stream.hello;
     SimProcess caller = stream.from.process;

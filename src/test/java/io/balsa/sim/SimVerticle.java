@@ -99,7 +99,7 @@ public final class SimVerticle implements Scheduler {
   @Override
   public Pending onEnd(Supplier<Future<?>> action) {
     if (hasEnded) {
-      var unused = action.get();
+      var _ = action.get();
     } else {
       hooks.add(action);
     }

@@ -42,7 +42,7 @@ class ExecuteLockedTest {
 
   private Hold heldByAnother() {
     Hold hold = member.lock("k").lockAsync().toCompletableFuture().join();
-    var unused = hold.lost().thenRun(hold::close);
+    var _ = hold.lost().thenRun(hold::close);
     return hold;
   }
 

@@ -32,7 +32,7 @@ final class Client {
     openSubscription = store.watch(Watch.key(name), event -> {});
     // With a TTL of its own, this lock does not share the lease of the workers' locks.
     openHold = store.lock(name, TTL.multipliedBy(2)).lockAsync().toCompletableFuture().join();
-    var unused = openHold.lost().thenRun(openHold::close);
+    var _ = openHold.lost().thenRun(openHold::close);
   }
 
   BalsaStore store() {
@@ -56,7 +56,7 @@ final class Client {
   /** Waits up to 3 s for the next scoped call or run to start its work. */
   void awaitWorkStart() throws InterruptedException {
     workStarts.drainPermits();
-    boolean unused = workStarts.tryAcquire(3, TimeUnit.SECONDS);
+    var _ = workStarts.tryAcquire(3, TimeUnit.SECONDS);
   }
 
   /** Scoped calls and routines call this as their first step. */

@@ -199,7 +199,7 @@ final class Operations {
     void listenAndClose(Subscription subscription, Step causeEvent) throws InterruptedException {
       try {
         causeEvent.run();
-        boolean unused = firstEvent.await(wait.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = firstEvent.await(wait.toMillis(), TimeUnit.MILLISECONDS);
       } finally {
         subscription.close();
         Throwable failure =

@@ -58,7 +58,7 @@ public final class LoggedCommands {
       throw new MissingMachineException(machine, version, code.versions(machine));
     }
     Codec codec = program.type().codec();
-    return program.logged(codec == Codec.json() ? JsonCodec.INSTANCE : codec);
+    return program.logged(codec.equals(Codec.json()) ? JsonCodec.INSTANCE : codec);
   }
 
   /** Whether the operator has told this member not to run the entry's code. */

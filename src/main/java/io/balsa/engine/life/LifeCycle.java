@@ -147,17 +147,20 @@ public final class LifeCycle {
     hasServed = false;
     begunNanos = host.nanos();
     StartupSequence startup = new StartupSequence(this, run);
-    if (why.orElse(null) instanceof RestartCause.Damage damage) {
-      become(State.HEALING);
-      startup.rejoinAfterDamage(damage);
-    } else if (why.orElse(null) instanceof RestartCause.Replacement replacement) {
-      become(State.WAITING);
-      startup.joinSuccessor(replacement.step());
-    } else if (why.orElse(null) instanceof RestartCause.Recovery recovery) {
-      become(State.RECOVERING);
-      run.recover(recovery.step(), () -> resumeOrEnroll(startup));
-    } else {
-      resumeOrEnroll(startup);
+    switch (why.orElse(null)) {
+      case RestartCause.Damage damage -> {
+        become(State.HEALING);
+        startup.rejoinAfterDamage(damage);
+      }
+      case RestartCause.Replacement replacement -> {
+        become(State.WAITING);
+        startup.joinSuccessor(replacement.step());
+      }
+      case RestartCause.Recovery recovery -> {
+        become(State.RECOVERING);
+        run.recover(recovery.step(), () -> resumeOrEnroll(startup));
+      }
+      case null, default -> resumeOrEnroll(startup);
     }
   }
 

@@ -68,21 +68,19 @@ record StartupSequence(LifeCycle lifeCycle, Run run) {
   }
 
   private void execute(JoinStep step, Consumer<JoinStep.Admitted> ifAdmitted) {
-    if (step instanceof JoinStep.Admitted admitted) {
-      ifAdmitted.accept(admitted);
-    } else if (step instanceof JoinStep.Restore restore) {
-      lifeCycle.waiting(run, "the member is restoring the backup " + restore.backup().detail());
-      run.restore(
-          restore,
-          () -> lifeCycle.admitted(new JoinStep.Admitted(restore.identity(), Optional.empty())));
-    } else if (step instanceof JoinStep.Replaced replaced) {
-      lifeCycle.replaced(replaced);
-    } else if (step instanceof JoinStep.Outdated outdated) {
-      run.disqualify(outdated);
-    } else if (step instanceof JoinStep.Refused refused) {
-      run.refuse(refused);
-    } else {
-      throw new InvariantException("life cycle: unexpected step before admission: " + step);
+    switch (step) {
+      case JoinStep.Admitted admitted -> ifAdmitted.accept(admitted);
+      case JoinStep.Restore restore -> {
+        lifeCycle.waiting(run, "the member is restoring the backup " + restore.backup().detail());
+        run.restore(
+            restore,
+            () -> lifeCycle.admitted(new JoinStep.Admitted(restore.identity(), Optional.empty())));
+      }
+      case JoinStep.Replaced replaced -> lifeCycle.replaced(replaced);
+      case JoinStep.Outdated outdated -> run.disqualify(outdated);
+      case JoinStep.Refused refused -> run.refuse(refused);
+      default ->
+          throw new InvariantException("life cycle: unexpected step before admission: " + step);
     }
   }
 }

@@ -46,7 +46,7 @@ class AbandonedLockCallsTest {
   private static final long LEASE = 2;
   private static final String GRANTED = "granted";
 
-  private enum Way {
+  enum Way {
     LOCK,
     CAMPAIGN,
     JSON_LOCK,

@@ -40,7 +40,7 @@ class FullWatchShareCallsTest {
   private static final long WAIT_MILLIS = 20_000;
   private static final long REQUEST_MILLIS = 2 * WAIT_MILLIS;
 
-  private enum Route {
+  enum Route {
     HTTP,
     EVENT_BUS
   }

@@ -155,7 +155,7 @@ class RxOperatorsTest {
             });
     for (Operator operator : Operator.values()) {
       TestScheduler timers = new TestScheduler();
-      var unused = operator.apply(uses.using(start, Balsa::rxStop), 1_000, timers).test();
+      var _ = operator.apply(uses.using(start, Balsa::rxStop), 1_000, timers).test();
       timers.advanceTimeBy(10_000, MICROSECONDS);
     }
 

@@ -198,7 +198,7 @@ class RxStreamsTest {
     BalsaClient client = ClientKind.EMBEDDED.connect(member);
     List<String> signals = new CopyOnWriteArrayList<>();
 
-    var unused =
+    var _ =
         client
             .scan("nothing/")
             .toFlowable()

@@ -106,7 +106,7 @@ final class RxUses {
             resource -> {
               emitted.incrementAndGet();
               unreleased.incrementAndGet();
-              var unused =
+              var _ =
                   release
                       .apply(resource)
                       .doFinally(unreleased::decrementAndGet)

@@ -218,7 +218,7 @@ class PartitionsTest {
     assertThatThrownBy(() -> only.start(2))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("'feed' already have a routine");
-    var unused = first.close();
+    var _ = first.close();
     only.start(2);
     cluster.until("both partitions run again", () -> starts == 4);
   }

@@ -23,7 +23,7 @@ final class FeedInstance {
   /** Stands for a long poll of the feed, and prints what it has processed. */
   private static long process(int partition, long offset, long token) throws InterruptedException {
     System.out.println("batch " + partition + " " + offset + " " + token);
-    var unused = NEVER.await(BATCH_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = NEVER.await(BATCH_MILLIS, TimeUnit.MILLISECONDS);
     return offset + 1;
   }
 }

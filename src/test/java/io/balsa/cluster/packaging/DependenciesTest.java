@@ -36,6 +36,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("packaged")
 class DependenciesTest {
   private static final Pattern COORDINATES = Pattern.compile("`([\\w.-]+):([\\w.*-]+)`");
+
+  @SuppressWarnings("InlineFormatString") // It is too long for that.
   private static final String POM =
       """
       <project xmlns="http://maven.apache.org/POM/4.0.0">

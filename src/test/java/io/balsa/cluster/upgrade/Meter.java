@@ -33,6 +33,7 @@ public class Meter implements Machine<Meter.Command, Long> {
   }
 
   @Override
+  @SuppressWarnings("LoopConditionChecker") // A negative amount never returns.
   public Long apply(Command command, State state) {
     long sum = query(command, state);
     if (command instanceof AddLater later) {

@@ -87,7 +87,7 @@ class OrdersTest {
     WebClient.create(vertx.getDelegate()).deleteAbs(endpoint.url() + "/v1/leases/" + holder.leaseId())
         .send().expecting(HttpResponseExpectation.SC_SUCCESS).await();
     witness.rxEnded().test().await().assertError(BalsaException.class);
-    var unused = balsa.rxGet("orders/1").blockingGet(); // The client reports both losses before it answers.
+    var _ = balsa.rxGet("orders/1").blockingGet(); // The client reports both losses before it answers.
     export.assertNoErrors().assertNotComplete();
     stepMayEnd.complete(null);
 
