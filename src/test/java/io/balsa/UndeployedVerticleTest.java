@@ -8,6 +8,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.Leadership;
 import io.balsa.client.WatchOptions;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
@@ -17,20 +18,60 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a verticle begins after its undeployment, for example in a late callback, ends at once. */
+/**
+ * An undeployed verticle's streams deliver nothing more. What it begins after its undeployment, for
+ * example in a late callback, ends at once.
+ */
 @Tag("extended")
 class UndeployedVerticleTest {
   private static final Duration A_WHILE = Duration.ofMillis(500);
+
+  /** The streams that begin with a read. */
+  enum Kind {
+    MIRROR,
+    SCAN,
+    BACKUP,
+    VALUE,
+    INSTANCES,
+    LEADERS;
+
+    ReadStream<?> open(BalsaClient client) {
+      return switch (this) {
+        case MIRROR -> client.mirror(WatchOptions.ofPrefix("prices/"));
+        case SCAN -> client.scan("prices/");
+        case BACKUP -> client.admin().backup();
+        case VALUE -> client.value("limit", Integer.class, 5).observe();
+        case INSTANCES -> client.service("shop").observe();
+        case LEADERS -> client.election("boss").observe();
+      };
+    }
+  }
+
+  /** Records what a stream delivers, and how it ends. */
+  private record Reader(ReadStream<?> stream, List<Object> items, Future<Void> ended) {
+    static Reader of(ReadStream<?> stream) {
+      List<Object> items = new CopyOnWriteArrayList<>();
+      Promise<Void> ended = Promise.promise();
+      stream.exceptionHandler(ended::tryFail).endHandler(ended::tryComplete).handler(items::add);
+      return new Reader(stream, items, ended.future());
+    }
+  }
 
   @TempVertx private Vertx vertx;
   @TempDir private Path directory;
@@ -57,6 +98,22 @@ class UndeployedVerticleTest {
     Promise<T> result = Promise.promise();
     undeployed.runOnContext(none -> result.complete(step.get()));
     return await(result.future());
+  }
+
+  /** Reads a stream in a new verticle, waits for a condition, and undeploys the verticle. */
+  private Reader readAndUndeploy(Supplier<ReadStream<?>> stream, Predicate<Reader> isReady) {
+    Promise<Reader> opened = Promise.promise();
+    String id =
+        await(
+            vertx.deployVerticle(
+                _ -> {
+                  opened.complete(Reader.of(stream.get()));
+                  return Future.succeededFuture();
+                }));
+    Reader reader = await(opened.future());
+    Await.until(() -> isReady.test(reader));
+    await(vertx.undeploy(id));
+    return reader;
   }
 
   private static String kindOf(Future<?> failing) {
@@ -86,6 +143,49 @@ class UndeployedVerticleTest {
     await(shared.put("prices/tea", "2"));
 
     Await.never("the mirror delivers", A_WHILE, () -> laterChanges.get() > 0);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStreamDoesNotDeliverItsFirstRead(Kind kind) {
+    Leadership leader = await(shared.election("boss").campaign(Buffer.buffer("me")));
+
+    Reader reader = late(() -> Reader.of(kind.open(shared)));
+
+    await(reader.ended().otherwiseEmpty());
+    assertThat(reader.items()).isEmpty();
+    assertThat(kindOf(reader.ended())).isEqualTo(ErrorKinds.STREAM_CLOSED);
+    await(leader.resign());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStreamThatWasPausedDeliversNothingWhenItResumes(Kind kind) {
+    Leadership leader = await(shared.election("boss").campaign(Buffer.buffer("me")));
+    Reader reader = readAndUndeploy(() -> kind.open(shared).pause(), _ -> true);
+
+    reader.stream().resume();
+
+    await(reader.ended().otherwiseEmpty());
+    assertThat(reader.items()).isEmpty();
+    await(leader.resign());
+  }
+
+  @Test
+  void aScanThatLosesItsBufferedItemsDoesNotLookComplete() {
+    await(shared.put("prices/water", "0"));
+    Reader reader =
+        readAndUndeploy(() -> shared.scan("prices/").pause().fetch(1), it -> !it.items().isEmpty());
+
+    reader.stream().resume();
+
+    assertThat(kindOf(reader.ended())).isEqualTo(ErrorKinds.STREAM_CLOSED);
+    assertThat(reader.items()).hasSize(1);
+  }
+
+  @Test
+  void aCollectedScanCompletesLikeAnyOtherCall() {
+    assertThat(await(late(() -> shared.scan("prices/").collect(Collectors.toList())))).hasSize(1);
   }
 
   @Test

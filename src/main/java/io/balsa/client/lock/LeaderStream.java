@@ -73,7 +73,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   }
 
   private boolean outlastsRefusals() {
-    return hasBegun && (isPersistent || !hasExceptionHandler());
+    return hasBegun && !isReaderGone() && (isPersistent || !hasExceptionHandler());
   }
 
   private void found(OldestKey first) {
@@ -172,6 +172,11 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
     return wasClientOpen
         && watches.channel().context().failure() == null
         && ClientErrors.is(failure, ErrorKinds.CLIENT_CLOSED);
+  }
+
+  @Override
+  protected void abort(Throwable failure) {
+    fail(failure);
   }
 
   @Override

@@ -79,6 +79,11 @@ final class InstanceStream
   }
 
   @Override
+  protected void abort(Throwable failure) {
+    fail(failure);
+  }
+
+  @Override
   protected void stop() {
     detach();
     mirror.close();

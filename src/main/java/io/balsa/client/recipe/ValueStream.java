@@ -102,6 +102,11 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   }
 
   @Override
+  protected void abort(Throwable failure) {
+    fail(failure);
+  }
+
+  @Override
   protected void stop() {
     detach();
     mirror.close();

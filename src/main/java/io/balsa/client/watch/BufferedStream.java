@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * A stream that buffers its items until the reader asks for them, and delivers them on one
  * scheduler. The subclass must bound the number of items.
  *
+ * <p>A reader whose verticle has been undeployed gets no further item, whether the item was already
+ * buffered or is the answer to an earlier request.
+ *
  * <p>Items are added on the scheduler; all other methods may be called on any thread.
  *
  * @param <T> what is buffered
@@ -59,6 +62,17 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
 
   /** Called when the reader sets its handler to null. */
   protected abstract void stop();
+
+  /**
+   * Ends the stream and its requests because the reader is gone. It is called on the scheduler, and
+   * the stream may have ended already.
+   */
+  protected abstract void abort(Throwable failure);
+
+  /** Whether the reader's verticle has been undeployed. */
+  protected boolean isReaderGone() {
+    return scheduler.hasEnded();
+  }
 
   @Override
   public S handler(Handler<R> handler) {
@@ -213,6 +227,9 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
 
   private void drain() {
     while (true) {
+      if (isReaderGone() && !isEmpty()) {
+        dropItemsAndAbort();
+      }
       T item;
       Handler<R> receiver;
       synchronized (items) {
@@ -229,6 +246,17 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
       scheduler.dispatch(deliver(item), receiver);
     }
     reportEnd();
+  }
+
+  private void dropItemsAndAbort() {
+    Throwable closed = ClientErrors.streamClosed();
+    synchronized (items) {
+      items.clear();
+      if (isEnded && failure == null && !endsAfterFailure()) {
+        failure = closed; // The end handler of such a stream means that no item is missing.
+      }
+    }
+    abort(closed);
   }
 
   private void reportEnd() {

@@ -26,6 +26,12 @@ public final class ItemStream extends PlainStream<KeyValue> {
     return super.collect(collector);
   }
 
+  /** A collected scan is a call with a future, and so completes after an undeployment too. */
+  @Override
+  protected boolean isReaderGone() {
+    return !isCollected && super.isReaderGone();
+  }
+
   @Override
   protected void start() {
     if (!isCollected) {

@@ -27,8 +27,15 @@ public abstract class PlainStream<T> extends LazyStream<T, T, ReadStream<T>> {
     return false;
   }
 
-  /** Called on the scheduler when the reader has stopped the stream. */
+  /** Called on the scheduler when the reader has stopped the stream, or is gone. */
   protected void stopped() {}
+
+  @Override
+  protected final void abort(Throwable failure) {
+    isOver = true;
+    end(failure);
+    stopped();
+  }
 
   @Override
   protected final void stop() {

@@ -145,7 +145,9 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     if (!changes.isEmpty()) {
       add(new WatchEvent(page.revision(), changes));
     }
-    whenTaken(page.next() == null ? () -> watch(page.revision() + 1) : this::readPage);
+    if (!isOver) {
+      whenTaken(page.next() == null ? () -> watch(page.revision() + 1) : this::readPage);
+    }
   }
 
   private void closePages() {
@@ -253,6 +255,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   /** A refused first load fails, because it points to a wrong setting. */
   private boolean outlastsRefusals() {
     return synced.future().succeeded()
+        && !isReaderGone()
         && (isPersistent
             || (!hasExceptionHandler() && Outage.limitMillis(options) == Outage.ENDLESS));
   }
@@ -287,6 +290,11 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     boolean isCut = channel.context().isClosed();
     synced.tryFail(failure == null || isCut ? channel.context().closedError() : failure);
     end(isCut && wasClientOpen ? channel.context().failure() : failure);
+  }
+
+  @Override
+  protected void abort(Throwable failure) {
+    finish(failure);
   }
 
   @Override

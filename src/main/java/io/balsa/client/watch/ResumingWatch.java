@@ -268,6 +268,11 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   }
 
   @Override
+  protected void abort(Throwable failure) {
+    cut();
+  }
+
+  @Override
   protected void stop() {
     close();
   }
