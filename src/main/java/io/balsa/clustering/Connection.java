@@ -66,12 +66,23 @@ record Connection(InternalClient client, Balsa member, boolean isManaged) {
     }
   }
 
-  /** Revokes the client's leases, then stops the member. */
+  /** Waits for the holders of the client's locks, revokes its leases, and stops the member. */
   Future<Void> close() {
     announceStop();
-    return StopSteps.attempt(
-            "release the cluster manager's locks and leases; they will expire",
-            () -> client.close().timeout(REVOKE_MILLIS_MAX, TimeUnit.MILLISECONDS))
+    return drain()
+        .compose(drained -> revokeLeases())
         .compose(closed -> member == null ? Future.succeededFuture() : member.stop());
+  }
+
+  private Future<?> drain() {
+    Future<Void> drained = StopSteps.attempt("drain the cluster manager's client", client::drain);
+    // A member that has lost an event loop may never finish the drain, but it ends.
+    return member == null ? drained : Future.any(drained, member.ended().otherwiseEmpty());
+  }
+
+  private Future<Void> revokeLeases() {
+    return StopSteps.attempt(
+        "release the cluster manager's locks and leases; they will expire",
+        () -> client.close().timeout(REVOKE_MILLIS_MAX, TimeUnit.MILLISECONDS));
   }
 }

@@ -7,10 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.BalsaOptions;
+import io.balsa.bus.StopSteps;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Change;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.LeaseInfo;
+import io.balsa.client.LockOptions;
 import io.balsa.client.Operation;
 import io.balsa.client.PutOptions;
 import io.balsa.client.RefusedException;
@@ -46,6 +51,7 @@ import io.vertx.core.streams.ReadStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -456,11 +462,27 @@ class ClusterManagerTest {
     assertThatThrownBy(manager::client).hasMessageContaining("has not joined");
     TestNode node = await(nodes.start(manager));
 
-    BalsaLock lock = await(manager.client().lock("fenced"));
+    BalsaClient lent = manager.client();
+    BalsaLock lock = await(lent.lock("fenced", new LockOptions().setTtlSeconds(60)));
     assertThat(await(member.client().get(lock.key()))).isNotNull();
-    await(node.vertx().close());
 
+    try (LogLines log = LogLines.warningsOf(StopSteps.class.getName())) {
+      Future<Void> closed = node.vertx().close();
+
+      assertThat(failure(lock.ended()))
+          .isInstanceOfSatisfying(
+              BalsaException.class,
+              notice -> assertThat(notice.kind()).isEqualTo(ErrorKinds.CLIENT_CLOSED));
+      // The holder takes longer than the 3 s that the node allows for revoking its leases.
+      Await.never("the close ends under the holder", Duration.ofSeconds(4), closed::isComplete);
+      assertThat(await(lent.get(lock.key()))).isNotNull();
+      await(lock.unlock());
+      await(closed);
+
+      assertThat(log.find("WARN")).isEmpty();
+    }
     assertThat(await(member.client().get(lock.key()))).isNull();
+    assertThat(await(member.client().get(nodes.keys().nodes() + node.id()))).isNull();
     assertThatThrownBy(manager::client).hasMessageContaining("has left");
     assertThat(manager.ended().isComplete()).isFalse();
   }
