@@ -7,17 +7,17 @@ import static io.balsa.cost.Metric.LOG_ENTRIES;
 import static io.balsa.cost.Metric.PEER_BYTES;
 import static io.balsa.cost.Metric.REQUESTS;
 import static io.balsa.cost.Metric.WRITTEN_BYTES;
+import static java.lang.management.ManagementFactory.getPlatformMXBean;
 
+import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.ThreadMXBean;
 import io.balsa.cost.Scenario.Work;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.DoubleStream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 
 /** What a scenario's work has cost at the size n. */
 record Cost(int n, Map<Metric, Long> amounts) {
@@ -58,16 +58,11 @@ record Cost(int n, Map<Metric, Long> amounts) {
     List<String> io = Files.readAllLines(Path.of("/proc/self/io"));
     Map<Metric, Long> counters = new EnumMap<>(Metric.class);
     counters.put(WRITTEN_BYTES, (long) samples(io, "wchar:").sum());
-    counters.put(CPU_NANOS, attribute("OperatingSystem", "ProcessCpuTime"));
-    // This total includes threads that have ended. Java 17 has it, but not in its compile-time API.
-    counters.put(ALLOCATED_BYTES, attribute("Threading", "TotalThreadAllocatedBytes"));
+    counters.put(CPU_NANOS, getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime());
+    // This total includes threads that have ended.
+    counters.put(
+        ALLOCATED_BYTES, getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes());
     return counters;
-  }
-
-  private static long attribute(String bean, String name) throws JMException {
-    return (Long)
-        ManagementFactory.getPlatformMBeanServer()
-            .getAttribute(new ObjectName("java.lang:type=" + bean), name);
   }
 
   /** Returns the numbers at the ends of the lines that begin with this name. */

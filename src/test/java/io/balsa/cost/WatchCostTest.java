@@ -162,8 +162,11 @@ class WatchCostTest extends GrowthBenchmark {
         (cluster, n) -> {
           fill(cluster.local(), n);
           AtomicInteger updates = new AtomicInteger();
-          long revision = await(cluster.local().put("other", VALUE)).revision();
-          cluster.store().mirror("k/", event -> updates.set((int) (event.revision() - revision)));
+          // The revisions have gaps while the member installs its machine, so count the events.
+          long filled = await(cluster.local().put("other", VALUE)).revision();
+          cluster
+              .store()
+              .mirror("k/", event -> updates.addAndGet(event.revision() > filled ? 1 : 0));
           return () -> {
             inTurn(50, i -> cluster.local().put(key(i), "changed"));
             until(() -> updates.get() == 50);
