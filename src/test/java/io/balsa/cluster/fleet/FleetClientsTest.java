@@ -8,6 +8,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
+import io.balsa.kit.Holders;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -76,7 +77,7 @@ class FleetClientsTest {
             new BalsaClientOptions()
                 .setSeeds(List.of(fleet.seeds()))
                 .setClusterSecret(EmbeddedFleet.SECRET));
-    clients.add(client);
+    clients.add(Holders.unawaited(client));
     return client;
   }
 

@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * Runs the clients of {@link IdleJobsCost} until its standard input ends. All clients schedule the
- * same daily jobs, which are due in twelve hours. It uses only the API of release 0.6.0, because it
- * also runs on that release's jar.
+ * same daily jobs, which are due in twelve hours. It also runs on the jar of the last release, and
+ * so can use only that release's API.
  */
 final class IdleClients {
   static final int CLIENTS = 200;
