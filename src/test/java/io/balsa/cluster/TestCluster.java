@@ -183,9 +183,12 @@ public final class TestCluster implements AutoCloseable {
     until(
         "every member has told where its clients find it",
         LIMIT,
-        () ->
-            leader().endpoint().get("/v1/members").json().getJsonArray("members").stream()
-                .noneMatch(member -> ((JsonObject) member).getJsonArray("clientUrls").isEmpty()));
+        () -> {
+          Answer list = leader().endpoint().get("/v1/members");
+          return list.status() == 200
+              && list.json().getJsonArray("members").stream()
+                  .noneMatch(member -> ((JsonObject) member).getJsonArray("clientUrls").isEmpty());
+        });
     awaitAgreement();
   }
 

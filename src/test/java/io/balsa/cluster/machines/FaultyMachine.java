@@ -28,6 +28,8 @@ public final class FaultyMachine implements Machine<FaultyMachine.Mistake, Long>
     OVERFLOWS_ITS_STACK,
     EXHAUSTS_THE_HEAP,
     EXHAUSTS_THE_HEAP_IN_A_TIMER,
+    /** The command of that timer. Until the member is marked, it only sets the timer again. */
+    EXHAUSTS_THE_HEAP_ONCE_MARKED,
     SCHEDULES_250_REWRITES,
     REWRITES_500_LONG_KEYS,
     TAKES_THREE_SECONDS,
@@ -41,12 +43,16 @@ public final class FaultyMachine implements Machine<FaultyMachine.Mistake, Long>
 
   @Override
   public Long apply(Mistake mistake, State state) {
+    if (mistake == Mistake.EXHAUSTS_THE_HEAP_ONCE_MARKED && !isMarked()) {
+      scheduleGreedyTimer(state);
+      return query(mistake, state);
+    }
     long count = state.get("count", Long.class).orElse(0L) + 1;
     state.put("count", count);
     switch (mistake) {
       case NONE -> {}
       case THROWS_ON_A_MARKED_MEMBER -> {
-        if (Files.exists(Path.of(MARKER))) {
+        if (isMarked()) {
           throw new ArithmeticException("only on this member");
         }
       }
@@ -55,9 +61,9 @@ public final class FaultyMachine implements Machine<FaultyMachine.Mistake, Long>
       case READS_TOO_MUCH ->
           IntStream.range(0, 1_000_000).forEach(key -> state.get("key" + key, Long.class));
       case OVERFLOWS_ITS_STACK -> state.put("valid", "a ".repeat(1_000_000).matches("(\\w|\\s)*"));
-      case EXHAUSTS_THE_HEAP -> state.put("length", new long[1 << 30].length);
-      case EXHAUSTS_THE_HEAP_IN_A_TIMER ->
-          state.schedule("greedy", Duration.ofSeconds(1), Mistake.EXHAUSTS_THE_HEAP);
+      case EXHAUSTS_THE_HEAP, EXHAUSTS_THE_HEAP_ONCE_MARKED ->
+          state.put("length", new long[1 << 30].length);
+      case EXHAUSTS_THE_HEAP_IN_A_TIMER -> scheduleGreedyTimer(state);
       case SCHEDULES_250_REWRITES -> {
         for (int i = 0; i < 250; i++) {
           state.schedule(count + "/" + i, Duration.ofSeconds(2), Mistake.REWRITES_500_LONG_KEYS);
@@ -74,6 +80,14 @@ public final class FaultyMachine implements Machine<FaultyMachine.Mistake, Long>
   @Override
   public Long query(Mistake ignored, View view) {
     return view.get("count", Long.class).orElse(0L);
+  }
+
+  private static boolean isMarked() {
+    return Files.exists(Path.of(MARKER));
+  }
+
+  private static void scheduleGreedyTimer(State state) {
+    state.schedule("greedy", Duration.ofSeconds(1), Mistake.EXHAUSTS_THE_HEAP_ONCE_MARKED);
   }
 
   /**

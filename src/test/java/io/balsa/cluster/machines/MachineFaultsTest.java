@@ -21,8 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,22 +36,27 @@ class MachineFaultsTest {
   private static final long STOP_SECONDS_MAX = TimeLimits.of(10, 25);
   private static final List<String> EXIT_ON_OOM =
       List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
+  private static final Executor OWN_THREAD = Thread::startVirtualThread;
 
   @RegisterExtension final Servers servers = new Servers();
 
   private TestCluster cluster;
 
-  private void start(int size, List<String> jvmOptions) {
-    cluster = servers.cluster(size, jvmOptions, BalsaJar.optionsFor(FaultyMachine.class));
+  private void start(int size, List<String> jvmOptions, String... settings) {
+    String[] options =
+        Stream.concat(Stream.of(BalsaJar.optionsFor(FaultyMachine.class)), Stream.of(settings))
+            .toArray(String[]::new);
+    cluster = servers.cluster(size, jvmOptions, options);
     cluster.awaitQuiet();
     assertCounts(1, Mistake.NONE);
   }
 
   @Test
   void codeThatIsNotDeterministicLeavesTheMembersEqualAlsoAfterARestart() throws IOException {
-    start(3, List.of());
+    // The marked member must stay a follower, even if a busy machine holds up the leader.
+    start(3, List.of(), "--election-timeout", "3000");
     ServerProcess follower = cluster.followers().get(0);
-    Files.createFile(follower.dataDirectory().resolveSibling(FaultyMachine.MARKER));
+    mark(follower);
 
     assertThat(submit(follower, Mistake.THROWS_ON_A_MARKED_MEMBER).text()).isEqualTo("2");
     assertCounts(3, Mistake.READS_THE_CLOCK);
@@ -105,7 +112,8 @@ class MachineFaultsTest {
 
   @Test
   void aCommandThatLoopsForEverHoldsUpNoWriteAndCostsNoLease() {
-    start(3, List.of());
+    // The refusal comes after the machine timeout of 5 s, and the request must still wait for it.
+    start(3, List.of(), "--request-timeout", "14s");
     assertServePlainKeys(cluster.members());
     long term = cluster.awaitAgreement().term();
     ServerProcess leader = cluster.leader();
@@ -113,14 +121,17 @@ class MachineFaultsTest {
     String lease = other.post("/v1/leases", "{\"ttlSeconds\":3}").json().getString("id");
 
     CompletableFuture<Answer> looping =
-        CompletableFuture.supplyAsync(() -> submit(leader, Mistake.NEVER_RETURNS));
+        CompletableFuture.supplyAsync(() -> submit(leader, Mistake.NEVER_RETURNS), OWN_THREAD);
+    // A write may take longer than the lease lasts, so the renewals do not wait for the writes.
+    CompletableFuture<Void> renewing =
+        CompletableFuture.runAsync(() -> renewUntil(looping, other, lease), OWN_THREAD);
     long slowestMillis = 0;
     while (!looping.isDone()) {
       long start = System.nanoTime();
       assertThat(other.put("plain", "value").isApplied()).isTrue();
       slowestMillis = Math.max(slowestMillis, (System.nanoTime() - start) / 1_000_000);
-      assertThat(other.post("/v1/leases/" + lease + "/keepalive", "").status()).isEqualTo(200);
     }
+    renewing.join();
 
     System.out.printf("the slowest write beside the loop took %d ms%n", slowestMillis);
     // A write that waited for the command would take the machine timeout of 5 s.
@@ -151,10 +162,11 @@ class MachineFaultsTest {
   }
 
   @Test
-  void aTimerThatEndsItsProcessIsParkedAfterAFewStarts() {
+  void aTimerThatEndsItsProcessIsParkedAfterAFewStarts() throws IOException {
     start(1, EXIT_ON_OOM);
     ServerProcess member = cluster.leader();
     assertCounts(2, Mistake.EXHAUSTS_THE_HEAP_IN_A_TIMER);
+    mark(member); // An earlier crash could have cost that command its reply.
 
     for (int attempt = 1; attempt <= 4; attempt++) {
       assertThat(member.awaitExit()).isNotZero();
@@ -193,6 +205,20 @@ class MachineFaultsTest {
     assertServePlainKeys(cluster.members());
     assertThat(submit(member, Mistake.NONE).text()).isEqualTo("2");
     assertAllIsWell();
+  }
+
+  private static void mark(ServerProcess member) throws IOException {
+    Files.createFile(member.dataDirectory().resolveSibling(FaultyMachine.MARKER));
+  }
+
+  /** The last renewal is sent after the end, and so shows that the lease has lasted until then. */
+  private static void renewUntil(CompletableFuture<?> end, ClientPort member, String lease) {
+    boolean isLast;
+    do {
+      isLast = end.isDone();
+      Answer renewed = member.post("/v1/leases/" + lease + "/keepalive", "");
+      assertThat(renewed.status()).as(renewed.toString()).isEqualTo(200);
+    } while (!isLast);
   }
 
   private void assertCounts(long count, Mistake mistake) {
