@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -68,7 +69,8 @@ final class TempFields
   }
 
   private static Object member(ExtensionContext context, Field field) throws Exception {
-    Path directory = resolve(context, Path.class);
+    // JUnit gives each field of a test the same temporary directory.
+    Path directory = Files.createDirectory(resolve(context, Path.class).resolve(field.getName()));
     boolean isSmall = field.getAnnotation(TempMember.class).small();
     TestMember member =
         TestMember.start(

@@ -66,6 +66,7 @@ class TxnResourceTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
         "'target':'value','op':'=','value':'v'               | true",
         "'target':'value','op':'=','valueBase64':'dg=='      | true",
