@@ -287,7 +287,7 @@ class LayeringTest {
           entry("api.http", callsAnd("api", "logging")),
           entry("api.http.Batch", callsAnd("port.netty.JoinedBuffers")),
           entry("api.http.ItemEncoding", callsAnd("port.netty.JoinedBuffers")),
-          entry("api.http.GroupedRead", callsAnd("client.KeyValue")),
+          entry("api.http.GroupedRead", callsAnd("client.KeyValue", "client.link.LocalResults")),
           entry("api.http.JobsResource", callsAnd("client.job", "client.recipe.RecipeKeys")),
           entry("api.http.LocksResource", callsAnd("client.KeyValue", "client.listing")),
           entry(

@@ -3,7 +3,6 @@ package io.balsa.port;
 import io.balsa.bus.LazyTimer;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.port.netty.OpenStreams;
-import io.balsa.port.netty.PacedTasks;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 
@@ -16,8 +15,7 @@ public record EventLoopState(
     ResponsePool responses,
     EncodedEvents encoded,
     ClientConnections connections,
-    OpenStreams streams,
-    PacedTasks costlySteps) {
+    OpenStreams streams) {
   /** The state of an event loop without calls. Call it in a verticle: its timers end with that. */
   public static EventLoopState of(Vertx vertx, ApiOptions options, ReplicaClient replica) {
     PortMemory memory = options.memory();
@@ -44,8 +42,7 @@ public record EventLoopState(
         responses,
         encoded,
         connections,
-        new OpenStreams(memory.streams.used, memory.streams.max, memory.loops),
-        PacedTasks.onLoopOf(vertx.getOrCreateContext()));
+        new OpenStreams(memory.streams.used, memory.streams.max, memory.loops));
   }
 
   /** Puts a new connection under the limits. Call this before its first request. */

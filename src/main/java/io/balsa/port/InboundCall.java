@@ -14,7 +14,6 @@ import io.balsa.port.netty.WriteBursts;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
@@ -323,17 +322,6 @@ public abstract class InboundCall {
     } else {
       breakOff();
     }
-  }
-
-  /**
-   * Queues a step that takes milliseconds, so that the loop serves its connections between any two.
-   * It is dropped when the call is closed. The call must have booked what the step retains.
-   */
-  public final void pace(Runnable step) {
-    Context context = loop.vertx().getOrCreateContext();
-    Runnable task = () -> context.runOnContext(none -> step.run());
-    loop.costlySteps().add(task);
-    whenOver(() -> loop.costlySteps().remove(task));
   }
 
   /**

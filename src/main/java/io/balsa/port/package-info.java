@@ -71,8 +71,6 @@
  *       <td>a read waits and comes in parts, or is refused if it cannot; a write never is</td></tr>
  *   <tr><td>a lone answer that books in steps: 4 MiB and one more step</td>
  *       <td>{@code ResponsePool}</td><td>the heap</td><td>429</td></tr>
- *   <tr><td>one long page of jobs in each iteration of the loop</td><td>{@code PacedTasks}</td>
- *       <td>the latency of other calls</td><td>the page waits, within the answer bytes</td></tr>
  *   <tr><td>unread answers of batches: half of the answer bytes</td><td>{@code CarriedCalls}</td>
  *       <td>the heap</td><td>calls are sent back to come alone</td></tr>
  *   <tr><td>encoded revisions: 1/16 of the streams' room, while that is free</td>

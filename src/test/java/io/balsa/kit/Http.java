@@ -1,5 +1,6 @@
 package io.balsa.kit;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,5 +38,11 @@ public final class Http {
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(method + " " + url, e);
     }
+  }
+
+  /** Grants a lease that outlasts a test, and returns its ID. */
+  public static String grantLease(String url) {
+    return new JsonObject(send("POST", url + "/v1/leases", "{\"ttlSeconds\":900}").body())
+        .getString("id");
   }
 }

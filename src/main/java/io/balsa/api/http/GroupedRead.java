@@ -1,16 +1,16 @@
 package io.balsa.api.http;
 
+import io.balsa.client.link.LocalResults;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.port.LongAnswer;
-import io.balsa.protocol.HexId;
 import io.balsa.protocol.JsonWriter;
 import io.balsa.protocol.PageToken;
 import io.balsa.protocol.RangePage;
-import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +42,6 @@ final class GroupedRead {
   private long deadlineNanos;
   private long revision;
   private PageToken next; // Null for the last page.
-  private boolean isLong;
 
   /** Prepares a read. Values that are longer than {@code valueBytesMax} are truncated. */
   GroupedRead(Exchange exchange, String prefix, int valueBytesMax) {
@@ -52,32 +51,29 @@ final class GroupedRead {
   }
 
   /**
-   * Reads the page that the parameter {@code after} names, within {@code timeoutMs}.
-   *
-   * @param then is given the replica's last reply when {@link #items} is complete
-   */
-  void start(Query query, Consumer<Reply> then) {
-    RangePage page = RangePage.of(prefix, query.has("after") ? query.text("after") : null, 0);
-    long timeoutMillis = query.timeoutMillis(exchange.loop().options().timeouts().requestMillis());
-    deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    read(page, then);
-  }
-
-  /**
-   * Reads the page, and responds with a list that a worker thread derives from its keys. That is
-   * for lists whose cost has no small bound, as with a long queue or thousands of partitions.
+   * Reads the page that the parameter {@code after} names, within {@code timeoutMs}, and responds
+   * with a list in the given field. A worker thread derives the list from the page's keys, because
+   * that cost has no small bound, as with a long queue or thousands of partitions.
    */
   <T> void serveByWorker(
       Query query,
       String field,
       Function<List<io.balsa.client.KeyValue>, List<T>> derive,
       BiConsumer<JsonWriter, T> write) {
-    start(
-        query,
+    RangePage page = RangePage.of(prefix, query.has("after") ? query.text("after") : null, 0);
+    long timeoutMillis = query.timeoutMillis(exchange.loop().options().timeouts().requestMillis());
+    deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    read(
+        page,
         reply ->
             exchange.offload(
                 () -> parts(field, derive.apply(items()), write),
                 parts -> JsonReply.send(exchange, reply, parts)));
+  }
+
+  /** Writes the fields of an element that is already a JSON object. */
+  static void writeFields(JsonWriter json, JsonObject element) {
+    element.forEach(field -> json.value(field.getKey(), field.getValue()));
   }
 
   private void read(RangePage page, Consumer<Reply> then) {
@@ -119,7 +115,6 @@ final class GroupedRead {
     }
     if (bytes >= LongAnswer.BYTES_MIN) {
       exchange.holdAnswer(bytes);
-      isLong = true;
     }
   }
 
@@ -147,18 +142,13 @@ final class GroupedRead {
     return new PageToken(revision, 0, prefix, keys.get(keys.size() - 1).key());
   }
 
-  /** Returns whether the page is long enough to have reserved memory. */
-  boolean isLong() {
-    return isLong;
-  }
-
   /** Returns the keys of the page's groups. */
-  List<io.balsa.client.KeyValue> items() {
+  private List<io.balsa.client.KeyValue> items() {
     return keys.stream().map(item -> toClientKeyValue(item, valueBytesMax)).toList();
   }
 
   /** Returns the parts of the response, which has the elements in a field of this name. */
-  <T> List<Consumer<JsonWriter>> parts(
+  private <T> List<Consumer<JsonWriter>> parts(
       String field, List<T> elements, BiConsumer<JsonWriter, T> write) {
     List<Consumer<JsonWriter>> parts = new ArrayList<>();
     parts.add(
@@ -188,13 +178,7 @@ final class GroupedRead {
   }
 
   static io.balsa.client.KeyValue toClientKeyValue(KeyValue item, int valueBytesMax) {
-    return new io.balsa.client.KeyValue(
-        Buffer.buffer(item.key().toArray()),
-        Buffer.buffer(value(item, valueBytesMax).toArray()),
-        item.createRevision(),
-        item.modRevision(),
-        item.version(),
-        item.lease() == 0 ? null : HexId.format(item.lease()));
+    return LocalResults.item(item, value(item, valueBytesMax));
   }
 
   /** Truncates between two UTF-8 characters, so that text stays text. */

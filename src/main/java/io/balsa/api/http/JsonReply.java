@@ -6,7 +6,6 @@ import io.balsa.protocol.JsonWriter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * A JSON answer that may be long, such as a list of leases: it is made in parts, no faster than the
@@ -31,15 +30,6 @@ final class JsonReply {
   /** Answers with one document, of which each of {@code parts} writes a piece. */
   static void send(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
     new JsonReply(exchange, reply.heapBytes() + HELD_PARTS * PART_BYTES, parts).write();
-  }
-
-  /**
-   * The same for parts that are costly to make, and whose source the caller has booked. The rest is
-   * booked first, so that no work is spent on an answer that is then refused.
-   */
-  static void sendPaced(Exchange exchange, Supplier<List<Consumer<JsonWriter>>> parts) {
-    exchange.holdAnswer(HELD_PARTS * PART_BYTES);
-    exchange.pace(() -> exchange.run(() -> new JsonReply(exchange, 0, parts.get()).write()));
   }
 
   private void write() {

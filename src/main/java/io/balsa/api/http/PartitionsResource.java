@@ -34,7 +34,7 @@ final class PartitionsResource {
             exchange.query(PARAMETERS),
             "names",
             items -> PartitionReport.stream(items).map(PartitionsResource::summary).toList(),
-            (json, named) -> named.forEach(field -> json.value(field.getKey(), field.getValue())));
+            GroupedRead::writeFields);
   }
 
   private static JsonObject summary(PartitionReport report) {
@@ -54,15 +54,11 @@ final class PartitionsResource {
                     .put("partitions", PartitionRanges.format(partitions))
                     .put("owner", share.owner())
                     .put("assignee", share.assignee())));
-    JsonArray standby = new JsonArray();
-    for (PartitionReport.Standby each : report.standby()) {
-      standby.add(JsonObject.of("instance", shortened(each.instance()), "count", each.count()));
-    }
     return new JsonObject()
         .put("name", RecipeKeys.writtenName(report.name()))
         .put("count", report.partitions().size())
         .put("shares", shares)
-        .put("standby", standby);
+        .put("standby", report.standbyJson(PartitionsResource::shortened));
   }
 
   private static String shortened(String instance) {

@@ -9,6 +9,7 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RangeResult;
 import io.balsa.client.TxnResult;
 import io.balsa.client.WatchEvent;
+import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.WatchEvent.Changed;
@@ -130,9 +131,14 @@ public final class LocalResults {
   }
 
   private static KeyValue item(io.balsa.mvcc.command.KeyValue item, boolean keysOnly) {
+    return item(item, keysOnly ? Bytes.EMPTY : item.value());
+  }
+
+  /** Returns the client's form of a stored key, with the given value in place of its own. */
+  public static KeyValue item(io.balsa.mvcc.command.KeyValue item, Bytes value) {
     return new KeyValue(
         Buffer.buffer(item.key().toArray()),
-        keysOnly ? Buffer.buffer() : Buffer.buffer(item.value().toArray()),
+        Buffer.buffer(value.toArray()),
         item.createRevision(),
         item.modRevision(),
         item.version(),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -94,9 +95,18 @@ public record PartitionReport(String name, List<Partition> partitions, List<Stan
               "assignee",
               partition.assignee()));
     }
-    JsonArray waiting = new JsonArray();
-    standby.forEach(
-        each -> waiting.add(JsonObject.of("instance", each.instance(), "count", each.count())));
-    return JsonObject.of("name", name, "partitions", rows, "standby", waiting);
+    return JsonObject.of(
+        "name", name, "partitions", rows, "standby", standbyJson(UnaryOperator.identity()));
+  }
+
+  /**
+   * Returns the instances that stand by, each under the name that the function makes of its own.
+   */
+  public JsonArray standbyJson(UnaryOperator<String> shownName) {
+    JsonArray rows = new JsonArray();
+    for (Standby each : standby) {
+      rows.add(JsonObject.of("instance", shownName.apply(each.instance()), "count", each.count()));
+    }
+    return rows;
   }
 }

@@ -1,8 +1,6 @@
 package io.balsa.port.netty;
 
-import io.balsa.internals.Contexts;
 import io.netty.channel.EventLoop;
-import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Tasks run in the order in which they were added. The caller must limit their number. This
  * class must be used only on its event loop.
  */
-public final class PacedTasks {
+final class PacedTasks {
   private final EventLoop loop;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean isScheduled;
@@ -23,23 +21,18 @@ public final class PacedTasks {
     this.loop = loop;
   }
 
-  /** Creates a queue on a context's event loop. The tasks do not run in the context itself. */
-  public static PacedTasks onLoopOf(Context context) {
-    return new PacedTasks(Contexts.eventLoop(context));
-  }
-
   /** The number of tasks that wait. */
   int size() {
     return tasks.size();
   }
 
-  public void add(Runnable task) {
+  void add(Runnable task) {
     tasks.add(task);
     runLater();
   }
 
   /** Drops a task, unless it has run. */
-  public void remove(Runnable task) {
+  void remove(Runnable task) {
     tasks.remove(task);
   }
 

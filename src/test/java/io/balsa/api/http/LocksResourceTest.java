@@ -81,8 +81,7 @@ class LocksResourceTest {
 
   @Test
   void partitionsWithTheSameOwnerAndAssigneeShareAnElement() {
-    String body = Http.send("POST", member.url() + "/v1/leases", "{\"ttlSeconds\":900}").body();
-    PutOptions leased = new PutOptions().setLeaseId(new JsonObject(body).getString("id"));
+    PutOptions leased = new PutOptions().setLeaseId(Http.grantLease(member.url()));
     for (String key : List.of("group/4096/a", "owner/4096/7/a", "group/8/b")) {
       String instance = key.endsWith("a") ? "web-1" : "web-2";
       await(member.client().put("balsa/partitions/mail%2Fout/" + key, instance, leased));

@@ -10,7 +10,6 @@ import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -76,8 +75,7 @@ abstract class PageFixture {
 
   /** Grants a lease that outlasts the test, and returns its ID. */
   String grant() {
-    String body = Http.send("POST", member.url() + "/v1/leases", "{\"ttlSeconds\":900}").body();
-    return new JsonObject(body).getString("id");
+    return Http.grantLease(member.url());
   }
 
   /** Writes a key over HTTP, where the key is spelt as in a URL. */

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internals.Contexts;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -60,7 +61,7 @@ class PacedTasksTest {
   void aRemovedTaskDoesNotRunAndLaterOnesDo() {
     Promise<String> first = Promise.promise();
     Context context = vertx.getOrCreateContext();
-    PacedTasks tasks = PacedTasks.onLoopOf(context);
+    PacedTasks tasks = new PacedTasks(Contexts.eventLoop(context));
     Runnable removed = () -> first.tryComplete("removed");
 
     context.runOnContext(
@@ -68,7 +69,8 @@ class PacedTasksTest {
           tasks.add(removed);
           tasks.remove(removed);
           // Runs after the iteration that finds the queue empty.
-          PacedTasks.onLoopOf(context).add(() -> tasks.add(() -> first.tryComplete("later")));
+          new PacedTasks(Contexts.eventLoop(context))
+              .add(() -> tasks.add(() -> first.tryComplete("later")));
         });
 
     assertThat(await(first.future())).isEqualTo("later");
