@@ -82,12 +82,8 @@ public final class BatchJson {
    *
    * @throws ProblemException if a text in the call is not well-formed
    */
-  public static List<ByteBuffer> encode(JsonObject call, DocumentFormat format) {
-    if (format == DocumentFormat.JSON) {
-      ByteBuffer json = format.encode(call).get(0);
-      return List.of(json.limit(json.limit() - 1)); // Without its closing brace.
-    }
-    return format.encode(
+  public static List<ByteBuffer> encode(JsonObject call) {
+    return DocumentFormat.BINARY.encode(
         start -> {
           start.object();
           JsonField.writeFields(start, call);
@@ -95,11 +91,8 @@ public final class BatchJson {
   }
 
   /** Encodes the end of a call, which says how long the member may wait. */
-  public static List<ByteBuffer> timeout(long millis, DocumentFormat format) {
-    if (format == DocumentFormat.JSON) {
-      return List.of(Bytes.utf8(",\"" + TIMEOUT + "\":" + millis + "}\n").unsafeBuffer());
-    }
-    return format.encode(
+  public static List<ByteBuffer> timeout(long millis) {
+    return DocumentFormat.BINARY.encode(
         end -> {
           end.number(TIMEOUT, millis);
           end.endObject();

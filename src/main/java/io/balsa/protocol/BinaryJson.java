@@ -24,16 +24,15 @@ package io.balsa.protocol;
  * </pre>
  *
  * <p>For example, <code>{"key":"a","limit":5}</code> is the sequence object, name, data, name,
- * number, end. A client requests this encoding for a response with {@code Accept}, and reads
- * whichever encoding the response's {@code Content-Type} names.
+ * number, end. A client requests this encoding for a response with {@code Accept}.
  */
 public final class BinaryJson {
   public static final String MEDIA_TYPE = "application/vnd.balsa.json+protobuf";
 
   /**
    * The query parameter that is {@code true} if a request's body has this encoding. {@code
-   * Content-Type} would not be safe: a member of 0.10.0 ignores that header, and would run a line
-   * inside a value as a call of the batch. It refuses an unknown parameter, with status 400.
+   * Content-Type} would not be safe: if a proxy changed that header, a line inside a value could
+   * run as a call of the batch.
    */
   public static final String BODY_PARAMETER = "binary";
 
@@ -53,11 +52,6 @@ public final class BinaryJson {
   static final int NULL = 10;
 
   private BinaryJson() {}
-
-  /** Returns the value of an {@code Accept} header that prefers this encoding to another. */
-  public static String accept(String otherType) {
-    return MEDIA_TYPE + ", " + otherType + ";q=0.9";
-  }
 
   /** Returns whether a {@code Content-Type}, which may be null, names this encoding. */
   public static boolean isMediaType(String contentType) {

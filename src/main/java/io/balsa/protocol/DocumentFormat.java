@@ -30,16 +30,6 @@ public enum DocumentFormat {
     return sequenceType;
   }
 
-  /** Returns the format whose sequences have this {@code Content-Type}; null for none. */
-  public static DocumentFormat ofSequence(String contentType) {
-    for (DocumentFormat format : values()) {
-      if (contentType != null && contentType.startsWith(format.sequenceType)) {
-        return format;
-      }
-    }
-    return null;
-  }
-
   public DocumentWriter newWriter() {
     return this == JSON ? new JsonText() : new BinaryJsonWriter();
   }

@@ -21,7 +21,7 @@ class HolderLimitTest {
     }
   }
 
-  /** Clients of 0.10.0 apply this pattern, and all holders of a lock must agree on the limits. */
+  /** This pattern defines the names, and all holders of a lock must agree on the limits. */
   @Test
   void readsAnyNameAsItsPatternDoes() {
     Random random = Seed.random(HolderLimitTest.class);

@@ -7,6 +7,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
@@ -71,7 +72,7 @@ public final class RecordingProxy implements AutoCloseable {
     return this;
   }
 
-  /** Drops {@code Accept}, and makes the member refuse binary bodies as 0.10.0 does. */
+  /** Drops {@code Accept}, and refuses binary bodies with status 415. */
   public RecordingProxy jsonOnly() {
     isJsonOnly = true;
     return this;
@@ -105,7 +106,11 @@ public final class RecordingProxy implements AutoCloseable {
   }
 
   private Future<Answer> relay(HttpServerRequest request, Buffer body) {
-    String uri = isJsonOnly ? request.uri().replace("binary=", "binary-unknown=") : request.uri();
+    String uri = request.uri();
+    if (isJsonOnly && uri.contains("binary=") && body.length() > 0) {
+      relayed.add(new Relayed(request.method().name(), uri, body.length(), 415, 0, null));
+      return Future.succeededFuture(new Answer(415, HttpHeaders.headers(), Buffer.buffer()));
+    }
     return upstream
         .request(request.method(), target, "127.0.0.1", uri)
         .compose(

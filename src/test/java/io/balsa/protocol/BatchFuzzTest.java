@@ -131,8 +131,13 @@ class BatchFuzzTest {
   }
 
   private static void append(List<ByteBuffer> body, JsonObject call, DocumentFormat format) {
-    body.addAll(BatchJson.encode(call, format));
-    body.addAll(BatchJson.timeout(50, format));
+    if (format == DocumentFormat.BINARY) {
+      body.addAll(BatchJson.encode(call));
+      body.addAll(BatchJson.timeout(50));
+    } else {
+      body.addAll(format.encode(call.copy().put("timeoutMs", 50)));
+      body.add(ByteBuffer.wrap(new byte[] {'\n'}));
+    }
   }
 
   private static List<BatchJson.Call> read(byte[] body, DocumentFormat format) {

@@ -103,8 +103,7 @@ public final class ClientCluster {
 
   /** A new link without faults. It supports no administration calls. */
   public Link link() {
-    ClientLink link =
-        new ClientLink(timeline, scheduler, "client" + ++links, random.nextLong(), false);
+    ClientLink link = new ClientLink(timeline, scheduler, "client" + ++links, random.nextLong());
     link.connectTo(cluster);
     return link;
   }
@@ -113,8 +112,7 @@ public final class ClientCluster {
   ClientLink link(long roundTripMillis, long bytesPerSecond) {
     long timeoutMillis = new BalsaClientOptions().getRequestTimeoutMillis();
     ClientLink link =
-        new ClientLink(
-            timeline, scheduler, "client" + ++links, random.nextLong(), false, timeoutMillis);
+        new ClientLink(timeline, scheduler, "client" + ++links, random.nextLong(), timeoutMillis);
     link.shape(roundTripMillis, bytesPerSecond);
     link.connectTo(cluster);
     return link;
@@ -128,7 +126,6 @@ public final class ClientCluster {
             scheduler,
             "client" + ++links,
             random.nextLong(),
-            false,
             new BalsaClientOptions().getRequestTimeoutMillis(),
             1);
     link.connectTo(cluster, member);

@@ -60,7 +60,7 @@ class ClientDeadlinesTest {
   @ValueSource(booleans = {false, true})
   void everyCallFailsInTime(boolean isSilent) {
     ClientScheduler scheduler = new ClientScheduler(timeline, seed);
-    ClientLink link = new ClientLink(timeline, scheduler, "client", seed, false);
+    ClientLink link = new ClientLink(timeline, scheduler, "client", seed);
     link.connectTo(cluster);
     cluster.startMembers();
     timeline.runUntil(10 * Timeline.SECONDS);

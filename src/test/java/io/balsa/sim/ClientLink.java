@@ -67,7 +67,6 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   private final ClientScheduler scheduler;
   private final String name;
   private final Random random;
-  private final boolean meetsOldMembers;
   private final Set<Connection> connections = new LinkedHashSet<>(); // With the retired ones.
   private final Map<Endpoint, Connection> inUse = new LinkedHashMap<>();
   private final Pipe up = new Pipe();
@@ -89,30 +88,15 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
   private int refusedWrites;
   private LongSupplier nextPlainDelayNanos = () -> 0;
 
-  /**
-   * Creates a link that is not yet connected to a cluster.
-   *
-   * @param meetsOldMembers whether most calls reach a member of 0.10.0, which refuses newer
-   *     requests
-   */
-  ClientLink(
-      Timeline timeline,
-      ClientScheduler scheduler,
-      String name,
-      long seed,
-      boolean meetsOldMembers) {
-    this(timeline, scheduler, name, seed, meetsOldMembers, TIMEOUT_MILLIS);
+  /** Creates a link that is not yet connected to a cluster. */
+  ClientLink(Timeline timeline, ClientScheduler scheduler, String name, long seed) {
+    this(timeline, scheduler, name, seed, TIMEOUT_MILLIS);
   }
 
   /** Creates a link with a custom request timeout. */
   ClientLink(
-      Timeline timeline,
-      ClientScheduler scheduler,
-      String name,
-      long seed,
-      boolean meetsOldMembers,
-      long timeoutMillis) {
-    this(timeline, scheduler, name, seed, meetsOldMembers, timeoutMillis, ENDPOINTS);
+      Timeline timeline, ClientScheduler scheduler, String name, long seed, long timeoutMillis) {
+    this(timeline, scheduler, name, seed, timeoutMillis, ENDPOINTS);
   }
 
   /** Creates a link with a custom request timeout and number of endpoints. */
@@ -121,7 +105,6 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
       ClientScheduler scheduler,
       String name,
       long seed,
-      boolean meetsOldMembers,
       long timeoutMillis,
       int endpoints) {
     super(
@@ -135,7 +118,6 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     this.name = name;
     this.random = new Random(seed);
     this.scheduler = scheduler;
-    this.meetsOldMembers = meetsOldMembers;
   }
 
   /** Routes the endpoints to this cluster from now on. */
@@ -278,9 +260,6 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
-    if (meetsOldMembers && isNew(call) && random.nextInt(4) > 0) {
-      return Future.failedFuture(ClientErrors.invalid("unknown to a member of 0.10.0"));
-    }
     OnceKey key = call.once();
     Once once =
         key == null ? null : new Once(HexId.parse(key.session(), "session"), key.sequence());
@@ -302,12 +281,6 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
                   via -> via.send(call.kind(), request, memberMillis(limitMillis), attempt));
             })
         .map(call.local().result());
-  }
-
-  private static boolean isNew(LinkCall<?> call) {
-    return call.kind() == RequestKind.LOCK_OLDEST
-        || (call.kind() == RequestKind.LOCK_WAIT
-            && call.remote().document().get().containsKey("until"));
   }
 
   @Override

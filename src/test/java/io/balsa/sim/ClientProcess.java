@@ -69,13 +69,13 @@ final class ClientProcess {
   private BalsaClient session; // Null for none.
   private long newestLeader; // The token that the observer has seen last.
 
-  ClientProcess(ClientWorld world, String name, long seed, boolean meetsOldMembers) {
+  ClientProcess(ClientWorld world, String name, long seed) {
     this.world = world;
     this.name = name;
     this.random = new Random(seed);
     this.scheduler = new ClientScheduler(world.timeline, random.nextLong());
     this.holder = new ClientHolds.Holder(name, scheduler);
-    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), meetsOldMembers);
+    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong());
     this.client = InternalClient.over(scheduler, world.flaw.plant(link));
     options.setHolder(name);
   }

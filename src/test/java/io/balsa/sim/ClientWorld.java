@@ -77,16 +77,14 @@ final class ClientWorld {
             .filter(fault -> fault.kind() != Fault.Kind.CLOCK_RATE)
             .filter(fault -> random.nextInt(4) < seed % 4)
             .toList();
-    boolean isOld = seed % 5 == 0;
-    int release = isOld ? OLD_RELEASE : ClusterVersion.LATEST;
+    int release = seed % 5 == 0 ? OLD_RELEASE : ClusterVersion.LATEST;
     this.cluster =
         Simulation.ofNoClients(seed, Origin.fresh(ClientOperator.QUOTA_BYTES, release), plan);
     this.timeline = cluster.timeline;
     this.verdict = new Verdict(timeline);
     this.holds = new ClientHolds(timeline, verdict);
     for (int i = 0; i < 4; i++) {
-      processes.add(
-          new ClientProcess(this, "p" + i, random.nextLong(), isOld && random.nextBoolean()));
+      processes.add(new ClientProcess(this, "p" + i, random.nextLong()));
     }
     processes.forEach(process -> process.link.connectTo(cluster));
     // Each run uses few kinds of faults, because a lost lease would remove the keys that another

@@ -46,7 +46,7 @@ final class JobInstance {
     this.random = new Random(seed);
     this.troubles = world.troubles.ofClient();
     this.scheduler = new ClientScheduler(world.timeline, random.nextLong());
-    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), false);
+    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong());
     this.client = InternalClient.over(scheduler, world.flaw.plant(link));
   }
 

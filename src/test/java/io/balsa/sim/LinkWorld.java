@@ -28,7 +28,7 @@ final class LinkWorld {
     cluster = Simulation.ofNoFaults(seed, ClientCluster.ampleOptions(), null);
     timeline = cluster.timeline;
     scheduler = ClientScheduler.exact(timeline, seed);
-    link = new ClientLink(timeline, scheduler, "client", seed, false, TIMEOUT_MILLIS, endpoints);
+    link = new ClientLink(timeline, scheduler, "client", seed, TIMEOUT_MILLIS, endpoints);
     link.connectTo(cluster);
     client = InternalClient.over(scheduler, link);
     cluster.startMembers();

@@ -286,7 +286,7 @@ final class PartitionWorld {
     Instance(String name, int count) {
       this.name = name;
       this.count = count;
-      this.link = new ClientLink(timeline, scheduler, name, random.nextLong(), false);
+      this.link = new ClientLink(timeline, scheduler, name, random.nextLong());
       this.client = InternalClient.over(scheduler, link);
       link.connectTo(cluster);
       links.add(link);

@@ -89,7 +89,7 @@ final class Rollouts {
     boolean isClosing;
 
     Instance() {
-      ClientLink link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), false);
+      ClientLink link = new ClientLink(world.timeline, scheduler, name, random.nextLong());
       link.connectTo(cluster);
       client = InternalClient.over(scheduler, link);
       instances++;

@@ -329,11 +329,6 @@ public final class ClientErrors {
     return kind.equals(ErrorKinds.ANSWER_FORGOTTEN) || kind.equals(ErrorKinds.ANSWER_LOST);
   }
 
-  /** Whether a member may not know the request: HTTP has no such route, or the bus no such op. */
-  public static boolean isUnsupported(Throwable failure) {
-    return is(failure, ErrorKinds.INVALID) || is(failure, ErrorKinds.ROUTE_NOT_FOUND);
-  }
-
   public static boolean isLeaseNotFound(Throwable failure) {
     return is(failure, ErrorKinds.LEASE_NOT_FOUND);
   }

@@ -201,7 +201,7 @@ public final class LinkCalls {
 
   /**
    * Waits up to a few seconds for a key's turn in its lock's queue. The caller retries if the
-   * outcome is unknown. Members of 0.10.0 refuse any end but {@link Until#FIRST}.
+   * outcome is unknown.
    */
   public static LinkCall<Reply.LockPlace> waitForLock(
       String key, long createRevision, Until until) {
@@ -227,7 +227,7 @@ public final class LinkCalls {
   }
 
   /**
-   * Reads the oldest key of a lock's queue. Members of 0.10.0 refuse this call.
+   * Reads the oldest key of a lock's queue.
    *
    * @param revision the revision to read at, or 0 for now
    */

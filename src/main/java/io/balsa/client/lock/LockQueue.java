@@ -1,6 +1,5 @@
 package io.balsa.client.lock;
 
-import io.balsa.client.GetOptions;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
@@ -88,22 +87,8 @@ record LockQueue(long revision, List<KeyValue> keys, long unread) {
         .send(LinkCalls.oldest(prefix, revision))
         .recover(
             failure ->
-                ClientErrors.isUnsupported(failure) // By a member of 0.10.0.
-                    ? read(channel, prefix, revision).compose(queue -> queue.first(channel))
-                    : Future.failedFuture(failure))
-        .recover(
-            failure ->
                 ClientErrors.isCompacted(failure)
                     ? first(channel, prefix, 0)
                     : Future.failedFuture(failure));
-  }
-
-  private Future<OldestKey> first(Channel channel) {
-    if (keys.isEmpty()) {
-      return Future.succeededFuture(new OldestKey(revision, null));
-    }
-    return channel
-        .send(LinkCalls.get(keys.get(0).key(), new GetOptions().setRevision(revision)))
-        .map(holder -> new OldestKey(revision, holder));
   }
 }

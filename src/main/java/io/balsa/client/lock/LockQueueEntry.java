@@ -20,8 +20,8 @@ import io.vertx.core.Future;
  * to.
  *
  * <p>The fallback is to watch the whole queue through a {@link QueueView}. An entry does so if the
- * member has no room for the long poll, or refuses a shared one as members of 0.10.0 do. It also
- * does so if its client has very many entries in this queue.
+ * member has no room for the long poll. It also does so if its client has very many entries in this
+ * queue.
  */
 final class LockQueueEntry {
   private enum State {

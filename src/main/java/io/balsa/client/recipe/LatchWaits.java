@@ -24,8 +24,8 @@ import java.util.Set;
  * Waits for latches to open, with one wait for all of a client's callers that await the same latch.
  *
  * <p>A wait long-polls a member until the latch's key is gone, so count-downs cause no traffic. It
- * falls back to watching the key if the member has no room for the long poll, or refuses it as
- * members of 0.10.0 do. This class must be used only on the client's scheduler.
+ * falls back to watching the key if the member has no room for the long poll. This class must be
+ * used only on the client's scheduler.
  */
 final class LatchWaits {
   /** A latch from one {@code trySet} until it opens. That opening releases no later caller. */

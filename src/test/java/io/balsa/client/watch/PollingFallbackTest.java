@@ -166,7 +166,6 @@ class PollingFallbackTest {
     assertThat(sizes).containsExactly(1, 0);
   }
 
-  /** A full member of 0.10.0 reports this error too. */
   @Test
   void aWaiterRetriesItsWatchWhileMembersAreUnavailable() {
     link.noRoomForWatches = new RefusedException(503, "unavailable", "the member is stopping");

@@ -258,10 +258,6 @@ class LivePageTest {
         index: { usedBytes: 2 << 20, limitBytes: 64 << 20 }, log: { limitBytes: 1024 } };
       status.memory.budgetBytes = 100 << 20;
       status.warnings = [{ name: "no-discovery", detail: "Hazelcast is down" }];
-      if (status.self.name === "n2") { // As release 0.1.0 reports.
-        ["hashes", "watches", "requestsFailed", "warnings"].forEach(name => delete status[name]);
-        delete status.memory.shares;
-      }
       if (status.self.id !== status.leader.id) status.commitIndex += 4; // Read a moment later.
       return Response.json(status);
     };
@@ -271,11 +267,11 @@ class LivePageTest {
     browser.await("n3 has diverged · 1 warning");
     assertThat(browser.texts(".dot.bad")).singleElement().asString().endsWith(", diverged");
     assertThat(browser.texts(".findings li"))
-        .containsExactly("Warning no-discovery, from n1 and n3 Hazelcast is down");
+        .containsExactly("Warning no-discovery, from n1, n2 and n3 Hazelcast is down");
     assertThat(browser.texts("[aria-label='Memory budget'] tbody tr"))
         .containsExactly(
             "n1 100 MiB 2.0 MiB of 8.0 MiB up to 1.0 KiB",
-            "n2 – – –",
+            "n2 100 MiB 2.0 MiB of 8.0 MiB up to 1.0 KiB",
             "n3 100 MiB 2.0 MiB of 8.0 MiB up to 1.0 KiB");
     assertThat(browser.texts("tr:has(.dot) td:is(:has(.dot), [data-title='Entries behind'])"))
         .as("the leader is never behind")

@@ -4,6 +4,7 @@ import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
 import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.BinaryJson;
 import io.balsa.protocol.DocumentFormat;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -19,10 +20,9 @@ import java.util.function.Consumer;
 
 /**
  * The request that carries a batch. It hands each answer to its call as soon as it has arrived, and
- * its own fault to all calls that have none. It is never repeated: the calls are. Its result is the
- * format of the response, which the member therefore also reads.
+ * its own fault to all calls that have none. It is never repeated: the calls are.
  */
-final class BatchAttempt extends Attempt<DocumentFormat> {
+final class BatchAttempt extends Attempt<Void> {
   // A member sends at most 8 MiB of values, and 128 results of machines take 5.4 MiB.
   private static final long RESPONSE_BYTES_MAX = 16 << 20;
   // After these statuses, from a member or a proxy, nothing was done.
@@ -32,7 +32,7 @@ final class BatchAttempt extends Attempt<DocumentFormat> {
   private final List<CarriedAttempt> calls;
   private final List<CarriedAttempt> sent = new ArrayList<>();
   private final Consumer<MultiMap> onHeaders;
-  private DocumentFormat responseFormat; // Null unless the response is that to a batch.
+  private boolean isBatchResponse;
   private boolean isRejected;
 
   /**
@@ -53,11 +53,11 @@ final class BatchAttempt extends Attempt<DocumentFormat> {
   }
 
   /** The calls that still wait: one that has ended as not sent must not be sent after all. */
-  Buffer body(DocumentFormat format) {
+  Buffer body() {
     List<ByteBuffer> body = new ArrayList<>();
     for (CarriedAttempt call : calls) {
       if (call.isWaiting()) {
-        call.board(this, body, format);
+        call.board(this, body);
         sent.add(call);
       }
     }
@@ -72,14 +72,18 @@ final class BatchAttempt extends Attempt<DocumentFormat> {
   @Override
   void answered(HttpClientRequest request, HttpClientResponse response) {
     String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
-    responseFormat = response.statusCode() == 200 ? DocumentFormat.ofSequence(type) : null;
+    isBatchResponse = response.statusCode() == 200 && BinaryJson.isMediaType(type);
     isRejected = NOT_TAKEN.contains(response.statusCode());
-    if (responseFormat == null) {
+    if (response.statusCode() == 200 && DocumentFormat.JSON.sequenceType().equals(type)) {
+      fail(Fault.badAnswer(HttpAnswer.notBinary(endpoint, type)));
+      return;
+    }
+    if (!isBatchResponse) {
       collect(response);
       return;
     }
     onHeaders.accept(response.headers());
-    DocumentParser parser = DocumentParser.of(type);
+    BinaryDocumentParser parser = new BinaryDocumentParser();
     collect(response, chunk -> take(chunk, parser), Buffer::buffer);
   }
 
@@ -90,10 +94,10 @@ final class BatchAttempt extends Attempt<DocumentFormat> {
         : null;
   }
 
-  private void take(Buffer chunk, DocumentParser parser) {
+  private void take(Buffer chunk, BinaryDocumentParser parser) {
     try {
       parser.feed(chunk);
-      for (DocumentParser.Document next = parser.next(); next != null; next = parser.next()) {
+      for (BinaryDocumentParser.Document next = parser.next(); next != null; next = parser.next()) {
         deliver(BatchJson.answer(next.fields()));
       }
     } catch (RuntimeException e) { // Not a document, or fields that are missing or of other types.
@@ -114,12 +118,12 @@ final class BatchAttempt extends Attempt<DocumentFormat> {
 
   @Override
   void read(HttpAnswer reply) {
-    if (responseFormat == null) {
+    if (!isBatchResponse) {
       fail(reply.fault());
     } else if (sent.stream().anyMatch(CarriedAttempt::isWaiting)) {
       fail(Fault.badAnswer(endpoint + ": the response to a batch lacks an answer"));
     } else {
-      succeed(responseFormat);
+      succeed(null);
     }
   }
 

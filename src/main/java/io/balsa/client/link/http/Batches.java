@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -35,8 +34,7 @@ import java.util.function.LongFunction;
  * batch, be it of one.
  *
  * <p>An endpoint gets calls in a batch only after it has answered an empty one. So whatever a proxy
- * does with the route, no write becomes uncertain by it. The calls are encoded in the format of
- * that answer, which is binary unless the member runs 0.10.0. Any thread.
+ * does with the route, no write becomes uncertain by it. Any thread.
  */
 final class Batches {
   private static final int CALL_BYTES_MAX = 16 << 10; // A longer call gains little, and delays.
@@ -49,14 +47,10 @@ final class Batches {
     Future<HttpClientRequest> open(Endpoint endpoint, Ask ask, long limitMillis);
   }
 
-  /** A call that a batch can carry, and its binary encoding. */
-  record Call(JsonObject fields, List<ByteBuffer> binary) {
-    List<ByteBuffer> in(DocumentFormat format) {
-      return format == DocumentFormat.BINARY ? binary : BatchJson.encode(fields, format);
-    }
-  }
+  /** A call that a batch can carry. */
+  record Call(List<ByteBuffer> encoded) {}
 
-  private record Lane(Thread eventLoop, Endpoint endpoint, DocumentFormat format) {}
+  private record Lane(Thread eventLoop, Endpoint endpoint) {}
 
   /** Confined to the event loop of its lane. */
   private static final class Turn {
@@ -64,23 +58,23 @@ final class Batches {
     int bytes;
   }
 
-  /** The format of an endpoint's batches, or else null and from when on it may be probed. */
-  private record Support(DocumentFormat format, long probeNanos) {
+  /** Whether an endpoint takes batches, or else from when on it may be probed. */
+  private record Support(boolean takesBatches, long probeNanos) {
     static Support pausedFor(long millis) {
-      return new Support(null, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+      return new Support(false, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     boolean isProbeDue() {
-      return format == null && System.nanoTime() - probeNanos >= 0;
+      return !takesBatches && System.nanoTime() - probeNanos >= 0;
     }
   }
 
   private final Vertx vertx;
   private final Opener opener;
   private final BiConsumer<Endpoint, MultiMap> onHeaders;
-  private final Ask textAsk =
-      ask().header(HttpHeaders.CONTENT_TYPE, DocumentFormat.JSON.sequenceType());
-  private final Ask binaryAsk = HttpCallCodec.withBinaryBody(ask());
+  private final Ask ask =
+      HttpCallCodec.withBinaryBody(new Ask(HttpMethod.POST, BatchJson.PATH))
+          .header(HttpHeaders.ACCEPT, BinaryJson.MEDIA_TYPE);
   private final Map<Lane, Turn> turns = new ConcurrentHashMap<>();
   private final Map<Endpoint, Support> supports = new ConcurrentHashMap<>();
 
@@ -95,11 +89,6 @@ final class Batches {
     this.onHeaders = onHeaders;
   }
 
-  private static Ask ask() {
-    return new Ask(HttpMethod.POST, BatchJson.PATH)
-        .header(HttpHeaders.ACCEPT, BinaryJson.accept(DocumentFormat.JSON.sequenceType()));
-  }
-
   /**
    * Encodes a call of the present context for a batch; null if it travels alone. A worker has no
    * turns, and a tracer needs a request for each span.
@@ -112,8 +101,8 @@ final class Batches {
     if (fields == null || isTooLong(document)) {
       return null;
     }
-    List<ByteBuffer> binary = BatchJson.encode(fields, DocumentFormat.BINARY);
-    return DocumentFormat.length(binary) <= CALL_BYTES_MAX ? new Call(fields, binary) : null;
+    List<ByteBuffer> binary = BatchJson.encode(fields);
+    return DocumentFormat.length(binary) <= CALL_BYTES_MAX ? new Call(binary) : null;
   }
 
   /** Saves encoding a call merely to find that it is too long. */
@@ -134,10 +123,8 @@ final class Batches {
   HttpAttempt<JsonObject> start(
       Endpoint endpoint, Call call, long limitMillis, LongFunction<Attempt<JsonObject>> alone) {
     Context context = vertx.getOrCreateContext();
-    DocumentFormat format =
-        Objects.requireNonNullElse(support(endpoint).format(), DocumentFormat.BINARY);
-    Lane lane = new Lane(Thread.currentThread(), endpoint, format);
-    List<ByteBuffer> encoded = call.in(format);
+    Lane lane = new Lane(Thread.currentThread(), endpoint);
+    List<ByteBuffer> encoded = call.encoded();
     int bytes = DocumentFormat.length(encoded) + BatchJson.CALL_END_BYTES_MAX;
     Turn turn = turns.get(lane);
     if (turn == null
@@ -157,7 +144,7 @@ final class Batches {
     context.runOnContext(
         none -> {
           turns.remove(lane, turn);
-          send(lane.endpoint(), lane.format(), turn.calls);
+          send(lane.endpoint(), turn.calls);
         });
     return turn;
   }
@@ -166,13 +153,13 @@ final class Batches {
     return supports.computeIfAbsent(endpoint, first -> Support.pausedFor(0));
   }
 
-  private void send(Endpoint endpoint, DocumentFormat format, List<CarriedAttempt> calls) {
+  private void send(Endpoint endpoint, List<CarriedAttempt> calls) {
     calls.removeIf(call -> !call.isWaiting());
     if (calls.isEmpty()) {
       return;
     }
     Support support = support(endpoint);
-    if (support.format() != format) {
+    if (!support.takesBatches()) {
       calls.forEach(CarriedAttempt::sendAlone);
       if (support.isProbeDue()
           && supports.replace(endpoint, support, Support.pausedFor(PROBE_MILLIS))) {
@@ -184,13 +171,7 @@ final class Batches {
     for (CarriedAttempt call : calls) {
       limitMillis = Math.max(limitMillis, call.limitMillis());
     }
-    send(endpoint, format, calls, limitMillis, headers -> onHeaders.accept(endpoint, headers))
-        .onSuccess(
-            answered -> {
-              if (answered != format) { // The member has been upgraded.
-                supports.replace(endpoint, support, new Support(answered, 0));
-              }
-            });
+    send(endpoint, calls, limitMillis, headers -> onHeaders.accept(endpoint, headers));
   }
 
   /** Forgets all other endpoints. */
@@ -200,22 +181,16 @@ final class Batches {
 
   /** Sends an empty batch; {@code then} takes the headers if a member answers it. */
   void probe(Endpoint endpoint, Consumer<MultiMap> then) {
-    send(endpoint, DocumentFormat.JSON, List.of(), PROBE_MILLIS, then)
-        .onSuccess(format -> supports.put(endpoint, new Support(format, 0)));
+    send(endpoint, List.of(), PROBE_MILLIS, then)
+        .onSuccess(none -> supports.put(endpoint, new Support(true, 0)));
   }
 
-  /** Sends a batch, and returns the format of its response. */
-  private Future<DocumentFormat> send(
-      Endpoint endpoint,
-      DocumentFormat format,
-      List<CarriedAttempt> calls,
-      long limitMillis,
-      Consumer<MultiMap> then) {
+  private Future<Void> send(
+      Endpoint endpoint, List<CarriedAttempt> calls, long limitMillis, Consumer<MultiMap> then) {
     BatchAttempt batch = new BatchAttempt(vertx, endpoint, limitMillis, calls, then);
     calls.forEach(call -> call.awaitBatch(endpoint, batch));
-    Ask ask = format == DocumentFormat.BINARY ? binaryAsk : textAsk;
     return batch
-        .startLazily(opener.open(endpoint, ask, limitMillis), () -> batch.body(format))
+        .startLazily(opener.open(endpoint, ask, limitMillis), batch::body)
         .outcome()
         .onFailure(
             cause -> {

@@ -13,9 +13,21 @@ import java.util.Map;
 
 /**
  * Parses documents in the encoding of {@link BinaryJson}. It keeps the chunks of a token until all
- * of them have arrived, so that a large value is copied only once.
+ * of them have arrived, so that a large value is copied only once. Not thread-safe.
  */
-final class BinaryDocumentParser implements DocumentParser {
+final class BinaryDocumentParser {
+  /** A document of a response, with its encoded length. */
+  record Document(JsonObject fields, int bytes) {}
+
+  /** A document is longer than the parser takes. */
+  static final class TooLongException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    TooLongException(int bytesMax) {
+      super("an event has more than " + bytesMax + " bytes, which is the limit");
+    }
+  }
+
   private final int documentBytesMax;
   private final BinaryJsonReader documents = new BinaryJsonReader();
   private final List<Buffer> chunks = new ArrayList<>();
@@ -24,19 +36,27 @@ final class BinaryDocumentParser implements DocumentParser {
   private ProtoReader<Buffer> tokens; // Reads the chunks; null if a token is incomplete.
   private long documentBytes; // The length of the current document's tokens so far.
 
+  BinaryDocumentParser() {
+    this((int) Attempt.ANSWER_BYTES_MAX);
+  }
+
   BinaryDocumentParser(int documentBytesMax) {
     this.documentBytesMax = documentBytesMax;
   }
 
-  @Override
-  public void feed(Buffer chunk) {
+  /** Adds the next bytes of the body, which must not be modified afterwards. */
+  void feed(Buffer chunk) {
     chunks.add(chunk);
     missingBytes -= chunk.length();
     tokens = null;
   }
 
-  @Override
-  public Document next() {
+  /**
+   * Returns the next complete document, or null if there is none yet.
+   *
+   * @throws RuntimeException if the body is malformed; nothing can be read after that
+   */
+  Document next() {
     if (missingBytes > 0) {
       return null;
     }

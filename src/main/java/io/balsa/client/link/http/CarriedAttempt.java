@@ -10,7 +10,6 @@ import io.balsa.client.link.Transfer;
 import io.balsa.data.Endpoint;
 import io.balsa.internals.Contexts;
 import io.balsa.protocol.BatchJson;
-import io.balsa.protocol.DocumentFormat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -39,7 +38,7 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
   /**
    * Neither sent nor in a batch yet.
    *
-   * @param call as {@link BatchJson#encode} has encoded it, in the format of its batch
+   * @param call as {@link BatchJson#encode} has encoded it
    * @param startAlone sends it as a request of its own, with a time limit
    */
   CarriedAttempt(
@@ -123,10 +122,10 @@ final class CarriedAttempt implements HttpAttempt<JsonObject> {
   }
 
   /** Adds it to the body of a batch that is being sent. */
-  void board(Attempt<?> batch, List<ByteBuffer> body, DocumentFormat format) {
+  void board(Attempt<?> batch, List<ByteBuffer> body) {
     carrier = batch;
     body.addAll(call);
-    body.addAll(BatchJson.timeout(RemoteLink.memberMillis(limitMillis), format));
+    body.addAll(BatchJson.timeout(RemoteLink.memberMillis(limitMillis)));
   }
 
   /** Sends it as a request of its own. Only if no batch has had or will have an effect for it. */

@@ -154,11 +154,11 @@ final class EtcdGateway {
   }
 
   /** A 64-bit number, which the gateway writes as text, and omits if it is 0. */
-  static long number(JsonObject json, String name) {
+  private static long number(JsonObject json, String name) {
     return Long.parseLong(json.getString(name, "0"));
   }
 
-  static Buffer bytes(JsonObject json, String name) {
+  private static Buffer bytes(JsonObject json, String name) {
     return Buffer.buffer(Base64.getDecoder().decode(json.getString(name, "")));
   }
 

@@ -3,6 +3,7 @@ package io.balsa.client.link.http;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.data.Checks;
+import io.balsa.data.Endpoint;
 import io.balsa.protocol.BinaryJson;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -21,9 +22,18 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     return status == 405 || (status == 403 && fault().isBadAnswer());
   }
 
-  /** Whether a member of 0.10.0, or a proxy, may have refused the request for its binary body. */
+  /** Whether a proxy may have refused the request for its binary body. */
   boolean refusesBinaryBody() {
-    return status == 400 || status == 415 || refusesMethod();
+    return (status == 400 && fault().isBadAnswer()) || status == 415 || refusesMethod();
+  }
+
+  /** Explains why a response has the text format of other HTTP clients, which is not read here. */
+  static String notBinary(Endpoint endpoint, String contentType) {
+    return endpoint
+        + " responds with "
+        + contentType
+        + ", but this client needs Balsa's binary format: let a proxy pass on the header Accept,"
+        + " or upgrade a member of 0.10.0 or earlier";
   }
 
   boolean isOfPeerPort() {
@@ -44,13 +54,12 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
    * @throws RuntimeException if the body is malformed
    */
   JsonObject document() {
-    String type = headers.get(HttpHeaders.CONTENT_TYPE);
-    if (!BinaryJson.isMediaType(type)) {
+    if (!BinaryJson.isMediaType(headers.get(HttpHeaders.CONTENT_TYPE))) {
       return new JsonObject(body);
     }
-    DocumentParser parser = DocumentParser.of(type);
+    BinaryDocumentParser parser = new BinaryDocumentParser();
     parser.feed(body);
-    DocumentParser.Document document = parser.next();
+    BinaryDocumentParser.Document document = parser.next();
     Checks.argument(document != null, "binary JSON: the document is incomplete");
     return document.fields();
   }

@@ -8,6 +8,8 @@ import io.balsa.data.Endpoint;
 import io.balsa.data.MalformedException;
 import io.balsa.data.ProtoReader;
 import io.balsa.net.ConnectFailure;
+import io.balsa.protocol.BinaryJson;
+import io.balsa.protocol.DocumentFormat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -27,6 +29,9 @@ final class HttpBackup implements Backup {
   // The field numbers of etcd's SnapshotResponse.
   private static final int REMAINING_BYTES = 2;
   private static final int BLOB = 3;
+
+  private static final int OK = 200;
+  private static final int ERROR_BYTES_MAX = 64 << 10;
 
   private final Vertx vertx;
   private final Endpoint endpoint;
@@ -53,8 +58,21 @@ final class HttpBackup implements Backup {
 
   private void read(HttpClientResponse head) {
     response = head;
-    DocumentParser parser = DocumentParser.of(response.getHeader(HttpHeaders.CONTENT_TYPE));
     response.exceptionHandler(this::broke);
+    String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
+    if (BinaryJson.isMediaType(type)) {
+      readDocuments();
+    } else if (response.statusCode() != OK) {
+      readError();
+    } else if (type != null && type.startsWith(DocumentFormat.JSON.mediaType())) {
+      fail(Fault.invalid(HttpAnswer.notBinary(endpoint, type)));
+    } else {
+      failAsUnreadable();
+    }
+  }
+
+  private void readDocuments() {
+    BinaryDocumentParser parser = new BinaryDocumentParser();
     response.handler(
         chunk -> {
           parser.feed(chunk);
@@ -63,35 +81,59 @@ final class HttpBackup implements Backup {
         });
     response.endHandler(
         none -> {
-          parser.end();
-          takeAll(parser);
-          if (head.statusCode() == 200) {
+          if (response.statusCode() == OK) {
             end(Future.succeededFuture());
           } else {
-            fail(Fault.badAnswer(endpoint + " answers " + head.statusCode()));
+            fail(Fault.badAnswer(endpoint + " answers " + response.statusCode()));
           }
         });
   }
 
-  private void takeAll(DocumentParser parser) {
+  /** Reads a refusal that precedes the stream, which is one document in JSON. */
+  private void readError() {
+    Buffer body = Buffer.buffer();
+    response.handler(
+        chunk -> {
+          if (body.appendBuffer(chunk).length() > ERROR_BYTES_MAX) {
+            failAsUnreadable();
+          }
+        });
+    response.endHandler(
+        none -> {
+          try {
+            refuse(new JsonObject(body));
+          } catch (RuntimeException e) { // Not JSON, or not an error of Balsa.
+            fail(Fault.badAnswer(endpoint + " answers " + response.statusCode()));
+          }
+        });
+  }
+
+  private void takeAll(BinaryDocumentParser parser) {
     try {
-      for (DocumentParser.Document next = parser.next(); next != null; next = parser.next()) {
+      for (BinaryDocumentParser.Document next = parser.next(); next != null; next = parser.next()) {
         take(next.fields());
       }
     } catch (MalformedException | RuntimeException e) {
-      fail(Fault.badAnswer(endpoint + " does not respond like a Balsa member"));
+      failAsUnreadable();
     }
+  }
+
+  private void failAsUnreadable() {
+    fail(Fault.badAnswer(endpoint + " does not respond like a Balsa member"));
   }
 
   private void take(JsonObject message) throws MalformedException {
     Object result = message.getMap().get("result");
     if (result == null) {
-      Fault fault = EtcdGateway.fault(message);
-      fail(Fault.refused(fault.status(), fault.kind(), endpoint + ": " + fault.detail()));
+      refuse(message);
     } else if (end == null) {
-      parts.add(
-          result instanceof Buffer binary ? part(binary) : part(message.getJsonObject("result")));
+      parts.add(part((Buffer) result));
     }
+  }
+
+  private void refuse(JsonObject error) {
+    Fault fault = EtcdGateway.fault(error);
+    fail(Fault.refused(fault.status(), fault.kind(), endpoint + ": " + fault.detail()));
   }
 
   /** Reads etcd's {@code SnapshotResponse} as protobuf. */
@@ -107,12 +149,6 @@ final class HttpBackup implements Backup {
       }
     }
     return new Part(blob, remainingBytes);
-  }
-
-  /** Reads the same message as JSON, which a member of 0.10.0 sends. */
-  private static Part part(JsonObject message) {
-    return new Part(
-        EtcdGateway.bytes(message, "blob"), EtcdGateway.number(message, "remaining_bytes"));
   }
 
   @Override

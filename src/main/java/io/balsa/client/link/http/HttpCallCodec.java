@@ -82,7 +82,7 @@ final class HttpCallCodec {
 
   /**
    * Builds the request for a transaction. Its body is binary only if JSON would need base64, so
-   * that a member of 0.10.0 seldom has to refuse it first.
+   * that a proxy which allows only JSON seldom has to refuse it first.
    */
   private static Ask askForTxn(LinkCall<?> call, JsonObject document) {
     Supplier<Ask> asJson =
@@ -99,7 +99,7 @@ final class HttpCallCodec {
   private static Ask txn(LinkCall<?> call) {
     return new Ask(HttpMethod.POST, RequestKind.TXN.path())
         .once(call.once())
-        .header(HttpHeaders.ACCEPT, BinaryJson.accept(DocumentFormat.JSON.mediaType()));
+        .header(HttpHeaders.ACCEPT, BinaryJson.MEDIA_TYPE);
   }
 
   /** Declares that a request's body is in {@link BinaryJson}. */

@@ -1,6 +1,7 @@
 package io.balsa.client.link.http;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaException;
 import io.balsa.client.Membership;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
@@ -165,7 +166,18 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     JsonObject document = call.remote().document().get();
     return call.remote().page() != null
         ? readPage(call, document)
-        : exchange(call, document).map(call.remote().result());
+        : exchange(call, document).compose(response -> result(call, response));
+  }
+
+  private static <T> Future<T> result(LinkCall<T> call, JsonObject response) {
+    try {
+      return Future.succeededFuture(call.remote().result().apply(response));
+    } catch (BalsaException e) {
+      return Future.failedFuture(e);
+    } catch (RuntimeException e) { // Fields that are missing or of other types.
+      return Future.failedFuture(
+          Fault.badAnswer("malformed response: " + Fault.reason(e)).asException());
+    }
   }
 
   @Override
@@ -357,7 +369,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
     Ask ask = new Ask(HttpMethod.GET, "/v1/watch");
-    ask.header(HttpHeaders.ACCEPT, BinaryJson.accept(WatchAttempt.EVENT_STREAM));
+    ask.header(HttpHeaders.ACCEPT, BinaryJson.MEDIA_TYPE);
     ask.header("Balsa-Alive-Ms", Long.toString(ClientLimits.aliveMillis(requestTimeoutMillis)));
     if (options.getKey() != null) {
       ask.query("key", PercentEncoding.encode(options.getKey()));

@@ -34,9 +34,9 @@ final class HttpWatch implements Link.OpenWatch {
   private final ClientLimits limits;
   private final Link.WatchSink sink;
   private final Runnable onSilence;
-  private final DocumentParser parser;
+  private final BinaryDocumentParser parser;
   private final Promise<Link.OpenWatch> opening = Promise.promise();
-  private DocumentParser.Document next; // Does not fit into the window yet.
+  private BinaryDocumentParser.Document next; // Does not fit into the window yet.
   private long outstandingBytes; // Delivered, and not given back.
   private long heardNanos = System.nanoTime();
   private String endReason; // Of the connection, as soon as it has ended.
@@ -56,7 +56,7 @@ final class HttpWatch implements Link.OpenWatch {
       Vertx vertx,
       HttpClientRequest request,
       HttpClientResponse response,
-      DocumentParser parser,
+      BinaryDocumentParser parser,
       ClientLimits limits,
       Link.WatchSink sink,
       Runnable onSilence) {
@@ -156,10 +156,11 @@ final class HttpWatch implements Link.OpenWatch {
       if (ended || !hasNext() || !fits(next)) {
         return null;
       }
-      DocumentParser.Document event = next;
+      BinaryDocumentParser.Document event = next;
       next = null;
       return delivery(event);
-    } catch (DocumentParser.TooLongException e) { // It would be the same after each resumption.
+    } catch (
+        BinaryDocumentParser.TooLongException e) { // It would be the same after each resumption.
       String cure =
           "; read the keys again and watch from a later revision, or watch fewer keys or no previous values";
       endWith(Fault.refused(BAD_REQUEST, ErrorKinds.INVALID, e.getMessage() + cure));
@@ -177,7 +178,7 @@ final class HttpWatch implements Link.OpenWatch {
     return next != null;
   }
 
-  private boolean fits(DocumentParser.Document event) {
+  private boolean fits(BinaryDocumentParser.Document event) {
     return outstandingBytes == 0 || outstandingBytes + event.bytes() <= limits.windowBytes();
   }
 
@@ -195,7 +196,7 @@ final class HttpWatch implements Link.OpenWatch {
     }
   }
 
-  private Runnable delivery(DocumentParser.Document event) {
+  private Runnable delivery(BinaryDocumentParser.Document event) {
     JsonObject data = event.fields();
     switch (data.getString(BinaryJson.EVENT_FIELD)) {
       case "change" -> {

@@ -13,8 +13,7 @@ import io.vertx.core.http.HttpHeaders;
 
 /** An attempt that ends when a watch is in place. */
 final class WatchAttempt extends Attempt<Link.OpenWatch> {
-  static final String EVENT_STREAM = "text/event-stream";
-
+  private static final String EVENT_STREAM = "text/event-stream";
   private static final int OK = 200;
 
   private final Vertx vertx;
@@ -50,13 +49,15 @@ final class WatchAttempt extends Attempt<Link.OpenWatch> {
   @Override
   void answered(HttpClientRequest sent, HttpClientResponse response) {
     String type = response.getHeader(HttpHeaders.CONTENT_TYPE);
-    boolean isText = type != null && type.startsWith(EVENT_STREAM);
-    if (response.statusCode() != OK || !(isText || BinaryJson.isMediaType(type))) {
+    if (response.statusCode() == OK && type != null && type.startsWith(EVENT_STREAM)) {
+      fail(Fault.invalid(HttpAnswer.notBinary(endpoint, EVENT_STREAM))); // A retry cannot help.
+      return;
+    }
+    if (response.statusCode() != OK || !BinaryJson.isMediaType(type)) {
       collect(response);
       return;
     }
-    int bytesMax = limits.eventBytesMax();
-    DocumentParser parser = isText ? new SseParser(bytesMax) : new BinaryDocumentParser(bytesMax);
+    BinaryDocumentParser parser = new BinaryDocumentParser(limits.eventBytesMax());
     HttpWatch watch = new HttpWatch(vertx, sent, response, parser, limits, sink, onSilence);
     watch
         .open()

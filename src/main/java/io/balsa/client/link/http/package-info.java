@@ -9,7 +9,8 @@
  * io.balsa.client.link.http.CommandLink} adds the operations that only the command line needs.
  *
  * <p>Keys and values travel without base64, in {@link io.balsa.protocol.BinaryJson} and {@link
- * io.balsa.protocol.BinaryPages}. A {@code DocumentParser} reads a response in the encoding that
- * the member has chosen, which is JSON text if the member runs 0.10.0.
+ * io.balsa.protocol.BinaryPages}. Batches, watches and backups are read only in that form. Behind a
+ * proxy that drops the header {@code Accept}, calls are sent one by one, and watches and backups
+ * fail.
  */
 package io.balsa.client.link.http;

@@ -69,7 +69,7 @@ export function show({ view, signal, report }) {
     update(memory, element("h2", {}, "Memory budget"), memoryTable(all));
   }
 
-  /** Counts begin at a member's start, so they come from one member. Earlier releases report none. */
+  /** Counts begin at a member's start, so they come from one member. */
   function showMachines({ leader, reports }) {
     const source = [leader?.status, ...reports].find((status) => status?.machines?.length > 0);
     machines.hidden = !source;
@@ -123,14 +123,14 @@ function silence({ cluster, date }) {
   };
 }
 
-/** Figures of the whole cluster. Members of earlier releases do not report all of them. */
+/** Figures of the whole cluster. */
 function totals(cluster) {
   const { own, members, reports } = cluster;
-  const sum = (name) => number(reports.reduce((total, status) => total + (status[name] ?? 0), 0));
+  const sum = (name) => number(reports.reduce((total, status) => total + status[name], 0));
   const [fullest] = members.filter((member) => freeBytes(member) !== null)
     .sort((one, other) => freeBytes(one) - freeBytes(other));
   return Object.entries({
-    "Failures tolerated": tolerance(cluster) ?? "–",
+    "Failures tolerated": tolerance(cluster),
     Keys: number(own.store.keys),
     "Quota used": gauge("Quota used", own.store.liveBytes, own.store.quotaBytes),
     [fullest && members.length > 1 ? `Least free disk (${fullest.name})` : "Free disk"]: fullest ? bytes(freeBytes(fullest)) : "–",
@@ -202,20 +202,20 @@ function roundTrip(member, leader) {
 
 /** Use and limit of each share. The index of every member is limited by the smallest share. */
 function memoryTable(members) {
-  const names = [...new Set(members.flatMap((member) => Object.keys(member.status?.memory?.shares ?? {})))];
+  const names = [...new Set(members.flatMap((member) => Object.keys(member.status?.memory.shares ?? {})))];
   const titles = names.map((name) => name[0].toUpperCase() + name.slice(1));
   return table("Memory budget", ["Name", "Budget", ...titles], members.map((member) => {
     const memory = member.status?.memory;
     return [
       element("strong", { class: "name" }, member.name),
-      element("div", { class: "gauge" }, memory?.shares ? bytes(memory.budgetBytes) : "–"),
+      element("div", { class: "gauge" }, memory ? bytes(memory.budgetBytes) : "–"),
       ...names.map((name) => shareCell(name, memory)),
     ];
   }));
 }
 
 function shareCell(name, memory) {
-  const share = memory?.shares?.[name];
+  const share = memory?.shares[name];
   if (!share) {
     return "–";
   }

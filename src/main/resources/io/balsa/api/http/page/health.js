@@ -28,7 +28,7 @@ export async function readCluster(signal) {
     name: nameOf(member, expected),
     status: statuses[i],
     down: statuses[i] ? null : outage(member.id, reports),
-    hasDiverged: reports.some((status) => status.hashes?.diverged.some(({ id }) => id === member.id)),
+    hasDiverged: reports.some((status) => status.hashes.diverged.some(({ id }) => id === member.id)),
   })).sort(byName);
   return {
     id: listed.clusterId,
@@ -98,7 +98,7 @@ export function troubles(cluster) {
     ...these((member) => member.down, "is down", "are down"),
     ...these((member) => !member.status && !member.down, "does not respond", "do not respond"),
     ...these((member) => member.hasDiverged, "has diverged", "have diverged"),
-    ...(cluster.reports.some((status) => status.hashes?.undecided) ? ["The members' states differ"] : []),
+    ...(cluster.reports.some((status) => status.hashes.undecided) ? ["The members' states differ"] : []),
     ...(warned > 0 ? [counted(warned, "warning")] : []),
   ];
 }
@@ -109,10 +109,10 @@ export function findings(cluster) {
   return [...toStart.map((member) => downFinding(member, cluster)), ...majority(cluster), ...warnings(cluster)];
 }
 
-/** How many more voters may fail, in words; the leader knows best. Null from earlier releases. */
+/** How many more voters may fail, in words; the leader knows best. */
 export function tolerance({ leader, own }) {
   const failures = leader?.status?.failuresTolerated ?? own.failuresTolerated;
-  return failures === undefined ? null : failures < 0 ? "no quorum" : String(failures);
+  return failures < 0 ? "no quorum" : String(failures);
 }
 
 function majority({ members, own }) {

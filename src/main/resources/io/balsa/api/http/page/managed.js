@@ -34,7 +34,7 @@ export class Steps {
     this.view = element("div", { class: "card steps", hidden: true }, element("h2", {}, "Automatic steps"), this.list);
   }
 
-  /** Earlier releases report no steps. */
+  /** A cluster in manual mode reports no steps. */
   update(steps = []) {
     this.view.hidden = steps.length === 0;
     const events = steps.map(({ clockMillis, kind, reason }) => ({ date: new Date(clockMillis), text: `${kind}: ${reason}` }));

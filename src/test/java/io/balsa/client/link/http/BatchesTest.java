@@ -1,5 +1,7 @@
 package io.balsa.client.link.http;
 
+import static io.balsa.client.link.http.TestServer.binary;
+import static io.balsa.client.link.http.TestServer.binaryResponse;
 import static io.balsa.client.link.http.TestServer.failure;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
@@ -27,7 +29,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ class BatchesTest {
   private static final String FIRST = "{\"call\":0,\"result\":{\"revision\":20,\"version\":1}}\n";
   private static final String SECOND = FIRST.replace("\"call\":0", "\"call\":1");
   private static final Handler<HttpServerRequest> BOTH =
-      request -> lines(request).end(SECOND + FIRST);
+      request -> binaryResponse(request).end(binary(SECOND + FIRST));
 
   @TempVertx private static Vertx vertx;
   @TempMember private static TestMember member;
@@ -63,7 +64,7 @@ class BatchesTest {
     final AtomicInteger probes = new AtomicInteger();
     final List<String> batches = new CopyOnWriteArrayList<>();
     final TestServer server = new TestServer(vertx, this::answer);
-    volatile Handler<HttpServerRequest> onProbe = request -> lines(request).end();
+    volatile Handler<HttpServerRequest> onProbe = request -> binaryResponse(request).end();
     volatile Handler<HttpServerRequest> onBatch = BOTH;
     volatile Handler<HttpServerRequest> onSingle = TestServer.WRITTEN;
     volatile boolean isLeader;
@@ -113,7 +114,7 @@ class BatchesTest {
 
     until(() -> await(put(link, "k", null)).equals(CARRIED));
 
-    assertThat(stub.batches).singleElement().asString().hasLineCount(1);
+    assertThat(stub.batches).singleElement().asString().containsOnlyOnce("timeoutMs");
   }
 
   @Test
@@ -171,7 +172,7 @@ class BatchesTest {
         Arguments.of("forbidden", status(403)),
         Arguments.of("unknown", TestServer.problem(503, "internal", "unknown")),
         Arguments.of("no answers", body("")),
-        Arguments.of("not JSON", body("welcome\n" + FIRST)),
+        Arguments.of("malformed", body("welcome\n" + FIRST)),
         Arguments.of("no outcome", body("{\"call\":0}\n")),
         Arguments.of("no such call", body("{\"call\":2,\"alone\":true}\n")));
   }
@@ -189,10 +190,26 @@ class BatchesTest {
     assertThat(failure(puts.get(0))).isInstanceOf(OutcomeUnknownException.class);
     assertThat(await(puts.get(1))).isEqualTo(ALONE);
     assertThat(stub.singles).hasValue(1);
-    assertThat(stub.batches.get(0)).containsOnlyOnce("\"idempotencyKey\":\"7a-5\"");
+    assertThat(stub.batches.get(0)).containsOnlyOnce("idempotencyKey").containsOnlyOnce("7a-5");
     List<HttpServerRequest> requests = stub.server.requests;
     assertThat(requests.get(requests.size() - 1).getHeader("idempotency-key"))
         .isEqualTo("\"7a-5\"");
+  }
+
+  @Test
+  void aBatchThatIsAnsweredInJsonFailsWithTheCause() {
+    Stub stub = new Stub();
+    HttpLink link = stub.batchingLink(7_000);
+    stub.onBatch =
+        request ->
+            request
+                .response()
+                .putHeader("content-type", "application/x-ndjson")
+                .end(FIRST + SECOND);
+
+    assertThat(failure(twoPuts(link, false).get(0)))
+        .isInstanceOf(OutcomeUnknownException.class)
+        .hasMessageContaining("let a proxy pass on the header Accept");
   }
 
   static Stream<Arguments> badProbes() {
@@ -236,7 +253,11 @@ class BatchesTest {
   void anAnswerDoesNotWaitForTheOthersAndOutlivesTheConnection() {
     Stub stub = new Stub();
     HttpLink link = stub.batchingLink(7_000);
-    stub.onBatch = request -> lines(request).setChunked(true).write(SECOND + FIRST.substring(0, 9));
+    stub.onBatch =
+        request ->
+            binaryResponse(request)
+                .setChunked(true)
+                .write(binary(SECOND).appendBuffer(binary(FIRST), 0, 9));
 
     List<Future<PutResult>> puts = twoPuts(link, false);
 
@@ -332,12 +353,8 @@ class BatchesTest {
         .sum();
   }
 
-  private static HttpServerResponse lines(HttpServerRequest request) {
-    return request.response().putHeader("content-type", "application/x-ndjson");
-  }
-
   private static Handler<HttpServerRequest> body(String text) {
-    return request -> lines(request).end(text);
+    return request -> binaryResponse(request).end(binary(text));
   }
 
   private static Handler<HttpServerRequest> status(int status) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.WatchEvent;
-import io.balsa.client.link.http.DocumentParser.Document;
+import io.balsa.client.link.http.BinaryDocumentParser.Document;
 import io.balsa.data.Bytes;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.kit.Seed;
@@ -41,7 +41,7 @@ class BinaryDocumentParserTest {
         expected.add(new WatchEvent(new JsonObject(encode(event, DocumentFormat.JSON))));
       }
 
-      DocumentParser parser = new BinaryDocumentParser(NO_LIMIT);
+      BinaryDocumentParser parser = new BinaryDocumentParser(NO_LIMIT);
       List<Document> read = new ArrayList<>();
       for (int from = 0; from < stream.length(); ) {
         int to = Math.min(stream.length(), from + random.nextInt(2 << random.nextInt(15)));
@@ -72,9 +72,9 @@ class BinaryDocumentParserTest {
     assertThat(document.length()).isEqualTo(1_001);
     assertThat(readAll(document.copy().appendBuffer(document), 1_001)).hasSize(2);
     assertThatThrownBy(() -> readAll(document, 1_000))
-        .isInstanceOf(DocumentParser.TooLongException.class);
+        .isInstanceOf(BinaryDocumentParser.TooLongException.class);
     assertThatThrownBy(() -> readAll(document.getBuffer(0, 20), 900))
-        .isInstanceOf(DocumentParser.TooLongException.class);
+        .isInstanceOf(BinaryDocumentParser.TooLongException.class);
   }
 
   @Test
@@ -99,14 +99,14 @@ class BinaryDocumentParserTest {
   }
 
   private static List<Document> readAll(Buffer stream, int documentBytesMax) {
-    DocumentParser parser = new BinaryDocumentParser(documentBytesMax);
+    BinaryDocumentParser parser = new BinaryDocumentParser(documentBytesMax);
     parser.feed(stream);
     List<Document> read = new ArrayList<>();
     take(parser, NO_LIMIT, read);
     return read;
   }
 
-  private static void take(DocumentParser parser, int countMax, List<Document> read) {
+  private static void take(BinaryDocumentParser parser, int countMax, List<Document> read) {
     for (int i = 0; i < countMax; i++) {
       Document next = parser.next();
       if (next == null) {

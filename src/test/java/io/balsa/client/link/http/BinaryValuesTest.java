@@ -1,5 +1,6 @@
 package io.balsa.client.link.http;
 
+import static io.balsa.client.link.http.TestServer.failure;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the client moves values without base64, which would add a third to their bytes, and
- * that it still works with a member that knows only JSON.
+ * what it does behind a proxy that allows only JSON.
  */
 class BinaryValuesTest {
   @TempMember private static TestMember member;
@@ -148,23 +149,51 @@ class BinaryValuesTest {
   }
 
   @Test
-  void aMemberThatKnowsOnlyJsonGetsBatchesInJson() {
-    proxy.jsonOnly();
-    BalsaClient client = batchingClient();
-    Buffer small = value(9_000);
-    Buffer large = value(100_000);
+  void callsGoAloneIfAProxyDropsAccept() {
+    BalsaClient client = connect(proxy.jsonOnly().url());
+    Buffer value = value(9_000);
+    until(
+        "an empty batch was answered",
+        () -> await(client.get("missing")) == null && !proxy.relayed("/v1/batch").isEmpty());
 
-    Relayed put = onlyRequestOf(() -> client.put("text/small", small));
-    await(client.put("text/large", large));
+    await(client.put("alone", value));
 
-    assertThat(put.contentType()).isEqualTo("application/x-ndjson");
-    assertThat(await(client.get("text/small")).value()).isEqualTo(small);
-    assertThat(await(client.get("text/large")).value()).isEqualTo(large);
-    assertThat(proxy.relayed("/v1")).allMatch(request -> request.status() != 400);
+    assertThat(await(client.get("alone")).value()).isEqualTo(value);
+    assertThat(proxy.relayed("/v1/batch")).allMatch(batch -> batch.requestBytes() == 0);
   }
 
   @Test
-  void aMemberThatRefusesABinaryTransactionGetsItAsJson() {
+  void aBackupInJsonFailsWithTheCause() {
+    BalsaClient client = connect(proxy.jsonOnly().url());
+
+    assertThat(failure(client.admin().backup().collect(Collectors.counting())))
+        .hasMessageContainingAll("responds with application/json", "pass on the header Accept");
+  }
+
+  @Test
+  void aWatchInServerSentEventsFailsAtOnceWithTheCause() {
+    TestServer server =
+        new TestServer(
+            member.vertx(),
+            request ->
+                request
+                    .response()
+                    .setChunked(true)
+                    .putHeader("content-type", "text/event-stream")
+                    .write(": alive\n\n"));
+    try {
+      assertThat(failure(connect(server.url()).watch(WatchOptions.ofKey("k").setFrom(1))))
+          .hasMessageContainingAll("responds with text/event-stream", "pass on the header Accept");
+      assertThat(server.requests)
+          .filteredOn(request -> request.path().equals("/v1/watch"))
+          .hasSize(1);
+    } finally {
+      server.close();
+    }
+  }
+
+  @Test
+  void aProxyThatRefusesABinaryTransactionGetsItAsJson() {
     BalsaClient client = connect(proxy.jsonOnly().url());
     Buffer value = value(300_000);
     await(member.client().put("compared", value));
@@ -174,10 +203,9 @@ class BinaryValuesTest {
 
     assertThat(copy.value()).isEqualTo(value);
     assertThat(copy.version()).isEqualTo(1);
-    assertThat(proxy.relayed("/v1/txn")).map(Relayed::status).containsExactly(400, 200, 200);
+    assertThat(proxy.relayed("/v1/txn")).map(Relayed::status).containsExactly(415, 200, 200);
   }
 
-  /** A load balancer may pass a batch to a member of 0.10.0, after a newer member has answered. */
   @Test
   void theCallsOfARefusedBinaryBatchAreSentAlone() {
     BalsaClient client = batchingClient();
@@ -187,7 +215,7 @@ class BinaryValuesTest {
     assertThat(await(client.put("rebalanced", value)).version()).isEqualTo(1);
 
     assertThat(await(client.get("rebalanced")).value()).isEqualTo(value);
-    assertThat(proxy.relayed("/v1/batch?binary")).last().returns(400, Relayed::status);
+    assertThat(proxy.relayed("/v1/batch?binary")).last().returns(415, Relayed::status);
   }
 
   private static Txn copyAndRead(String key, Buffer value) {

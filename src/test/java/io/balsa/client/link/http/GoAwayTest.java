@@ -124,7 +124,7 @@ class GoAwayTest {
               if (!request.path().equals(BatchJson.PATH)) {
                 TestServer.WRITTEN.handle(request);
               } else if (server.bodies.get(request).isEmpty()) {
-                request.response().putHeader("content-type", "application/x-ndjson").end();
+                TestServer.binaryResponse(request).end();
               } else {
                 batches.incrementAndGet();
                 NOT_TAKEN.handle(request);

@@ -299,13 +299,11 @@ class HttpLinkUserTest {
         server(
             token(logins),
             request ->
-                request
-                    .response()
-                    .putHeader("content-type", "text/event-stream")
-                    .setChunked(true)
+                TestServer.binaryResponse(request)
                     .end(
-                        "event: denied\ndata: {\"status\":401,\"kind\":\"token-invalid\","
-                            + "\"detail\":\"no\"}\n\n"));
+                        TestServer.binary(
+                            "{\"event\":\"denied\",\"status\":401,\"kind\":\"token-invalid\","
+                                + "\"detail\":\"no\"}")));
 
     assertRefused(
         client("u", "pw", server.url()).watch(WatchOptions.ofKey("k").setFrom(1)),

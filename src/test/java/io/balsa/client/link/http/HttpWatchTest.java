@@ -1,5 +1,6 @@
 package io.balsa.client.link.http;
 
+import static io.balsa.client.link.http.TestServer.binary;
 import static io.balsa.client.link.http.TestServer.failure;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
@@ -54,7 +55,7 @@ class HttpWatchTest {
   private static final long WINDOW_BYTES = 256 << 10;
   private static final ClientLimits LIMITS = limits(30_000);
   private static final String PROGRESS =
-      "id: 7\nevent: progress\ndata: {\"revision\":7,\"complete\":true}\n\n";
+      "{\"event\":\"progress\",\"revision\":7,\"complete\":true}\n";
 
   @TempDir Path dir;
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -140,8 +141,8 @@ class HttpWatchTest {
 
   @Test
   void looksForRoomAtAnotherMemberAndOtherwiseFailsAsOverload() {
-    String refusal = "event: ended\ndata: {\"reason\":\"full\",\"kind\":\"too-many-requests\"}\n\n";
-    TestServer full = server(request -> stream(request).end(refusal));
+    String refusal = "{\"event\":\"ended\",\"reason\":\"full\",\"kind\":\"too-many-requests\"}\n";
+    TestServer full = server(request -> stream(request).end(binary(refusal)));
 
     await(watch(link(full.url(), silentAfterProgress().url()), new WatchOptions()));
 
@@ -190,12 +191,12 @@ class HttpWatchTest {
         server(
             request -> {
               HttpServerResponse response = stream(request);
-              response.write(PROGRESS);
+              response.write(binary(PROGRESS));
               AtomicInteger next = new AtomicInteger(1);
               Handler<Void> more =
                   none -> {
                     while (next.get() <= count && !response.writeQueueFull()) {
-                      Buffer event = Buffer.buffer(change(next.getAndIncrement(), 1_000));
+                      Buffer event = binary(change(next.getAndIncrement(), 1_000));
                       sent.addAndGet(event.length());
                       response.write(event);
                     }
@@ -231,7 +232,9 @@ class HttpWatchTest {
   @Test
   void deliversAnEventThatIsLongerThanTheWindow() {
     TestServer server =
-        server(request -> stream(request).write(PROGRESS + change(8, 500_000) + change(9, 10)));
+        server(
+            request ->
+                stream(request).write(binary(PROGRESS + change(8, 500_000) + change(9, 10))));
     Link.OpenWatch watch = await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> sink.events.size() == 1);
@@ -246,9 +249,10 @@ class HttpWatchTest {
             request ->
                 stream(request)
                     .write(
-                        "event: progress\ndata: {\"revision\":7,\"complete\":false}\n\n"
-                            + "event: novelty\nid: 8\ndata: {\"revision\":8}\n\n"
-                            + "event: progress\nid: 9\ndata: {\"revision\":9,\"complete\":true}\n\n"));
+                        binary(
+                            "{\"event\":\"progress\",\"revision\":7,\"complete\":false}\n"
+                                + "{\"event\":\"novelty\",\"revision\":8}\n"
+                                + "{\"event\":\"progress\",\"revision\":9,\"complete\":true}\n")));
     await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> !sink.calls.isEmpty());
@@ -258,20 +262,20 @@ class HttpWatchTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "compacted 5|event: compacted\ndata: {\"compactRevision\":5}\n\n",
-        "denied 403 permission-denied|event: denied\ndata: {\"status\":403,\"detail\":\"no\"}\n\n",
-        "denied 401 no-credentials|event: denied\ndata: {\"status\":401,\"kind\":\"no-credentials\",\"detail\":\"no\"}\n\n",
-        "ended the watch cannot be read|event: denied\ndata: {}\n\n",
-        "slow 9|event: slow\ndata: {\"resumeFrom\":9}\n\n",
-        "ended the watch cannot be read|event: change\ndata: <html>\n\n",
-        "ended the watch cannot be read|event: change\ndata: {}\n\n",
-        "ended the watch cannot be read|event: progress\ndata: {}\n\n",
+        "compacted 5|{\"event\":\"compacted\",\"compactRevision\":5}\n",
+        "denied 403 permission-denied|{\"event\":\"denied\",\"status\":403,\"detail\":\"no\"}\n",
+        "denied 401 no-credentials|{\"event\":\"denied\",\"status\":401,\"kind\":\"no-credentials\",\"detail\":\"no\"}\n",
+        "ended the watch cannot be read|{\"event\":\"denied\"}\n",
+        "slow 9|{\"event\":\"slow\",\"resumeFrom\":9}\n",
+        "ended the watch cannot be read|<html>\n",
+        "ended the watch cannot be read|{\"event\":\"change\"}\n",
+        "ended the watch cannot be read|{\"event\":\"progress\"}\n",
       })
   void endsWithOneLastCall(String example) {
     String call = example.substring(0, example.indexOf('|'));
     String event = example.substring(example.indexOf('|') + 1);
     TestServer server =
-        server(request -> stream(request).end(PROGRESS + event + change(10, 10) + event));
+        server(request -> stream(request).end(binary(PROGRESS + event + change(10, 10) + event)));
     await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> sink.calls.size() == 2);
@@ -283,7 +287,8 @@ class HttpWatchTest {
 
   @Test
   void endsForGoodWhenAnEventIsTooLong() {
-    TestServer server = server(request -> stream(request).write(PROGRESS + change(8, 2 << 20)));
+    TestServer server =
+        server(request -> stream(request).write(binary(PROGRESS + change(8, 2 << 20))));
     await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> sink.calls.size() == 2);
@@ -292,7 +297,7 @@ class HttpWatchTest {
 
   @Test
   void endsWhenTheStreamDoesAndDeliversWhatCameBefore() {
-    TestServer server = server(request -> stream(request).end(PROGRESS + change(8, 10)));
+    TestServer server = server(request -> stream(request).end(binary(PROGRESS + change(8, 10))));
     await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> sink.calls.size() == 2);
@@ -305,7 +310,9 @@ class HttpWatchTest {
     TestServer server =
         server(
             request ->
-                stream(request).write(PROGRESS).onComplete(none -> request.connection().close()));
+                stream(request)
+                    .write(binary(PROGRESS))
+                    .onComplete(none -> request.connection().close()));
     await(watch(link(server.url()), new WatchOptions()));
 
     until(() -> sink.calls.size() == 2);
@@ -325,7 +332,8 @@ class HttpWatchTest {
     TestServer frozen =
         server(
             request ->
-                stream(request).write("event: alive\ndata: {\"intervalMs\":100}\n\n" + PROGRESS));
+                stream(request)
+                    .write(binary("{\"event\":\"alive\",\"intervalMs\":100}\n" + PROGRESS)));
     HttpLink link = link(frozen.url(), silentAfterProgress().url());
     await(watch(link, new WatchOptions()));
 
@@ -344,7 +352,7 @@ class HttpWatchTest {
             .requestHandler(
                 request -> {
                   if (request.path().equals("/v1/watch")) {
-                    stream(request).write(PROGRESS + change(8, 1));
+                    stream(request).write(binary(PROGRESS + change(8, 1)));
                   } else {
                     TestServer.WRITTEN.handle(request);
                   }
@@ -359,7 +367,7 @@ class HttpWatchTest {
 
   @Test
   void endsWithItsLink() {
-    TestServer server = server(request -> stream(request).write(PROGRESS));
+    TestServer server = server(request -> stream(request).write(binary(PROGRESS)));
     HttpLink link = new HttpLink(vertx, options(server.url()), ClientLimits.DEFAULT);
     await(watch(link, new WatchOptions()));
 
@@ -378,7 +386,7 @@ class HttpWatchTest {
               HttpServerResponse response = stream(request);
               response.exceptionHandler(cause -> gone.tryComplete());
               response.closeHandler(none -> gone.tryComplete());
-              response.write(PROGRESS + change(8, 10) + change(9, 10) + PROGRESS);
+              response.write(binary(PROGRESS + change(8, 10) + change(9, 10) + PROGRESS));
             });
     Promise<Link.OpenWatch> opened = Promise.promise();
     sink.onChange =
@@ -401,9 +409,9 @@ class HttpWatchTest {
         server(
             request -> {
               HttpServerResponse response = stream(request);
-              response.write(PROGRESS);
+              response.write(binary(PROGRESS));
               for (int i = 1; i <= 400; i++) {
-                response.write(change(i, 2_000));
+                response.write(binary(change(i, 2_000)));
               }
             });
     Promise<Link.OpenWatch> opened = Promise.promise();
@@ -431,10 +439,10 @@ class HttpWatchTest {
             TestServer.NOT_BALSA,
             TestServer.problem(503, "stopping", "refused"),
             request -> stream(request).end(),
-            request -> stream(request).end("event: change\ndata: <html>\n\n"));
+            request -> stream(request).end(binary("<html>\n")));
     for (Handler<HttpServerRequest> answer : useless) {
       TestSink opened = new TestSink();
-      TestServer good = server(request -> stream(request).write(PROGRESS));
+      TestServer good = server(request -> stream(request).write(binary(PROGRESS)));
       await(watch(link(server(answer).url(), good.url()), new WatchOptions(), opened));
       until(() -> !opened.calls.isEmpty());
       assertThat(opened.calls.get(0)).isEqualTo("progress 7");
@@ -476,7 +484,7 @@ class HttpWatchTest {
   }
 
   private TestServer silentAfterProgress() {
-    return server(request -> stream(request).write(PROGRESS));
+    return server(request -> stream(request).write(binary(PROGRESS)));
   }
 
   private HttpLink link(String... endpoints) {
@@ -527,11 +535,11 @@ class HttpWatchTest {
   }
 
   private static HttpServerResponse stream(HttpServerRequest request) {
-    return request.response().setChunked(true).putHeader("content-type", "text/event-stream");
+    return TestServer.binaryResponse(request).setChunked(true);
   }
 
   private static String change(long revision, int valueBytes) {
-    return "id: %d\nevent: change\ndata: {\"revision\":%d,\"changes\":[{\"type\":\"put\",\"key\":\"k\",\"value\":\"%s\",\"createRevision\":1,\"modRevision\":%d,\"version\":1}]}\n\n"
-        .formatted(revision, revision, "x".repeat(valueBytes), revision);
+    return "{\"event\":\"change\",\"revision\":%d,\"changes\":[{\"type\":\"put\",\"key\":\"k\",\"value\":\"%s\",\"createRevision\":1,\"modRevision\":%d,\"version\":1}]}\n"
+        .formatted(revision, "x".repeat(valueBytes), revision);
   }
 }

@@ -4,12 +4,18 @@ import static io.balsa.kit.Await.await;
 
 import io.balsa.client.BalsaException;
 import io.balsa.kit.Await;
+import io.balsa.port.netty.JoinedBuffers;
 import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.BinaryJson;
+import io.balsa.protocol.DocumentFormat;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -98,5 +104,24 @@ public final class TestServer implements AutoCloseable {
   /** With what a request fails. */
   public static BalsaException failure(Future<?> future) {
     return (BalsaException) Await.failure(future);
+  }
+
+  /** Starts a response in the format of batches and watches. */
+  static HttpServerResponse binaryResponse(HttpServerRequest request) {
+    return request.response().putHeader("content-type", BinaryJson.MEDIA_TYPE);
+  }
+
+  /** Encodes lines of JSON in that format. Any other line stays as it is, and so is malformed. */
+  static Buffer binary(String lines) {
+    Buffer body = Buffer.buffer();
+    lines
+        .lines()
+        .map(
+            line ->
+                line.startsWith("{")
+                    ? JoinedBuffers.of(DocumentFormat.BINARY.encode(new JsonObject(line).copy()))
+                    : Buffer.buffer(line))
+        .forEach(body::appendBuffer);
+    return body;
   }
 }
