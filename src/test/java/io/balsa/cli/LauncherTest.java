@@ -50,7 +50,7 @@ class LauncherTest {
     Path java = Files.createDirectories(directory.resolve("my java/bin")).resolve("java");
     Files.writeString(java, JAVA.formatted(System.getProperty("java.home")));
     assertThat(java.toFile().setExecutable(true)).isTrue();
-    release("17.0.1", System.getProperty("java.runtime.version"));
+    release("25.0.1", System.getProperty("java.runtime.version"));
 
     Path bin = Files.createDirectory(directory.resolve("bin"));
     Files.createSymbolicLink(directory.resolve("current"), home);
@@ -98,10 +98,22 @@ class LauncherTest {
   }
 
   @Test
-  void namesAJavaThatIsTooOldAndAMissingJar() throws IOException {
-    release("11.0.2", "11.0.2+9");
-    assertThat(shell("balsa get").out()).contains("is Java 11.0.2: install Java 17 or later");
+  void refusesAJavaBelow25() throws IOException {
+    for (String version : List.of("1.8.0_402", "9", "11.0.2", "17.0.1", "21", "24.0.2")) {
+      release(version, version + "+9");
+      String refusal =
+          "balsa: my java/bin/java is Java %s: install Java 25 or later, or set JAVA_HOME\n";
+      assertThat(shell("JAVA_HOME='my java' balsa get"))
+          .isEqualTo(new Output(1, refusal.formatted(version), ""));
+    }
+    for (String version : List.of("25", "25.0.1", "26-ea", "30")) {
+      release(version, version + "+9");
+      assertThat(run("balsa get")).as(version).contains("-jar");
+    }
+  }
 
+  @Test
+  void namesAMissingJar() throws IOException {
     Files.delete(jar);
     assertThat(shell("balsa get").out()).contains(jar + " does not exist");
   }
@@ -191,10 +203,10 @@ class LauncherTest {
 
   @Test
   void refusesAnArchiveOfAnotherJavaOrPlace() throws IOException {
-    release("17.0.1", "17.0.1+1");
+    release("25.0.1", "25.0.1+1");
     assertThat(run("balsa server").get(0)).contains("it does not fit this jar and this Java");
 
-    release("17.0.1", System.getProperty("java.runtime.version"));
+    release("25.0.1", System.getProperty("java.runtime.version"));
     Files.move(jar.getParent(), directory.resolve("moved"));
     assertThat(run("moved/balsa get")).noneMatch(word -> word.contains("balsa.jsa"));
   }
