@@ -1,5 +1,5 @@
 # docker build --pull -f deploy/docker/Dockerfile -t balsa:0.12.0 .
-FROM maven:3.9.9-eclipse-temurin-17 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 COPY pom.xml LICENSE ./
 COPY .mvn .mvn

@@ -85,6 +85,18 @@ class DockerfileTest {
   }
 
   @Test
+  void buildsAndRunsOnTheJavaThatThePomRequires() throws IOException {
+    String pom = Files.readString(Path.of("pom.xml"));
+    String java = pom.split("</?maven.compiler.release>", 3)[1];
+    String maven =
+        pom.split("<requireMavenVersion>\\s*<version>\\[|,\\)</version>\\s*</requireMaven", 3)[1];
+
+    assertThat(TEXT)
+        .contains("FROM maven:%s-eclipse-temurin-%s AS build\n".formatted(maven, java))
+        .contains("FROM eclipse-temurin:%s-jre".formatted(java));
+  }
+
+  @Test
   void startsAServerWithJvmOptionsForContainers() {
     Dockerfile file = Dockerfile.parse(TEXT);
     List<String> command = file.command();
