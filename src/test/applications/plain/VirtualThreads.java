@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Runs from source, on Java 25. */
+/** Runs from source, so that the Maven project stays the manual's first example. */
 public class VirtualThreads {
   public static void main(String[] args) throws Exception {
     try (var balsa = BalsaMember.start(Checks.settings());

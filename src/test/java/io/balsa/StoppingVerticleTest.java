@@ -2,7 +2,6 @@ package io.balsa;
 
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
@@ -122,9 +121,6 @@ class StoppingVerticleTest {
   })
   void backgroundWorkThatBlocksItsVerticleIsCancelled(
       Client kind, Stop stop, ThreadingModel model) {
-    assumeTrue(
-        model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21,
-        "virtual threads need Java 21");
     BalsaClient embedded = kind == Client.EMBEDDED ? startMember() : null;
     Supplier<BalsaClient> client = () -> embedded == null ? connect() : embedded;
     Blocker job = new Blocker();

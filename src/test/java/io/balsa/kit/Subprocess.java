@@ -9,9 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -67,21 +65,6 @@ public final class Subprocess {
             System.getProperty("java.class.path"));
     builder.command().addAll(List.of(arguments));
     return builder;
-  }
-
-  /** Returns the home of a JDK 25: {@code -Djava25.home}, or a folder next to the current JDK. */
-  public static Optional<Path> newJava() {
-    String named = System.getProperty("java25.home");
-    if (named != null) {
-      return Optional.of(Path.of(named));
-    }
-    try (Stream<Path> beside = Files.list(Path.of(System.getProperty("java.home")).getParent())) {
-      return beside
-          .filter(home -> home.getFileName().toString().matches(".*\\b25\\b.*"))
-          .max(Comparator.naturalOrder());
-    } catch (IOException e) {
-      return Optional.empty();
-    }
   }
 
   /** The real etcdctl, with the API of version 3. */

@@ -56,7 +56,7 @@ final class StressRun {
     try {
       new StressRun(Long.parseLong(arguments[0]), findings)
           .run(Duration.ofSeconds(Long.parseLong(arguments[1])));
-    } catch (ReflectiveOperationException | RuntimeException | AssertionError e) {
+    } catch (RuntimeException | AssertionError e) {
       findings.fail("the run could not finish", e);
     }
     System.out.println("stress: " + findings);
@@ -65,7 +65,7 @@ final class StressRun {
     Runtime.getRuntime().halt(violations.isEmpty() ? 0 : 1); // A shutdown hook might hang too.
   }
 
-  private void run(Duration duration) throws ReflectiveOperationException {
+  private void run(Duration duration) {
     for (int slot = 0; slot < CLIENTS; slot++) {
       clients.set(slot, connect());
     }
@@ -108,8 +108,8 @@ final class StressRun {
     }
   }
 
-  private void addWorkers() throws ReflectiveOperationException {
-    ThreadFactory virtual = virtualThreadsIfAvailable();
+  private void addWorkers() {
+    ThreadFactory virtual = Thread.ofVirtual().factory();
     for (int i = 0; i < WORKERS; i++) {
       Random random = new Random(seeds.nextLong());
       ThreadFactory threads = i % 3 == 0 ? Thread::new : virtual;
@@ -191,18 +191,5 @@ final class StressRun {
         .map(Thread::getName)
         .filter(name -> name.startsWith("balsa") || name.startsWith("vert"))
         .toList();
-  }
-
-  /** Uses reflection, because the tests are compiled for Java 17. */
-  private static ThreadFactory virtualThreadsIfAvailable() throws ReflectiveOperationException {
-    int java = Runtime.version().feature();
-    if (java < 21) {
-      System.out.println("stress: only platform threads, on Java " + java);
-      return Thread::new;
-    }
-    System.out.println("stress: platform and virtual threads, on Java " + java);
-    Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-    return (ThreadFactory)
-        Class.forName("java.lang.Thread$Builder").getMethod("factory").invoke(builder);
   }
 }

@@ -13,10 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs {@link StressRun} for {@code -Dstress.seconds}, 20 by default. It uses JDK 25 if there is
- * one, for its virtual threads, and otherwise the current JDK.
- */
+/** Runs {@link StressRun} for {@code -Dstress.seconds}, 20 by default. */
 @Tag("extended")
 class ThreadStressTest {
   /** The run reports its own hangs well within this time after its planned end. */
@@ -39,7 +36,6 @@ class ThreadStressTest {
             StressRun.class.getName(),
             Long.toString(seed),
             Integer.toString(seconds));
-    Subprocess.newJava().ifPresent(home -> java.command().set(0, home + "/bin/java"));
 
     // A Subprocess would be killed before a long run has ended.
     Process process = java.redirectErrorStream(true).redirectOutput(output.toFile()).start();

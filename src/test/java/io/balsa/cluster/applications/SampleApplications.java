@@ -1,7 +1,6 @@
 package io.balsa.cluster.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.balsa.cluster.Alarms;
 import io.balsa.cluster.Servers;
@@ -9,7 +8,6 @@ import io.balsa.cluster.artifacts.MavenProject;
 import io.balsa.cluster.artifacts.MavenProject.Program;
 import io.balsa.cluster.artifacts.MavenRepository;
 import io.balsa.kit.Ports;
-import io.balsa.kit.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -36,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * checks itself with {@code Checks.java}.
  */
 abstract class SampleApplications {
-  private static final Path JAVA = Path.of(System.getProperty("java.home"));
+  private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   static final String SHADED = "balsa-shaded";
   static final String UNSHADED = "balsa";
   private static final String PASSED = "passed, and ended by itself";
@@ -63,17 +61,15 @@ abstract class SampleApplications {
   void plainMain() throws IOException {
     Application plain = build("plain", SHADED);
 
-    assertPasses(plain.start(JAVA, "-cp", plain.classPath(), plain.file("Main.java")));
+    assertPasses(plain.start("-cp", plain.classPath(), plain.file("Main.java")));
   }
 
   @Test
-  void aThousandVirtualThreadsOnJava25WithoutAWarning() throws IOException {
-    Path java25 = Subprocess.newJava().orElseGet(() -> abort("name a JDK 25 with -Djava25.home="));
+  void aThousandVirtualThreadsWithoutAWarning() throws IOException {
     Application plain = build("plain", SHADED);
 
     String output =
-        assertPasses(
-            plain.start(java25, "-cp", plain.classPath(), plain.file("VirtualThreads.java")));
+        assertPasses(plain.start("-cp", plain.classPath(), plain.file("VirtualThreads.java")));
 
     // Vert.x reports a blocked thread whenever the machine is busy. That is not a JVM warning.
     assertThat(output.lines().filter(line -> !Alarms.isBlockedLoop(line)))
@@ -84,27 +80,27 @@ abstract class SampleApplications {
   void modulePath() throws IOException {
     Application modular = build("module-path", SHADED);
 
-    assertPasses(modular.start(JAVA, "-p", modular.classPath(), "-m", "app/app.App"));
+    assertPasses(modular.start("-p", modular.classPath(), "-m", "app/app.App"));
   }
 
   @Test
   void modulePathWithTheOptionsThatTheUnshadedArtifactAsksFor() throws IOException {
     Application modular = build("module-path", UNSHADED);
     String[] launch = {"-p", modular.classPath(), "-m", "app/app.App"};
-    String refusal = modular.start(JAVA, launch).output(1);
+    String refusal = modular.start(launch).output(1);
     Matcher cure = Pattern.compile("start the JVM with (.*)").matcher(refusal);
     assertThat(cure.find()).as(refusal).isTrue();
 
     List<String> words = new ArrayList<>(List.of(cure.group(1).split(" ")));
     words.addAll(List.of(launch));
-    assertPasses(modular.start(JAVA, words.toArray(String[]::new)));
+    assertPasses(modular.start(words.toArray(String[]::new)));
   }
 
   @Test
   void springBoot3WithWebFlux() throws IOException {
     Application spring = build("spring-boot-3", SHADED);
 
-    assertPasses(spring.start(JAVA, "-jar", spring.file("target/app-1.jar")));
+    assertPasses(spring.start("-jar", spring.file("target/app-1.jar")));
     operate(spring);
   }
 
@@ -113,7 +109,7 @@ abstract class SampleApplications {
   void springBoot4(String artifact) throws IOException {
     Application spring = build("spring-boot-4", artifact);
 
-    assertPasses(spring.start(JAVA, "-jar", spring.file("target/app-1.jar")));
+    assertPasses(spring.start("-jar", spring.file("target/app-1.jar")));
     operate(spring);
   }
 
@@ -125,14 +121,13 @@ abstract class SampleApplications {
         .hasSize(3);
 
     Program training =
-        spring.start(JAVA, "-Dspring.context.exit=onRefresh", "-cp", spring.classPath(), "app.App");
+        spring.start("-Dspring.context.exit=onRefresh", "-cp", spring.classPath(), "app.App");
     assertThat(training.output(0)).contains("starting no member").doesNotContain("recovered");
     assertThat(training.log().resolveSibling("balsa-data")).doesNotExist();
     assertThat(spring.directory().resolve("balsa-data")).doesNotExist();
 
     assertPasses(
-        spring.start(
-            JAVA, "-Dhazelcast.port=" + Ports.free(), "-cp", spring.classPath(), "app.App"));
+        spring.start("-Dhazelcast.port=" + Ports.free(), "-cp", spring.classPath(), "app.App"));
   }
 
   @Test
@@ -155,9 +150,7 @@ abstract class SampleApplications {
 
     String output =
         tomcat
-            .start(
-                JAVA,
-                // Tomcat's leak detection needs these options.
+            .start( // Tomcat's leak detection needs these options.
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "--add-opens=java.base/java.io=ALL-UNNAMED",
                 "--add-opens=java.rmi/sun.rmi.transport=ALL-UNNAMED",
@@ -176,7 +169,7 @@ abstract class SampleApplications {
   void quarkus() throws IOException {
     Application quarkus = build("quarkus", SHADED);
 
-    assertPasses(quarkus.start(JAVA, "-jar", quarkus.file("target/quarkus-app/quarkus-run.jar")));
+    assertPasses(quarkus.start("-jar", quarkus.file("target/quarkus-app/quarkus-run.jar")));
   }
 
   @Test
@@ -268,7 +261,7 @@ abstract class SampleApplications {
     Program startApp(String... arguments) throws IOException {
       List<String> words = new ArrayList<>(List.of("-cp", classPath, "app.App"));
       words.addAll(List.of(arguments));
-      return start(JAVA, words.toArray(String[]::new));
+      return start(words.toArray(String[]::new));
     }
 
     /** Starts a Spring Boot application so that it keeps running. */
@@ -277,19 +270,18 @@ abstract class SampleApplications {
       launcher.addAll(variables);
       List<String> words = new ArrayList<>(options);
       words.addAll(List.of("-jar", file("target/app-1.jar"), "serve"));
-      return start(launcher, JAVA, words.toArray(String[]::new));
+      return start(launcher, words.toArray(String[]::new));
     }
 
     /** Starts the application in an empty working directory, with free ports for its member. */
-    Program start(Path javaHome, String... arguments) throws IOException {
-      return start(List.of(), javaHome, arguments);
+    Program start(String... arguments) throws IOException {
+      return start(List.of(), arguments);
     }
 
-    private Program start(List<String> launcher, Path javaHome, String... arguments)
-        throws IOException {
+    private Program start(List<String> launcher, String... arguments) throws IOException {
       Path home = Files.createTempDirectory(directory, "run-");
       List<String> words = new ArrayList<>(launcher);
-      words.add(javaHome.resolve("bin/java").toString());
+      words.add(JAVA.toString());
       words.addAll(MavenProject.QUICK_JVM);
       words.add("-Djava.io.tmpdir=" + home);
       words.add("-Dclient.url=" + Ports.freeUrl());

@@ -9,14 +9,9 @@ import io.balsa.kit.Subprocess;
 import io.balsa.manual.Page;
 import io.balsa.manual.Step;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -24,8 +19,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Follows the README's installation and quick start in a clone of the last commit. It runs on the
- * newest JDK, without privileges, in a path with a space, and with the defaults of Git for Windows.
+ * Follows the README's installation and quick start in a clone of the last commit. It runs without
+ * privileges, in a path with a space, and with the defaults of Git for Windows.
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the setpriv of Linux")
@@ -33,7 +28,6 @@ class NewUserTest {
   private static final String INSTALL = "mvn -q -DskipTests install";
   private static final String VERSION = System.getProperty("balsa.version");
   private static final String NOBODY = "65534";
-  private static final Pattern JAVA_VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(\\d+)");
 
   @RegisterExtension final Servers servers = new Servers();
 
@@ -70,32 +64,10 @@ class NewUserTest {
       Subprocess.run("chown", "-R", NOBODY + ":" + NOBODY, home.toString()).ok();
       bash.command("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups", "bash");
     }
-    Path jdk = newestJdk();
-    System.out.println("building with " + jdk);
-    bash.environment().put("JAVA_HOME", jdk.toString());
+    bash.environment().put("JAVA_HOME", System.getProperty("java.home"));
     bash.environment().put("HOME", home.toString());
     bash.environment()
         .put("MAVEN_OPTS", "-Duser.home=" + home + " -Dmaven.repo.local=" + repository);
     return bash;
-  }
-
-  private static Path newestJdk() throws IOException {
-    try (Stream<Path> beside = Files.list(Path.of(System.getProperty("java.home")).getParent())) {
-      return Stream.concat(beside, Subprocess.newJava().stream())
-          .filter(jdk -> Files.exists(jdk.resolve("bin/javac")))
-          .max(Comparator.comparingInt(NewUserTest::featureVersion))
-          .orElseThrow();
-    }
-  }
-
-  private static int featureVersion(Path jdk) {
-    Path release = jdk.resolve("release");
-    try {
-      Matcher version =
-          JAVA_VERSION.matcher(Files.exists(release) ? Files.readString(release) : "");
-      return version.find() ? Integer.parseInt(version.group(1)) : 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

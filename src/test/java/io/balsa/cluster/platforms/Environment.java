@@ -1,8 +1,6 @@
 package io.balsa.cluster.platforms;
 
-import io.balsa.kit.Subprocess;
 import java.util.List;
-import java.util.Optional;
 
 /** Where and how people run Balsa, beside the usual way. Each part is text for a POSIX shell. */
 enum Environment {
@@ -62,19 +60,6 @@ enum Environment {
           + spare.get(1);
     }
   },
-  JAVA_25 {
-    @Override
-    Optional<String> obstacle() {
-      return Subprocess.newJava().isPresent()
-          ? Optional.empty()
-          : Optional.of("name a JDK 25 with -Djava25.home=");
-    }
-
-    @Override
-    String setUp() {
-      return "export JAVA_HOME='" + Subprocess.newJava().orElseThrow() + "'";
-    }
-  },
   /** As etcd's systemd unit starts a member: no flags, an environment file, and Type=notify. */
   ETCD_UNIT;
 
@@ -96,10 +81,5 @@ enum Environment {
   /** Further JVM options of one server, which has two spare ports. */
   String serverOptions(List<Integer> spare) {
     return "";
-  }
-
-  /** Why this machine cannot give it. */
-  Optional<String> obstacle() {
-    return Optional.empty();
   }
 }

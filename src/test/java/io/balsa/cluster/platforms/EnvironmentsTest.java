@@ -93,7 +93,6 @@ class EnvironmentsTest {
   @EnumSource
   void everyCommandAndClientWorks(Environment in) throws IOException {
     assumeTrue(in.name().matches(System.getProperty("environments", ".*")), "not chosen");
-    assumeTrue(in.obstacle().isEmpty(), () -> "skipped: " + in.obstacle().orElseThrow());
     environment = in;
     directory = servers.directory().resolveSibling(in.name());
     Servers.deleteAll(directory);
