@@ -5,10 +5,10 @@
   <version>1</version>
 
   <properties>
-    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <!-- A daemon would outlive the test. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -26,7 +26,7 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-      <version>1.10.2</version>
+      <version>1.11.0</version>
     </dependency>
   </dependencies>
 
@@ -51,7 +51,7 @@
           <sourceDirs>
             <sourceDir>src/main/kotlin</sourceDir>
           </sourceDirs>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
           <args>
             <arg>-Werror</arg>
           </args>

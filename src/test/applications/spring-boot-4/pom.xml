@@ -3,7 +3,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>app</groupId>
@@ -11,6 +11,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <balsa.artifact>balsa-shaded</balsa.artifact>
   </properties>
 

@@ -11,6 +11,10 @@
   <artifactId>app</artifactId>
   <version>1</version>
 
+  <properties>
+    <java.version>25</java.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -22,6 +26,7 @@
       <version>0.12.0</version>
     </dependency>
     <dependency>
+      <!-- Balsa supports ShedLock 6 and 7. The application spring-mocks has version 7. -->
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
       <version>6.6.1</version>

@@ -12,6 +12,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
   </properties>
 
@@ -32,7 +33,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>
-      <version>6.6.1</version>
+      <version>7.12.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

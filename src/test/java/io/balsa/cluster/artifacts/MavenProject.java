@@ -45,7 +45,7 @@ public record MavenProject(Path directory, MavenRepository repository) {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addAll(
         List.of(
-            "org.codehaus.mojo:exec-maven-plugin:3.6.4:exec",
+            "org.codehaus.mojo:exec-maven-plugin:3.8.1:exec",
             "-Dexec.executable=echo",
             "-Dexec.args=%classpath",
             "-Dexec.outputFile=class-path.txt"));
