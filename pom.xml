@@ -1614,7 +1614,8 @@
           <execution>
             <!-- The RxJava API can only be generated as a whole, but the execution codegen sees only
                  the sources without a current class, and writes no wrapper whose class exists.
-                 So a change to one source outdates them all. -->
+                 So a change to one source outdates them all, as does a change to the generator's
+                 version or to the rules of rewrite-generated. -->
             <id>outdate-generated</id>
             <phase>initialize</phase>
             <goals>
@@ -1624,14 +1625,15 @@
               <target>
                 <dependset>
                   <srcfileset dir="src/main/java" includes="io/balsa/*.java io/balsa/client/*.java"/>
+                  <srcfilelist dir="${project.basedir}" files="pom.xml src/main/build/java/io/balsa/build/RxRewriter.java"/>
                   <targetfileset dir="${project.build.directory}" erroronmissingdir="false" includes="generated-sources/codegen/**/*.java classes/io/balsa/rxjava3/** classes/io/balsa/*.class classes/io/balsa/client/*.class"/>
                 </dependset>
               </target>
             </configuration>
           </execution>
           <execution>
-            <!-- Suppresses warnings in generated code, because warnings are errors. Then redirects the
-                 RxJava API to the adapters in io.balsa.client.rx, which pass a disposal on. -->
+            <!-- After the execution codegen, which stands above. Redirects the RxJava API to the
+                 adapters in io.balsa.client.rx, which pass a disposal on. -->
             <id>rewrite-generated</id>
             <phase>generate-sources</phase>
             <goals>
@@ -1639,40 +1641,10 @@
             </goals>
             <configuration>
               <target>
-                <replaceregexp flags="gm" match="^(public class \w+GrpcService )" replace="@SuppressWarnings(&quot;unchecked&quot;) \1">
-                  <fileset dir="${project.build.directory}/generated-sources/protobuf" includes="**/*GrpcService.java"/>
-                </replaceregexp>
-                <replaceregexp flags="gm" match="^(public (class|interface) )" replace="@SuppressWarnings({&quot;cast&quot;, &quot;unchecked&quot;, &quot;rawtypes&quot;}) \1">
-                  <fileset id="rx" dir="${project.build.directory}/generated-sources/codegen" includes="**/rxjava3/**/*.java"/>
-                </replaceregexp>
-                <!-- A result that is one of Balsa's own interfaces is a resource, such as a lock. -->
-                <replaceregexp flags="g" match="AsyncResultSingle\.toSingle\((.*, __value -> io\.balsa\.rxjava3\..*)\);" replace="io.balsa.client.rx.RxCalls.toResource(\1, io.balsa.client.rx.Resources::release);">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <replaceregexp flags="g" match="AsyncResult(Single|Completable)\.to" replace="io.balsa.client.rx.RxCalls.to">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <!-- The generated getters subscribe at once, which would keep a listener for each call. -->
-                <replaceregexp flags="g" match="(Completable (ended|cancelled|synced)\(\) \{)[^}]*\}" replace="\1 return io.balsa.client.rx.RxCalls.toCompletable(delegate.\2()); }">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <replaceregexp flags="g" match="io\.vertx\.rxjava3\.core\.streams\.ReadStream\.newInstance\((.*), TypeArg\.unknown\(\)\)" replace="new io.balsa.client.rx.RxStream(\1)">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <replaceregexp flags="g" match="FlowableHelper\.toFlowable\(" replace="io.balsa.client.rx.RxStream.flowableOf(">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <replaceregexp flags="g" match="ObservableHelper\.toObservable\(this\.getDelegate\(\)\)" replace="toFlowable().toObservable()">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <!-- The generator describes an eager and a lazy method with the same words. -->
-                <replaceregexp match="NOTE: This class has been" replace="NOTE: A method with the prefix {@code rx} is lazy, and a disposal cancels its call. Its twin without the prefix is eager. See {@link io.balsa.rxjava3.client} for the rules. This class has been">
-                  <fileset refid="rx"/>
-                </replaceregexp>
-                <!-- The generator cannot express a method that returns a Flowable. -->
-                <replaceregexp match="(class BalsaClient implements RxDelegate) \{" replace="\1, LazyStreams {">
-                  <fileset refid="rx"/>
-                </replaceregexp>
+                <java sourcefile="${project.basedir}/src/main/build/java/io/balsa/build/RxRewriter.java" fork="true" failonerror="true">
+                  <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.build.directory}/generated-sources/codegen/io/balsa/rxjava3"/>
+                </java>
               </target>
             </configuration>
           </execution>
