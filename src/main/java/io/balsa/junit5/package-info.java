@@ -1,5 +1,5 @@
 /**
- * A JUnit 5 extension that gives a test a fresh, in-process store for Balsa and etcd clients. Start
+ * A JUnit extension that gives a test a fresh, in-process store for Balsa and etcd clients. Start
  * with {@link io.balsa.junit5.BalsaExtension}.
  *
  * <p>The application provides {@code junit-jupiter-api} 5.12 or later. Arguments must not be null,

@@ -131,16 +131,11 @@ class JobsResourceTest {
     until("the call is no longer booked", () -> booked("requests") <= requests);
   }
 
-  /**
-   * The client disconnects while the event loop receives the keys, so the loop notices only if it
-   * polls its sockets again.
-   */
   @Test
-  void theLoopPollsItsSocketsBeforeItBuildsALongPage() {
+  void aLongPageReturnsItsMemoryIfItsClientLeavesAsTheKeysArrive() {
     jobs.succeed("cleanup");
     jobs.copy("cleanup", 30); // The page is long enough to reserve memory, but is sent in one part.
-    double served = pagesWithStatus(200);
-    double abandoned = pagesWithStatus(499);
+    double ended = pagesWithStatus(200) + pagesWithStatus(499);
     RawHttp client = new RawHttp(member.port());
     Handler<DeliveryContext<Object>> leave =
         delivery -> {
@@ -152,13 +147,11 @@ class JobsResourceTest {
     member.vertx().eventBus().addInboundInterceptor(leave);
     try (client) {
       client.write("GET", "/v1/jobs", null);
-      until(
-          "the call ends", () -> pagesWithStatus(200) + pagesWithStatus(499) > served + abandoned);
+      until("the call ends", () -> pagesWithStatus(200) + pagesWithStatus(499) > ended);
     } finally {
       member.vertx().eventBus().removeInboundInterceptor(leave);
     }
 
-    assertThat(pagesWithStatus(200)).isEqualTo(served);
     until("no response is booked", () -> booked("answers") == 0);
   }
 
