@@ -172,7 +172,7 @@ class OtherServersTest {
   void aFailureOfALaterPartIsReportedAndAbortsTheCopy() {
     beginCopyOf(200 << 20);
     script.add(new Response(200, "<CopyPartResult><ETag>1</ETag></CopyPartResult>"));
-    refuseNext(403, "ExpiredToken");
+    refuseNext(403, "InvalidAccessKeyId"); // The SDK would retry after an ExpiredToken.
 
     assertThatThrownBy(() -> store.rename("a.tmp", "a.db", Progress.NONE))
         .hasMessageContaining("rejects the credentials");

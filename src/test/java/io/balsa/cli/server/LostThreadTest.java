@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
 
 @Tag("extended")
 class LostThreadTest {
+  // The manifest of the server's jar has this option too. Without it, Java warns about Netty.
+  private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
+
   @Test
   void anErrorThatEndsAThreadEndsTheProcessWithALineThatSaysWhy() throws Exception {
     assertThat(processWhoseThreadThrows("memory"))
@@ -49,7 +52,7 @@ class LostThreadTest {
   private static String run(Class<?> main, String what) {
     Output ended =
         Subprocess.run(
-            Subprocess.java("-XX:TieredStopAtLevel=1", main.getName(), what)
+            Subprocess.java("-XX:TieredStopAtLevel=1", NATIVE_ACCESS, main.getName(), what)
                 .redirectErrorStream(true));
     return ended.exitCode() + " " + ended.out().strip();
   }
