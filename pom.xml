@@ -1641,10 +1641,16 @@
             </goals>
             <configuration>
               <target>
-                <java sourcefile="${project.basedir}/src/main/build/java/io/balsa/build/RxRewriter.java" fork="true" failonerror="true">
+                <java sourcefile="${project.basedir}/src/main/build/java/io/balsa/build/RxRewriter.java" fork="true" resultproperty="rewrite.status" errorproperty="rewrite.errors">
                   <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
                   <arg file="${project.build.directory}/generated-sources/codegen/io/balsa/rxjava3"/>
                 </java>
+                <!-- Unlike failonerror, this shows the reason in a quiet build too. -->
+                <fail message="${rewrite.errors}">
+                  <condition>
+                    <isfailure code="${rewrite.status}"/>
+                  </condition>
+                </fail>
               </target>
             </configuration>
           </execution>

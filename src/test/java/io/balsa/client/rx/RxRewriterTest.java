@@ -66,7 +66,7 @@ class RxRewriterTest {
   private void assertFailsFor(String rule) {
     Output result = rewrite();
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.err()).containsOnlyOnce("matches nothing").contains("rule '" + rule + "'");
+    assertThat(result.out()).containsOnlyOnce("matches nothing").contains("rule '" + rule + "'");
   }
 
   private Output rewrite() {
