@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records the job records, job controls, ShedLock locks and backups that a release stores, for ReleasedApplicationDataTest.
+# Records the data that a release stores for an application, such as job records and backups, for ReleasedApplicationDataTest.
 # Run it once for each release, from the root of the checkout, after mvn test-compile.
 #   keep-application.sh BALSA.JAR VERSION-application.zip
 set -euo pipefail

@@ -27,7 +27,8 @@ public enum Release {
   V0_7_0("73007e71", 6),
   V0_8_0("21f1b6f9", 6),
   V0_9_0("328068c9", 6),
-  V0_10_0("6c9465ec", 6);
+  V0_10_0("6c9465ec", 6),
+  V0_11_0("c74f80c3", 7);
 
   private final String commit;
   private final int clusterVersion;

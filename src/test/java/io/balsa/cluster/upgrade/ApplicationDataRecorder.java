@@ -20,14 +20,18 @@ import net.javacrumbs.shedlock.core.LockProvider;
  * Writes the data that {@link ReleasedApplicationDataTest} opens. The script {@code
  * keep-application.sh} runs this program on the jar of a release, so it uses only the public API.
  *
- * <p>A managed cluster runs and controls jobs and takes ShedLock locks, and is then restored from
- * its backups. The folder {@code data} is the restored member's directory, and {@code backups} has
- * the backups of both clusters.
+ * <p>A managed cluster runs and controls jobs, takes ShedLock locks, and writes a typed value and
+ * an expiring key. It is then restored from its backups. The folder {@code data} is the restored
+ * member's directory, and {@code backups} has the backups of both clusters. Partitions are left
+ * out, because all their keys end with the leases of their instances.
  */
 final class ApplicationDataRecorder {
-  // Periods and locks must still be current whenever the test runs.
+  // Periods, locks and keys must still be current whenever the test runs.
   static final Instant LAST_PERIOD = Instant.parse("2100-01-01T00:00:00Z");
   private static final Duration LOCK_DURATION = Duration.ofDays(30_000);
+  private static final Duration KEY_TTL = Duration.ofDays(30_000);
+
+  record Tuning(int batchSize, String region) {}
 
   private ApplicationDataRecorder() {}
 
@@ -41,6 +45,10 @@ final class ApplicationDataRecorder {
       locks.lock(lock("held", Duration.ZERO));
       locks.lock(lock("held-at-least", LOCK_DURATION.dividedBy(2))).orElseThrow().unlock();
       locks.lock(lock("released", Duration.ZERO)).orElseThrow().unlock();
+      first
+          .value("tuning", Tuning.class, new Tuning(100, "north"))
+          .update(old -> new Tuning(500, old.region()));
+      first.put("expiring", "not yet", KEY_TTL);
       first.put("writer", "the first cluster");
     }
     try (BalsaMember restored = restore(directory, "data")) {

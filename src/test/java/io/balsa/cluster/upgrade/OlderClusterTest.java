@@ -66,7 +66,7 @@ class OlderClusterTest {
   @ParameterizedTest
   @Tag("slow")
   @Tag("upgrade")
-  @CsvSource({"0.5.0, 5", "0.10.0, 6"})
+  @CsvSource({"0.5.0, 5", "0.10.0, 6", "0.11.0, 7"})
   void aManagedClusterKeepsItsVersionUntilTheUpgradeDelayHasPassed(String release, int version)
       throws IOException {
     recorded = RecordedCluster.unpack(release + "-managed", directory);

@@ -19,10 +19,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
 import io.balsa.cluster.artifacts.Release;
+import io.balsa.cluster.upgrade.ApplicationDataRecorder.Tuning;
 import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.Item;
 import io.balsa.jdk.Job;
 import io.balsa.jdk.JobAttempt;
 import io.balsa.jdk.JobInfo;
+import io.balsa.jdk.SharedValue;
 import io.balsa.kit.StoredBackups;
 import io.balsa.restore.BackupName;
 import io.balsa.shedlock.BalsaLockProvider;
@@ -41,8 +44,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that this build correctly reads the job records, job controls, ShedLock locks and backup
- * lineage that earlier releases stored. {@link ApplicationDataRecorder} wrote the archived data.
+ * Tests that this build correctly reads the job records, job controls, ShedLock locks, typed
+ * values, expiring keys and backup lineage that earlier releases stored. {@link
+ * ApplicationDataRecorder} wrote the archived data.
  */
 @Tag("extended")
 class ReleasedApplicationDataTest {
@@ -92,6 +96,26 @@ class ReleasedApplicationDataTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(from = "V0_11_0")
+  void typedValuesAndExpiringKeysInADataDirectoryContinue(Release release) throws IOException {
+    unpack(release);
+
+    try (BalsaMember member = start(settings(directory, "data"))) {
+      assertValuesContinue(member);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(from = "V0_11_0")
+  void typedValuesAndExpiringKeysInABackupContinue(Release release) throws IOException {
+    unpack(release);
+
+    try (BalsaMember member = restore(directory, "empty")) {
+      assertValuesContinue(member);
+    }
+  }
+
   private void unpack(Release release) throws IOException {
     ReleasedFormatsTest.unpack(release.version() + "-application.zip", directory);
   }
@@ -104,6 +128,17 @@ class ReleasedApplicationDataTest {
     assertThat(locks.lock(lock("held", Duration.ZERO))).isEmpty();
     assertThat(locks.lock(lock("held-at-least", Duration.ZERO))).isEmpty();
     assertThat(locks.lock(lock("released", Duration.ZERO))).isPresent();
+  }
+
+  private static void assertValuesContinue(BalsaMember member) {
+    SharedValue<Tuning> tuning = member.value("tuning", Tuning.class, new Tuning(0, "default"));
+    assertThat(tuning.get()).isEqualTo(new Tuning(500, "north"));
+    assertThat(tuning.update(old -> new Tuning(old.batchSize() + 1, old.region())))
+        .isEqualTo(new Tuning(501, "north"));
+
+    Item expiring = member.get("expiring").orElseThrow();
+    assertThat(expiring.text()).isEqualTo("not yet");
+    assertThat(expiring.leaseId()).as("the lease that ends the key").isPresent();
   }
 
   private static void assertJobsContinue(BalsaMember member) {
