@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,25 +26,18 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Runs the last release's examples and sample applications on the jars of this build. Their POMs
- * are changed as the changelog's upgrade steps say. A sample application that is unchanged in this
- * checkout is left to {@link ApplicationsTest}.
+ * Runs the last release's examples and sample applications on the jars of this build. Only Balsa's
+ * version is changed in their POMs. A sample application that this checkout has changed at most in
+ * its POM is left to {@link ApplicationsTest}, unless it is one of {@link #ALWAYS_RUN}.
  */
 @Tag("slow")
 @Tag("packaged")
 @Tag("upgrade")
 class ReleasedProgramsTest extends SampleApplications {
   private static final String VERSION = System.getProperty("balsa.version");
-  // The libraries that the Vert.x sample uses, and that it got through Balsa 0.10.0.
-  private static final String NOW_DECLARED =
-      dependency("com.hazelcast", "hazelcast", "5.7.0")
-          + dependency("io.micrometer", "micrometer-registry-prometheus", "1.18.1")
-          + dependency("io.vertx", "vertx-web-client", "5.2.3");
 
-  private static String dependency(String group, String artifact, String version) {
-    return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
-        .formatted(group, artifact, version);
-  }
+  /** These show that a released POM still works, with its Java release and library versions. */
+  private static final Set<String> ALWAYS_RUN = Set.of("plain", "spring-boot-3");
 
   private static Path checkout() throws IOException {
     Path checkout = servers.directory().resolve("released");
@@ -55,13 +49,6 @@ class ReleasedProgramsTest extends SampleApplications {
           Files.writeString(pom, Files.readString(pom).replaceAll(dependency, "$1" + VERSION));
         }
       }
-      Path shop = checkout.resolve("src/test/applications/vertx-5/pom.xml");
-      Files.writeString(
-          shop,
-          Files.readString(shop).replace("</dependencies>", NOW_DECLARED + "</dependencies>"));
-      // The samples' own check follows the links of the live page, which are relative now.
-      Path checks = checkout.resolve("src/test/applications/Checks.java");
-      Files.writeString(checks, Files.readString(checks).replace("(/page/|", "(page/|"));
     }
     return checkout;
   }
@@ -74,13 +61,14 @@ class ReleasedProgramsTest extends SampleApplications {
   @Override
   void skipIfTestedElsewhere(String application) throws IOException {
     assumeFalse(
-        isUnchanged(application) && isUnchanged("Checks.java"),
+        !ALWAYS_RUN.contains(application) && isUnchanged(application) && isUnchanged("Checks.java"),
         "the application is unchanged since the release, and the suite applications runs it");
   }
 
   private boolean isUnchanged(String name) throws IOException {
     String released = sources().resolve(name).toString();
-    return Subprocess.run("diff", "-r", released, "src/test/applications/" + name).exitCode() == 0;
+    String current = "src/test/applications/" + name;
+    return Subprocess.run("diff", "-r", "-x", "pom.xml", released, current).exitCode() == 0;
   }
 
   @Test

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests that a backup without history restores the whole store: in this build, in 0.9.0 and in
- * etcd. The store's last write is a deletion, so no live key has the store's revision.
+ * Tests that a backup without history restores the whole store: in this build, in the last release
+ * and in etcd. The store's last write is a deletion, so no live key has the store's revision.
  */
 class LiveBackupTest {
   private static final String LEASE = "4660";

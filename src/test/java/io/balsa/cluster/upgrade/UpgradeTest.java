@@ -107,8 +107,9 @@ class UpgradeTest {
   }
 
   @Test
-  void aLateFounderOfTheLastReleaseIsToldToUpgrade() {
-    Path jar = Release.newest().jar();
+  void aLateFounderOfTheLastReleaseJoinsOnlyIfItSupportsTheClusterVersion() {
+    Release release = Release.newest();
+    Path jar = release.jar();
     cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
     List<ServerProcess> early = cluster.members().subList(0, 2);
     early.forEach(ServerProcess::start);
@@ -117,11 +118,16 @@ class UpgradeTest {
 
     ServerProcess late = cluster.members().get(2);
     late.start(jar);
-    until("it logs the refusal", LIMIT, () -> late.logText().contains("release too old"));
+    if (release.clusterVersion() < ClusterVersion.LATEST) {
+      until("it logs the refusal", LIMIT, () -> late.logText().contains("release too old"));
+      late.terminate();
+      late.start();
+    }
 
-    late.terminate();
-    cluster.start();
+    late.awaitReady();
+    assertThat(late.endpoint().put("k", "v").isApplied()).isTrue();
     cluster.awaitAgreement();
+    assertThat(clusterVersion(late)).isEqualTo(ClusterVersion.LATEST);
   }
 
   private void restartUnderCalls(ServerProcess member) {
