@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * Rewrites the RxJava API that Vert.x generates, mainly so that a disposal cancels a call.
  *
  * <p>The rules depend on the generator's exact output. A rule that matches nothing fails the build,
- * because the code would still compile without it. Maven launches this source file before it
- * compiles anything, so the class may use only the JDK.
+ * because the code would still compile without it. So does a place that a rule has missed. Maven
+ * launches this source file before it compiles anything, so the class may use only the JDK.
  */
 public final class RxRewriter {
   /** The rules in the order in which they are applied. */
@@ -69,6 +69,18 @@ public final class RxRewriter {
               "(class BalsaClient implements RxDelegate) \\{",
               "$1, LazyStreams {"));
 
+  /** By a rule's name, the code that remains where that rule has missed a place. */
+  private static final Map<String, Pattern> LEFTOVERS =
+      Map.of(
+          "resources",
+              Pattern.compile("RxCalls\\.toSingle\\(.*io\\.balsa\\.rxjava3\\..*newInstance"),
+          "singles", Pattern.compile("AsyncResultSingle\\."),
+          "completables", Pattern.compile("AsyncResultCompletable\\."),
+          // RxStream cannot convert items, so a stream of a type variable keeps Vert.x's wrapper.
+          "streams", Pattern.compile("ReadStream\\.newInstance\\((?!.*, __typeArg_0\\);)"),
+          "flowables", Pattern.compile("FlowableHelper\\."),
+          "observables", Pattern.compile("ObservableHelper\\."));
+
   private record Rule(String name, Pattern pattern, String replacement) {
     Rule(String name, String regex, String replacement) {
       this(name, Pattern.compile(regex), replacement);
@@ -97,6 +109,7 @@ public final class RxRewriter {
   public static void main(String[] arguments) throws IOException {
     Path folder = Path.of(arguments[0]);
     List<Rule> unmatched = new ArrayList<>(RULES);
+    List<String> failures = new ArrayList<>();
     Map<Path, String> changed = new HashMap<>();
     for (Path file : sourcesBelow(folder)) {
       String original = Files.readString(file);
@@ -108,22 +121,41 @@ public final class RxRewriter {
         }
         source = rewritten;
       }
+      failures.addAll(missedPlaces(file, source));
       if (!source.equals(original)) {
         changed.put(file, source);
       }
     }
     for (Rule rule : unmatched) {
-      System.err.printf(
-          "The rule '%s' of RxRewriter matches nothing in %s. Fit its pattern to the generated"
-              + " code: %s%n",
-          rule.name(), folder, rule.pattern());
+      failures.add(failure(rule, "matches nothing in " + folder));
     }
-    if (!unmatched.isEmpty()) {
+    if (!failures.isEmpty()) {
+      failures.forEach(System.err::println);
       System.exit(1);
     }
     for (Map.Entry<Path, String> each : changed.entrySet()) {
       Files.writeString(each.getKey(), each.getValue());
     }
+  }
+
+  private static List<String> missedPlaces(Path file, String rewritten) {
+    List<String> failures = new ArrayList<>();
+    for (Rule rule : RULES) {
+      Pattern leftover = LEFTOVERS.get(rule.name());
+      if (leftover != null) {
+        rewritten
+            .lines()
+            .filter(leftover.asPredicate())
+            .forEach(
+                line -> failures.add(failure(rule, "misses '" + line.strip() + "' in " + file)));
+      }
+    }
+    return failures;
+  }
+
+  private static String failure(Rule rule, String problem) {
+    return "The rule '%s' of RxRewriter %s. Fit its pattern to the generated code: %s"
+        .formatted(rule.name(), problem, rule.pattern());
   }
 
   private static List<Path> sourcesBelow(Path folder) throws IOException {

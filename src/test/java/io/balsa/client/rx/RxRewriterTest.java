@@ -63,6 +63,29 @@ class RxRewriterTest {
     assertFailsFor("flowables");
   }
 
+  @Test
+  void aRuleThatMissesOneOfItsPlacesFails() throws IOException {
+    Files.writeString(
+        source,
+        GENERATED
+            + """
+            AsyncResultSingle.toSingle(lease(), it -> io.balsa.rxjava3.client.Lease.newInstance(it));
+            AsyncResultSingle.of(get());
+            AsyncResultCompletable.of(close());
+            ReadStream.newInstance(scan(), TypeArg.of(type));
+            FlowableHelper.of(delegate);
+            ObservableHelper.toObservable(delegate);
+            """);
+
+    Output result = rewrite();
+
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.out().lines().filter(line -> line.contains(" misses ")))
+        .map(line -> line.replaceFirst("The rule '(.*?)'.*", "$1"))
+        .containsExactly(
+            "resources", "singles", "completables", "streams", "flowables", "observables");
+  }
+
   private void assertFailsFor(String rule) {
     Output result = rewrite();
     assertThat(result.exitCode()).isEqualTo(1);
