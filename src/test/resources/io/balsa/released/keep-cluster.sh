@@ -49,6 +49,12 @@ if [ -n "$has_machines" ]; then
   meter '{"AddLater":{"amount":1000,"delaySeconds":3000000000}}'
   await has_sum 111
 fi
+status=$(curl -sSf -H "Authorization: $token" $url/v1/status)
+if [ "$(grep -oE '"clusterVersion":[0-9]+' <<<"$status" | cut -d: -f2)" -ge 7 ]; then # Raises the revision, as import does.
+  revision=$(post /v3/kv/put '{"key":"YmVmb3Jl"}' | sed -E 's/.*"revision":"([0-9]+)".*/\1/')
+  post /v3/kv/compaction "{\"revision\":\"$((revision + 2000000000))\"}" -H 'Grpc-Metadata-balsa-raise-revision: true' >/dev/null
+  put raised "above the raised revision"
+fi
 post /v3/kv/range '{"key":"AA==","range_end":"AA=="}' >"$work/kept/keys.json"
 [ "$kind" != managed ] || await has_backup "$(sed -E 's/.*"revision":"([0-9]+)".*/\1/' "$work/kept/keys.json")"
 [ "$kind" != stuck ] || meter '{"Add":{"amount":-1}}' || true

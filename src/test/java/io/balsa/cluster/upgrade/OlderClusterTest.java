@@ -95,11 +95,13 @@ class OlderClusterTest {
     until("it is managed", () -> status(members.get(0)).getBoolean("managed"));
   }
 
-  @Test
+  /** 0.5.0 is the first managed release, and the cluster of 0.11.0 has a raised revision. */
+  @ParameterizedTest
   @Tag("slow")
   @Tag("upgrade")
-  void theScheduledBackupsOfTheFirstManagedReleaseAreRestored() throws IOException {
-    recorded = RecordedCluster.unpack("0.5.0-managed", directory);
+  @ValueSource(strings = {"0.5.0", "0.11.0"})
+  void theScheduledBackupsOfAManagedClusterAreRestored(String release) throws IOException {
+    recorded = RecordedCluster.unpack(release + "-managed", directory);
     NAMES.forEach(name -> Servers.deleteAll(recorded.directory().resolve(name)));
     List<BalsaOptions> options = managed();
     options.forEach(each -> each.setFound("always").setRestoreFrom(backups()));

@@ -1,10 +1,13 @@
 package io.balsa.cluster.upgrade;
 
+import static io.balsa.cluster.upgrade.ApplicationDataRecorder.PARTITION_KEYS;
+import static io.balsa.cluster.upgrade.ApplicationDataRecorder.feed;
 import static io.balsa.cluster.upgrade.ApplicationDataRecorder.job;
 import static io.balsa.cluster.upgrade.ApplicationDataRecorder.lock;
 import static io.balsa.cluster.upgrade.ApplicationDataRecorder.restore;
 import static io.balsa.cluster.upgrade.ApplicationDataRecorder.settings;
 import static io.balsa.cluster.upgrade.ApplicationDataRecorder.start;
+import static io.balsa.cluster.upgrade.ApplicationDataRecorder.tuning;
 import static io.balsa.cluster.upgrade.JobControlRecorder.PAUSED;
 import static io.balsa.cluster.upgrade.JobControlRecorder.REPEATED;
 import static io.balsa.cluster.upgrade.JobControlRecorder.REPEAT_REQUESTED;
@@ -14,6 +17,7 @@ import static io.balsa.cluster.upgrade.JobControlRecorder.RETRY_REQUESTED;
 import static io.balsa.cluster.upgrade.JobControlRecorder.SUPPLIED_LAST_DONE;
 import static io.balsa.cluster.upgrade.JobControlRecorder.missedThenPausedJob;
 import static io.balsa.cluster.upgrade.JobControlRecorder.resumedJob;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +29,6 @@ import io.balsa.jdk.Item;
 import io.balsa.jdk.Job;
 import io.balsa.jdk.JobAttempt;
 import io.balsa.jdk.JobInfo;
-import io.balsa.jdk.SharedValue;
 import io.balsa.kit.StoredBackups;
 import io.balsa.restore.BackupName;
 import io.balsa.shedlock.BalsaLockProvider;
@@ -37,6 +40,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,8 +50,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that this build correctly reads the job records, job controls, ShedLock locks, typed
- * values, expiring keys and backup lineage that earlier releases stored. {@link
+ * Tests that this build correctly reads the job records, job controls, ShedLock locks, partitions,
+ * typed values, expiring keys and backup lineage that earlier releases stored. {@link
  * ApplicationDataRecorder} wrote the archived data.
  */
 @Tag("extended")
@@ -98,21 +104,23 @@ class ReleasedApplicationDataTest {
 
   @ParameterizedTest
   @EnumSource(from = "V0_11_0")
-  void typedValuesAndExpiringKeysInADataDirectoryContinue(Release release) throws IOException {
+  void valuesAndPartitionsInADataDirectoryContinue(Release release) throws IOException {
     unpack(release);
 
     try (BalsaMember member = start(settings(directory, "data"))) {
-      assertValuesContinue(member);
+      assertValuesAreThere(member);
+      assertPartitionsContinue(member);
     }
   }
 
   @ParameterizedTest
   @EnumSource(from = "V0_11_0")
-  void typedValuesAndExpiringKeysInABackupContinue(Release release) throws IOException {
+  void valuesAndPartitionsInABackupContinue(Release release) throws IOException {
     unpack(release);
 
     try (BalsaMember member = restore(directory, "empty")) {
-      assertValuesContinue(member);
+      assertValuesAreThere(member);
+      assertPartitionsContinue(member);
     }
   }
 
@@ -130,15 +138,37 @@ class ReleasedApplicationDataTest {
     assertThat(locks.lock(lock("released", Duration.ZERO))).isPresent();
   }
 
-  private static void assertValuesContinue(BalsaMember member) {
-    SharedValue<Tuning> tuning = member.value("tuning", Tuning.class, new Tuning(0, "default"));
-    assertThat(tuning.get()).isEqualTo(new Tuning(500, "north"));
-    assertThat(tuning.update(old -> new Tuning(old.batchSize() + 1, old.region())))
-        .isEqualTo(new Tuning(501, "north"));
+  private static void assertValuesAreThere(BalsaMember member) {
+    assertThat(tuning(member).get()).isEqualTo(new Tuning(500, true, List.of("north", "south")));
+    assertThat(tuning(member).update(old -> new Tuning(501, old.isPaused(), old.regions())))
+        .isEqualTo(new Tuning(501, true, List.of("north", "south")));
 
     Item expiring = member.get("expiring").orElseThrow();
     assertThat(expiring.text()).isEqualTo("not yet");
-    assertThat(expiring.leaseId()).as("the lease that ends the key").isPresent();
+    assertThat(expiring.leaseId()).isPresent();
+  }
+
+  /**
+   * The recorded plan gives 0 to 2 to one instance, and 3 to 5 to another. A third instance takes
+   * one partition of each. If it could not read the plan, it would take 4 and 5.
+   */
+  private static void assertPartitionsContinue(BalsaMember member) {
+    String locks = PARTITION_KEYS + "owner/";
+    List<Item> recordedLocks = member.list(locks);
+    Set<Integer> worked = ConcurrentHashMap.newKeySet();
+
+    feed(member)
+        .whileOwning(
+            scope -> {
+              worked.add(scope.partition());
+              new Semaphore(0).acquire();
+            });
+
+    until("it waits for two locks", () -> member.list(locks).size() == recordedLocks.size() + 2);
+    assertThat(worked).as("partitions that a recorded instance still owns").isEmpty();
+    recordedLocks.forEach(lock -> member.delete(lock.key()));
+    until("it works two partitions", () -> worked.size() == 2);
+    assertThat(worked).containsExactlyInAnyOrder(2, 5);
   }
 
   private static void assertJobsContinue(BalsaMember member) {
