@@ -150,8 +150,9 @@ class BuildStepsTest {
         BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"))) {
       member.put("settings/colour", "red");
       String cluster = "-Dbalsa.client.endpoints=http://127.0.0.1:" + member.clientPorts().get(0);
+      String timeout = "-Dbalsa.client.request-timeout=2m"; // The first call loads many classes.
 
-      assertThat(run(CLASS_PATH, CLIENT, cluster, GUIDES, TRAINING, APPLICATION).ok())
+      assertThat(run(CLASS_PATH, CLIENT, cluster, timeout, GUIDES, TRAINING, APPLICATION).ok())
           .contains("colour=red");
     }
   }

@@ -67,6 +67,7 @@ final class ShadedApplication {
         .dataDir(Path.of(name))
         .listenClientUrls("http://127.0.0.1:" + clientPort)
         .listenPeerUrl("https://127.0.0.1:" + peerPort)
+        .set("request-timeout", "1m") // The first call waits for TLS and an election in a cold JVM.
         .set("backup-dir", "backups")
         .set("backup-interval", "2s")
         .set("peer-cert-file", "peer.pem")
