@@ -42,11 +42,12 @@ public final class RxRewriter {
           lazyGetter("ended"),
           lazyGetter("cancelled"),
           lazyGetter("synced"),
-          // Nor do its adapters for a stream, which would leave a watch open.
+          // Nor do its adapters for a stream, which would leave a watch open. The items of a
+          // typed value are the application's own objects, and so need no conversion either.
           new Rule(
               "streams",
               "io\\.vertx\\.rxjava3\\.core\\.streams\\.ReadStream\\.newInstance"
-                  + "\\((.*), TypeArg\\.unknown\\(\\)\\)",
+                  + "\\((.*), (?:TypeArg\\.unknown\\(\\)|__typeArg_0)\\)",
               "new io.balsa.client.rx.RxStream($1)"),
           new Rule(
               "flowables",
@@ -76,8 +77,7 @@ public final class RxRewriter {
               Pattern.compile("RxCalls\\.toSingle\\(.*io\\.balsa\\.rxjava3\\..*newInstance"),
           "singles", Pattern.compile("AsyncResultSingle\\."),
           "completables", Pattern.compile("AsyncResultCompletable\\."),
-          // RxStream cannot convert items, so a stream of a type variable keeps Vert.x's wrapper.
-          "streams", Pattern.compile("ReadStream\\.newInstance\\((?!.*, __typeArg_0\\);)"),
+          "streams", Pattern.compile("ReadStream\\.newInstance\\("),
           "flowables", Pattern.compile("FlowableHelper\\."),
           "observables", Pattern.compile("ObservableHelper\\."));
 

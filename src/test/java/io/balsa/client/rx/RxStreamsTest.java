@@ -183,6 +183,17 @@ class RxStreamsTest {
   }
 
   @Test
+  void aTypedValuesStreamServesOneSubscriberAsTheOtherStreamsDo() {
+    BalsaClient client = ClientKind.EMBEDDED.connect(member);
+    Flowable<String> states =
+        client.value("observed", String.class, "default").observe().toFlowable();
+
+    ended(states.take(1)).assertValue("default");
+
+    assertStreamClosed(states);
+  }
+
+  @Test
   void anUnlimitedRetryOfAUsedStreamDoesNotBlockTheEventLoop() {
     Flowable<?> scan = ClientKind.EMBEDDED.connect(member).scan(pages()).toFlowable();
     ended(scan).assertComplete();
