@@ -18,6 +18,7 @@ public final class BalsaJar {
       List.of(
           "-Xmx256m",
           "-XX:MetaspaceSize=64m", // Or it collects to find room for classes.
+          "-XX:ReservedCodeCacheSize=240m", // Or it collects to find room for compiled code.
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1");
 

@@ -32,7 +32,7 @@ public final class FaultyMachine implements Machine<FaultyMachine.Mistake, Long>
     EXHAUSTS_THE_HEAP_ONCE_MARKED,
     SCHEDULES_250_REWRITES,
     REWRITES_500_LONG_KEYS,
-    TAKES_THREE_SECONDS,
+    TAKES_SEVEN_SECONDS,
     NEVER_RETURNS
   }
 
@@ -71,7 +71,7 @@ public final class FaultyMachine implements Machine<FaultyMachine.Mistake, Long>
       }
       case REWRITES_500_LONG_KEYS ->
           IntStream.range(0, 500).forEach(key -> state.put(key + "k".repeat(250), count));
-      case TAKES_THREE_SECONDS -> spin(TimeUnit.SECONDS.toNanos(3));
+      case TAKES_SEVEN_SECONDS -> spin(TimeUnit.SECONDS.toNanos(7));
       case NEVER_RETURNS -> spin(Long.MAX_VALUE);
     }
     return count;

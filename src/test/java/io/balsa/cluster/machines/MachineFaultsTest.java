@@ -95,13 +95,18 @@ class MachineFaultsTest {
     assertAllIsWell();
   }
 
+  /**
+   * A command lasts longer than two election timeouts, so a leader that waited for it would be
+   * replaced. Both times are long enough that a busy machine alone causes no election.
+   */
   @Test
   void slowCommandsCostNoElection() {
-    start(3, List.of());
+    start(
+        3, List.of(), "--election-timeout=3000", "--machine-timeout=13s", "--request-timeout=14s");
     long term = cluster.awaitAgreement().term();
 
     for (int count = 2; count <= 4; count++) {
-      assertThat(submit(cluster.leader(), Mistake.TAKES_THREE_SECONDS).text())
+      assertThat(submit(cluster.leader(), Mistake.TAKES_SEVEN_SECONDS).text())
           .isEqualTo(Integer.toString(count));
     }
 
@@ -113,7 +118,8 @@ class MachineFaultsTest {
   @Test
   void aCommandThatLoopsForEverHoldsUpNoWriteAndCostsNoLease() {
     // The refusal comes after the machine timeout of 5 s, and the request must still wait for it.
-    start(3, List.of(), "--request-timeout", "14s");
+    // A leader that waited for the command would still be replaced, after 2 to 4 s.
+    start(3, List.of(), "--request-timeout=14s", "--election-timeout=2000");
     assertServePlainKeys(cluster.members());
     long term = cluster.awaitAgreement().term();
     ServerProcess leader = cluster.leader();
