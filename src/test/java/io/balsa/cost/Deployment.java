@@ -90,14 +90,15 @@ final class Deployment implements AutoCloseable {
     switch (setup) {
       case PEER_TLS -> options.setClusterSecret(List.of("0123456789abcdef0123456789abcdef"));
       case CERTIFICATE_USER -> options.setTrustedCaFile(file("ca.pem"));
-      case JWT_RS256 -> options.setAuthToken(jwt("RS256", "RSA"));
-      case JWT_ES256 -> options.setAuthToken(jwt("ES256", "EC"));
+      case JWT_RS256 ->
+          options.setAuthToken(jwt("RS256", TestIdentity.root("ca", 1).leaf("signer", "RSA")));
+      case JWT_ES256 ->
+          options.setAuthToken(jwt("ES256", TestIdentity.root("ca", 1).leaf("signer", 90)));
       default -> {}
     }
   }
 
-  private String jwt(String method, String algorithm) throws Exception {
-    TestIdentity signer = TestIdentity.root("ca", 1).leaf("signer", algorithm);
+  private String jwt(String method, TestIdentity signer) throws Exception {
     return "jwt,sign-method=" + method + ",priv-key=" + signer.writeKey(directory.resolve("jwt"));
   }
 
