@@ -8,6 +8,7 @@ import io.balsa.BalsaOptions;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.MemberSettings;
+import io.balsa.kit.BackupResponses;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
@@ -134,8 +135,7 @@ class SnapshotCommandTest {
     String url =
         serve(
             LEADER,
-            request ->
-                request.response().setChunked(true).write("{\"result\":{\"blob\":\"YWI=\"}}"));
+            request -> BackupResponses.begin(request).write(BackupResponses.part(new byte[2])));
 
     Console console = save(url, "--idle-timeout=300ms");
 

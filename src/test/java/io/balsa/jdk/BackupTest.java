@@ -7,14 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.RefusedException;
 import io.balsa.data.Sha256;
 import io.balsa.kit.Await;
+import io.balsa.kit.BackupResponses;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestUsers;
 import io.balsa.restore.Restoration;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
-import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -191,13 +191,13 @@ class BackupTest {
             vertx
                 .createHttpServer()
                 .requestHandler(
-                    request ->
-                        request
-                            .response()
-                            .end(
-                                request.path().endsWith("snapshot")
-                                    ? parts(served[0], splits)
-                                    : ROOT))
+                    request -> {
+                      if (request.path().endsWith("snapshot")) {
+                        BackupResponses.begin(request).end(parts(served[0], splits));
+                      } else {
+                        request.response().end(ROOT);
+                      }
+                    })
                 .listen(0, "127.0.0.1"));
     try (BalsaStore store = BalsaStore.connect("http://127.0.0.1:" + server.actualPort())) {
       for (int run = 0; run < 30; run++) {
@@ -227,14 +227,13 @@ class BackupTest {
     await(server.close());
   }
 
-  private static String parts(byte[] backup, SplittableRandom random) {
-    StringBuilder body = new StringBuilder();
+  private static Buffer parts(byte[] backup, SplittableRandom random) {
+    Buffer body = Buffer.buffer();
     for (int from = 0, to; from < backup.length; from = to) {
       to = Math.min(backup.length, from + random.nextInt(70));
-      String blob = Base64.getEncoder().encodeToString(Arrays.copyOfRange(backup, from, to));
-      body.append(JsonObject.of("result", JsonObject.of("blob", blob))).append('\n');
+      body.appendBuffer(BackupResponses.part(Arrays.copyOfRange(backup, from, to)));
     }
-    return body.toString();
+    return body;
   }
 
   @Test

@@ -69,7 +69,7 @@ public final class FaultyLink implements Link {
   /** If not null, refuses watches with this failure and lock waits with 429, as a full member. */
   public volatile RefusedException noRoomForWatches;
 
-  /** Refuses the requests about locks, as a proxy that does not pass their routes on. */
+  /** Refuses the long polls for locks, as a proxy that does not pass their route on. */
   public volatile boolean isOld;
 
   /** Lets watches be in place and tell nothing, as at a member that is behind the others. */
@@ -269,7 +269,6 @@ public final class FaultyLink implements Link {
         }
         yield isOld ? noRoute() : request.get();
       }
-      case LOCK_OLDEST -> isOld ? noRoute() : request.get();
       case RANGE -> request.get().onSuccess(page -> pages.incrementAndGet());
       default -> request.get();
     };

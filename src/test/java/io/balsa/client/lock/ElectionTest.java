@@ -33,8 +33,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ElectionTest {
   private final ClientCluster cluster = new ClientCluster(Seed.of(ElectionTest.class));
@@ -248,11 +246,9 @@ class ElectionTest {
         .hasMessageContaining("election name: found ''");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void readsAllCandidatesOnlyIfTheReadOfTheOldestIsRefused(boolean isRefused) {
+  @Test
+  void findsTheLeaderWithoutReadingAllCandidates() {
     FaultyLink link = cluster.faultyLink();
-    link.isOld = isRefused;
     Election observed = cluster.client(link).election("oldest");
     for (String name : List.of("z", "a", "m")) {
       cluster.await(client.put("balsa/election/oldest/" + name, Buffer.buffer(name)));
@@ -264,7 +260,7 @@ class ElectionTest {
 
     assertThat(next(leaders)).isEqualTo("a");
     assertThat(cluster.await(observed.leader()).text()).isEqualTo("a");
-    assertThat(link.sent(RequestKind.RANGE)).isEqualTo(isRefused ? 3 : 0);
+    assertThat(link.sent(RequestKind.RANGE)).isZero();
   }
 
   @Test
