@@ -15,6 +15,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Event;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -162,15 +163,18 @@ class WatchCostTest extends GrowthBenchmark {
         (cluster, n) -> {
           fill(cluster.local(), n);
           AtomicInteger updates = new AtomicInteger();
-          // The revisions have gaps while the member installs its machine, so count the events.
-          long filled = await(cluster.local().put("other", VALUE)).revision();
-          cluster
-              .store()
-              .mirror("k/", event -> updates.addAndGet(event.revision() > filled ? 1 : 0));
+          // A new member writes revisions of its own, at any time. So a revision cannot tell the
+          // mirror's initial load from the updates, but the value can.
+          cluster.store().mirror("k/", event -> updates.addAndGet(countChanged(event)));
           return () -> {
             inTurn(50, i -> cluster.local().put(key(i), "changed"));
             until(() -> updates.get() == 50);
           };
         });
+  }
+
+  private static int countChanged(Event event) {
+    return (int)
+        event.changes().stream().filter(change -> change.item().text().equals("changed")).count();
   }
 }
