@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import java.util.Objects;
 import io.balsa.machine.JsonType.Unsupported;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
@@ -69,7 +70,7 @@ final class JsonTypes {
     while (loader != null && !loader.equals(type.getClassLoader())) {
       loader = loader.getParent();
     }
-    return loader != null || type.getClassLoader() == null;
+    return Objects.equals(loader, type.getClassLoader());
   }
 
   /** Returns the type of a value that has no declared type, based on its runtime class. */

@@ -31,14 +31,14 @@ public final class RxRewriter {
           new Rule(
               "resources",
               "AsyncResultSingle\\.toSingle\\((.*, __value -> io\\.balsa\\.rxjava3\\..*)\\);",
-              "io.balsa.client.rx.RxCalls.toResource($1, io.balsa.client.rx.Resources::release);"),
+              "io.balsa.client.rx.RxCalls.toResource($1, io.balsa.client.rx.Resources::release);").leavingNo("RxCalls\\.toSingle\\(.*io\\.balsa\\.rxjava3\\..*newInstance"),
           // Vert.x's adapters for a call do not pass a disposal on.
           new Rule(
-              "singles", "AsyncResultSingle\\.toSingle", "io.balsa.client.rx.RxCalls.toSingle"),
+              "singles", "AsyncResultSingle\\.toSingle", "io.balsa.client.rx.RxCalls.toSingle").leavingNo("AsyncResultSingle\\."),
           new Rule(
               "completables",
               "AsyncResultCompletable\\.toCompletable",
-              "io.balsa.client.rx.RxCalls.toCompletable"),
+              "io.balsa.client.rx.RxCalls.toCompletable").leavingNo("AsyncResultCompletable\\."),
           lazyGetter("ended"),
           lazyGetter("cancelled"),
           lazyGetter("synced"),
@@ -48,15 +48,15 @@ public final class RxRewriter {
               "streams",
               "io\\.vertx\\.rxjava3\\.core\\.streams\\.ReadStream\\.newInstance"
                   + "\\((.*), (?:TypeArg\\.unknown\\(\\)|__typeArg_0)\\)",
-              "new io.balsa.client.rx.RxStream($1)"),
+              "new io.balsa.client.rx.RxStream($1)").leavingNo("ReadStream\\.newInstance\\("),
           new Rule(
               "flowables",
               "FlowableHelper\\.toFlowable\\(",
-              "io.balsa.client.rx.RxStream.flowableOf("),
+              "io.balsa.client.rx.RxStream.flowableOf(").leavingNo("FlowableHelper\\."),
           new Rule(
               "observables",
               "ObservableHelper\\.toObservable\\(this\\.getDelegate\\(\\)\\)",
-              "toFlowable().toObservable()"),
+              "toFlowable().toObservable()").leavingNo("ObservableHelper\\."),
           // The generator describes an eager and a lazy method with the same words.
           new Rule(
               "javadoc",
@@ -70,20 +70,18 @@ public final class RxRewriter {
               "(class BalsaClient implements RxDelegate) \\{",
               "$1, LazyStreams {"));
 
-  /** By a rule's name, the code that remains where that rule has missed a place. */
-  private static final Map<String, Pattern> LEFTOVERS =
-      Map.of(
-          "resources",
-              Pattern.compile("RxCalls\\.toSingle\\(.*io\\.balsa\\.rxjava3\\..*newInstance"),
-          "singles", Pattern.compile("AsyncResultSingle\\."),
-          "completables", Pattern.compile("AsyncResultCompletable\\."),
-          "streams", Pattern.compile("ReadStream\\.newInstance\\("),
-          "flowables", Pattern.compile("FlowableHelper\\."),
-          "observables", Pattern.compile("ObservableHelper\\."));
-
-  private record Rule(String name, Pattern pattern, String replacement) {
+  /**
+   * One replacement in the generated code.
+   *
+   * @param leftover matches the code that remains where the rule has missed a place; may be null
+   */
+  private record Rule(String name, Pattern pattern, String replacement, Pattern leftover) {
     Rule(String name, String regex, String replacement) {
-      this(name, Pattern.compile(regex), replacement);
+      this(name, Pattern.compile(regex), replacement, null);
+    }
+
+    Rule leavingNo(String regex) {
+      return new Rule(name, pattern, replacement, Pattern.compile(regex));
     }
 
     /** Whether an earlier build has left the fixed parts of the replacement in this source. */
@@ -141,11 +139,10 @@ public final class RxRewriter {
   private static List<String> missedPlaces(Path file, String rewritten) {
     List<String> failures = new ArrayList<>();
     for (Rule rule : RULES) {
-      Pattern leftover = LEFTOVERS.get(rule.name());
-      if (leftover != null) {
+      if (rule.leftover() != null) {
         rewritten
             .lines()
-            .filter(leftover.asPredicate())
+            .filter(rule.leftover().asPredicate())
             .forEach(
                 line -> failures.add(failure(rule, "misses '" + line.strip() + "' in " + file)));
       }

@@ -21,15 +21,15 @@ final class JsonReply {
   private final JsonText json = new JsonText();
   private long unbookedBytes;
 
-  private JsonReply(Exchange exchange, long unbookedBytes, List<Consumer<JsonWriter>> parts) {
-    this.unbookedBytes = unbookedBytes;
+  private JsonReply(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
+    this.unbookedBytes = reply.heapBytes() + HELD_PARTS * PART_BYTES;
     this.exchange = exchange;
     this.parts = parts.iterator();
   }
 
   /** Answers with one document, of which each of {@code parts} writes a piece. */
   static void send(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
-    new JsonReply(exchange, reply.heapBytes() + HELD_PARTS * PART_BYTES, parts).write();
+    new JsonReply(exchange, reply, parts).write();
   }
 
   private void write() {

@@ -31,11 +31,6 @@ final class PacedTasks {
     runLater();
   }
 
-  /** Drops a task, unless it has run. */
-  void remove(Runnable task) {
-    tasks.remove(task);
-  }
-
   // This uses schedule(). With execute(), the loop would run the task before polling its sockets.
   @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for it.
   private void runLater() {

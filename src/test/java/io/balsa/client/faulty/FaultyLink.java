@@ -70,7 +70,7 @@ public final class FaultyLink implements Link {
   public volatile RefusedException noRoomForWatches;
 
   /** Refuses the long polls for locks, as a proxy that does not pass their route on. */
-  public volatile boolean isOld;
+  public volatile boolean refusesLongPolls;
 
   /** Lets watches be in place and tell nothing, as at a member that is behind the others. */
   public volatile boolean isBehind;
@@ -267,7 +267,7 @@ public final class FaultyLink implements Link {
         if (noRoomForWatches != null) {
           yield Future.failedFuture(new RefusedException(429, "too-many-requests", "no room"));
         }
-        yield isOld ? noRoute() : request.get();
+        yield refusesLongPolls ? noRoute() : request.get();
       }
       case RANGE -> request.get().onSuccess(page -> pages.incrementAndGet());
       default -> request.get();

@@ -224,7 +224,7 @@ class CrowdsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aWaiterForAPermitWatchesTheQueueOnlyIfItsLongPollIsRefused(boolean isRefused) {
-    link.isOld = isRefused;
+    link.refusesLongPolls = isRefused;
     List<Future<BalsaLock>> holders = burst(3, () -> other.permit("s", 3, PLAIN));
     assertThat(outcomes(holders)).containsOnly("held");
     assertThat(kind(client.permit("s", 3, within(100)))).isEqualTo("lock-timeout");

@@ -313,7 +313,7 @@ class LockTest {
   @Test
   void waitsAtAnOldMemberThroughTheEndsOfItsWatch() {
     FaultyLink link = cluster.faultyLink();
-    link.isOld = true;
+    link.refusesLongPolls = true;
     BalsaClient waiter = cluster.client(link);
     BalsaLock first = cluster.await(client.lock("watch"));
     Future<BalsaLock> second = waiter.lock("watch");

@@ -27,7 +27,7 @@ class LatchTest {
   /** Returns a link whose long polls are refused, so that its client watches the latch. */
   private FaultyLink watchingLink() {
     FaultyLink link = cluster.faultyLink();
-    link.isOld = true;
+    link.refusesLongPolls = true;
     return link;
   }
 

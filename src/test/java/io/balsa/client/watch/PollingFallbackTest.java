@@ -136,7 +136,7 @@ class PollingFallbackTest {
 
   @Test
   void aWaiterPollsIfItsBrokenWatchCannotBeReopened() {
-    link.isOld = true; // Otherwise it would wait at the member, without a watch.
+    link.refusesLongPolls = true; // Otherwise it would wait at the member, without a watch.
     BalsaLock held = cluster.await(other.lock("n"));
     Future<BalsaLock> waiter = client.readLock("n", new LockOptions());
     cluster.until("it watches", () -> link.openWatches() == 1);
@@ -196,7 +196,7 @@ class PollingFallbackTest {
 
   @Test
   void pollingIsPacedAndEndsWhenThereIsRoomAgain() {
-    link.isOld = true;
+    link.refusesLongPolls = true;
     refuseWatches();
     cluster.await(other.latch("n").trySet(1));
     Future<Void> opened = client.latch("n").await();

@@ -57,25 +57,6 @@ class PacedTasksTest {
     }
   }
 
-  @Test
-  void aRemovedTaskDoesNotRunAndLaterOnesDo() {
-    Promise<String> first = Promise.promise();
-    Context context = vertx.getOrCreateContext();
-    PacedTasks tasks = new PacedTasks(Contexts.eventLoop(context));
-    Runnable removed = () -> first.tryComplete("removed");
-
-    context.runOnContext(
-        none -> {
-          tasks.add(removed);
-          tasks.remove(removed);
-          // Runs after the iteration that finds the queue empty.
-          new PacedTasks(Contexts.eventLoop(context))
-              .add(() -> tasks.add(() -> first.tryComplete("later")));
-        });
-
-    assertThat(await(first.future())).isEqualTo("later");
-  }
-
   private static void writeByte(Socket socket) {
     try {
       socket.getOutputStream().write(1);
