@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * whole seconds and is at least one and a half election timeouts.
  *
  * <p>An unlock inside a Spring transaction takes effect when the transaction has ended, so that the
- * next holder sees the task's writes. Until then, that transaction can take the lock again.
+ * next holder sees the task's writes. Until then, the transaction's thread can take the lock again.
  *
  * <p>These locks have no fencing token, and are independent of the locks of {@link
  * BalsaStore#lock(String)}. Failures are thrown as {@code LockException}, whose cause is a {@link
@@ -70,8 +70,14 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
   private final String signature =
       "host=" + Utils.getHostname() + " provider=" + UUID.randomUUID() + " deadline=";
 
-  /** An unlock that waits for the end of its transaction. */
-  private record Unlock(SpringTransaction transaction, String name) {}
+  /** An unlock that waits for the end of a thread's transaction, which may be suspended. */
+  private record Unlock(Thread thread, String name) {}
+
+  private record Keeper(SpringTransaction transaction, Thread thread) {
+    Keeper(SpringTransaction transaction) {
+      this(transaction, Thread.currentThread());
+    }
+  }
 
   /**
    * Creates a provider. It sends no request.
@@ -117,10 +123,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
   /** Takes back a lock that stays only because this thread's transaction has not ended. */
   private Optional<SimpleLock> lockAgain(LockConfiguration configuration) {
-    if (!SpringTransaction.isOpen()) {
-      return Optional.empty();
-    }
-    Unlock unlock = new Unlock(SpringTransaction.current().orElseThrow(), configuration.getName());
+    Unlock unlock = new Unlock(Thread.currentThread(), configuration.getName());
     Optional<SimpleLock> again =
         Optional.ofNullable(deferred.get(unlock))
             .filter(hold -> hasPassed(hold.atLeastUntil))
@@ -202,6 +205,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     private final OpenLocks.OpenLock openLock;
     // The key is attached to one of these leases. There are several after a failed write.
     private final List<Lease> leases;
+    private volatile Keeper keeper; // Null until a transaction has kept the lock.
 
     Hold(LockConfiguration configuration, List<Lease> leases) {
       super(configuration);
@@ -256,6 +260,7 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     @Override
     protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
       Hold extended = new Hold(configuration, leases);
+      extended.keeper = keeper;
       try {
         boolean isExtended = !hasPassed(atMostUntil) && write(extended.atMostUntil, this::isOwn);
         if (isExtended) {
@@ -270,12 +275,20 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
     @Override
     protected void doUnlock() {
-      SpringTransaction.current().ifPresentOrElse(this::defer, this::release);
+      // The transaction from which the lock was taken back may outlast the current one.
+      if (!defer(keeper) && !defer(SpringTransaction.current().map(Keeper::new).orElse(null))) {
+        release();
+      }
     }
 
-    private void defer(SpringTransaction transaction) {
-      deferred.put(new Unlock(transaction, lockConfiguration.getName()), this);
-      transaction.add(this);
+    private boolean defer(Keeper until) {
+      if (until == null) {
+        return false;
+      }
+      Unlock unlock = new Unlock(until.thread(), lockConfiguration.getName());
+      keeper = until;
+      deferred.put(unlock, this);
+      return until.transaction().add(this) || !deferred.remove(unlock, this);
     }
 
     @Override

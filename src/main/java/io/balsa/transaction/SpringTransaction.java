@@ -34,10 +34,13 @@ public final class SpringTransaction {
 
   private static boolean hasSpring() {
     try {
-      Class.forName(
-          "org.springframework.transaction.support.TransactionSynchronizationManager",
-          false,
-          SpringTransaction.class.getClassLoader());
+      Class<?> found =
+          Class.forName(
+              "org.springframework.transaction.support.TransactionSynchronizationManager",
+              false,
+              SpringTransaction.class.getClassLoader());
+      // On the module path, Balsa may use a class from the class path only after this call.
+      SpringTransaction.class.getModule().addReads(found.getModule());
       return true;
     } catch (ClassNotFoundException e) {
       return false;
@@ -54,8 +57,9 @@ public final class SpringTransaction {
     return isOpen() ? Optional.of(Release.transaction()) : Optional.empty();
   }
 
-  public synchronized void add(Participant participant) {
-    participants.add(participant);
+  /** Adds a participant. Returns false, and adds nothing, if the transaction has ended. */
+  public synchronized boolean add(Participant participant) {
+    return !hasEnded && participants.add(participant);
   }
 
   public boolean hasEnded() {

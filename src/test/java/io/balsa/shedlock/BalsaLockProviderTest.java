@@ -5,6 +5,8 @@ import static io.balsa.kit.Await.until;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.OutcomeUnknownException;
@@ -32,6 +34,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Tests the cases that ShedLock's own tests leave out: other instances, holders that have stopped,
@@ -117,6 +121,25 @@ class BalsaLockProviderTest {
           }
         },
         () -> assertThat(isLocked()).as("locked at the commit").isTrue());
+
+    assertThat(isLocked()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {PROPAGATION_REQUIRES_NEW, PROPAGATION_NOT_SUPPORTED})
+  void theThreadOfASuspendedTransactionLocksAgainAndDoesNotReleaseItsLock(int propagation) {
+    TransactionTemplate inner = new TransactionTemplate(new Transactions(end -> {}));
+    inner.setPropagationBehavior(propagation);
+
+    Transactions.run(
+        () -> {
+          acquire(provider, HOUR, ZERO).unlock();
+          inner.executeWithoutResult(status -> acquire(provider, HOUR, ZERO).unlock());
+          assertThat(CompletableFuture.supplyAsync(() -> provider.lock(job(HOUR, ZERO))).join())
+              .as("another thread's lock")
+              .isEmpty();
+        },
+        () -> assertThat(isLocked()).as("locked at the outer commit").isTrue());
 
     assertThat(isLocked()).isFalse();
   }

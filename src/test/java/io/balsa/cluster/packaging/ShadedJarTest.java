@@ -280,6 +280,16 @@ class ShadedJarTest {
         .contains("discovered, revision 2");
   }
 
+  @Test
+  @Tag("slow")
+  void aModuleTakesLocksBesideSpringOnTheClassPath() throws Exception {
+    String spring = libraries("(spring-core|spring-tx|commons-logging)-.*");
+    assertThat(spring).contains("spring-tx");
+
+    assertThat(runAsModule("static", path(application(), spring)).ok().lines())
+        .contains("replicated v");
+  }
+
   private Output runAsModule(String discovery, String classPath) throws Exception {
     String modules = path(JAR, libraries("slf4j-api-.*"));
     return run(discovery, "-p", modules, "--add-modules", "io.balsa", "-cp", classPath);
