@@ -2,6 +2,7 @@ package io.balsa;
 
 import static io.balsa.bus.Steps.ifSucceeded;
 
+import io.balsa.client.spi.VertxCloseHook;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 

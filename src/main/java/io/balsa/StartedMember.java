@@ -9,6 +9,7 @@ import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.scope.Shutdown;
 import io.balsa.client.spi.EventBusClients;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.client.spi.VertxCloseHook;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.MemberConfig;
 import io.balsa.discovery.HazelcastDiscovery;
@@ -28,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** A member and a client that uses it. */
-final class StartedMember implements Balsa {
+final class StartedMember implements Balsa, VertxCloseHook.Service {
 
   private final Vertx vertx;
   private final Member member;
@@ -207,7 +208,8 @@ final class StartedMember implements Balsa {
    * Announces the stop because Vert.x closes, cancels the background work of the embedded and the
    * event-bus clients, and waits for that work. The member keeps serving.
    */
-  Future<Void> endBackgroundWork() {
+  @Override
+  public Future<Void> endBackgroundWork() {
     var unused = announceStop(); // The stop itself waits for the handover.
     Future<?> workEnded =
         Future.join(
@@ -217,7 +219,8 @@ final class StartedMember implements Balsa {
   }
 
   /** Stops the member because Vert.x closes, and first drains the event-bus clients. */
-  Future<Void> stopWithVertx() {
+  @Override
+  public Future<Void> stopWithVertx() {
     return busClients().compose(found -> stopAfterWork(found).eventually(found::reopen));
   }
 

@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.bus.StopSteps;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaLock;
+import io.balsa.client.Leadership;
+import io.balsa.client.Lease;
+import io.balsa.client.LockOptions;
+import io.balsa.client.PutOptions;
 import io.balsa.client.Scope;
+import io.balsa.client.spi.VertxCloseHook;
 import io.balsa.kit.Await;
 import io.balsa.kit.LogLines;
+import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -37,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When Vert.x closes, its members outlive the application's verticles. */
+/** When Vert.x closes, its members and clients outlive the application's verticles. */
 @Tag("extended")
 class UndeployAtCloseTest {
   private static final Duration A_WHILE = Duration.ofMillis(300);
@@ -101,6 +108,46 @@ class UndeployAtCloseTest {
     await(closing.close());
 
     assertThat(readAfterRestart("last")).isEqualTo("words");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVerticleResignsInItsStopThroughTheApplicationsClient(boolean isMemberInTheSameVertx) {
+    String url = Ports.freeUrl();
+    BalsaOptions served = options().setListenClientUrls(List.of(url));
+    BalsaClient embedded =
+        TestMember.start(isMemberInTheSameVertx ? closing : next, served).client();
+    BalsaClient shared =
+        BalsaClient.create(closing, new BalsaClientOptions().setEndpoints(List.of(url)));
+    Lease lease = await(shared.lease(3_600));
+    await(embedded.put("registered", "yes", new PutOptions().setLeaseId(lease.id())));
+    LockOptions hour = new LockOptions().setTtlSeconds(3_600);
+    Promise<Leadership> won = Promise.promise();
+    Promise<Void> jobStopped = Promise.promise();
+    Promise<Void> jobRuns = Promise.promise();
+    shared
+        .job("j", 3_600_000)
+        .schedule(
+            run ->
+                Future.succeededFuture(jobRuns.tryComplete())
+                    .compose(begun -> run.cancelled())
+                    .andThen(jobStopped::handle));
+    await(jobRuns.future());
+    deploy(
+        () -> shared.election("e").campaign(Buffer.buffer("me"), hour).andThen(won::handle),
+        () ->
+            shared
+                .put("last", "job stopped " + jobStopped.future().isComplete())
+                .compose(put -> won.future().result().resign()));
+
+    Future<Void> closed = closing.close();
+
+    Await.until("Vert.x has closed", PROMPTLY, closed::isComplete);
+    BalsaClient reader =
+        isMemberInTheSameVertx ? TestMember.start(next, options()).client() : embedded;
+    assertThat(await(reader.get("last")).text()).isEqualTo("job stopped true");
+    assertThat(await(reader.election("e").leader())).isNull();
+    assertThat(await(reader.get("registered"))).isNull();
   }
 
   @ParameterizedTest

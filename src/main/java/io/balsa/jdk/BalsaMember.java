@@ -81,7 +81,8 @@ public class BalsaMember extends BalsaStore {
   /**
    * Starts an empty single-member cluster for a test. It opens no port, holds up to 128 MiB, and
    * keeps its data in a temporary directory, which {@link #close} deletes. A JVM can have any
-   * number of them.
+   * number of them. Its close does not wait for the release of a lock or leadership, because nobody
+   * can get it afterwards.
    *
    * @throws IllegalStateException if the member cannot start
    */
@@ -101,7 +102,10 @@ public class BalsaMember extends BalsaStore {
     TemporaryStore store = new TemporaryStore();
     try {
       BalsaOptions options = settings.options(store);
-      return start(Loop.ofMember(store::delete), options);
+      Loop loop = Loop.ofMember(store::delete);
+      BalsaMember member = start(loop, options);
+      loop.skipWaitForHolders();
+      return member;
     } catch (RuntimeException e) {
       store.delete();
       throw e;

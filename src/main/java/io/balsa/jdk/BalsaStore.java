@@ -12,7 +12,6 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.client.core.Expiring;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -425,16 +424,8 @@ public class BalsaStore implements AutoCloseable {
 
   private Call<Lease> grant(long ttlSeconds) {
     return loop.open(
-        abandoned ->
-            client
-                .lease(ttlSeconds)
-                .map(
-                    lease ->
-                        new Lease(
-                            lease,
-                            new Tenure(
-                                loop, (Expiring) lease, client.givenUp(lease), lease::revoke))),
-        lease -> lease.tenure()::releaseAsync);
+        abandoned -> client.keptLease(ttlSeconds).map(lease -> new Lease(loop, lease)),
+        lease -> lease::closeAsync);
   }
 
   /** Returns the lock with this name and a TTL of 10 s, without acquiring it. */

@@ -1,103 +1,156 @@
 package io.balsa.jdk;
 
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.scope.Acquisition;
+import io.balsa.client.scope.HoldRequest;
+import io.balsa.client.scope.Holder;
 import io.balsa.transaction.SpringTransaction;
 import io.vertx.core.Future;
-import java.lang.ref.WeakReference;
+import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Queues for a lock or a leadership, and queues again if its place is lost, as after a pause. */
-final class Contender<T extends Hold> {
+/**
+ * One call's wait for a lock, a permit or a leadership. It queues again if its place is lost, as
+ * after a pause. Create it on the caller's thread, whose stack says where the hold was taken.
+ */
+class Contender<T extends Hold> {
   // How much longer than one TTL a transaction waits, so that it outlasts a crashed holder.
-  private static final long TRANSACTION_WAIT_SECONDS = 20;
+  private static final long TRANSACTION_WAIT_MILLIS = 20_000;
   // Both sides of a deadlock begin to wait together. If one gives up first, the other succeeds.
   private static final long JITTER_MILLIS = 2_000;
 
-  private final Loop loop;
-  private final String name;
-  private final Function<Future<?>, Future<T>> enqueue;
+  final Loop loop;
+  final boolean isScoped;
+  final Throwable site = Holder.site();
+  private final HoldRequest request;
+  private final Function<Acquisition, T> toHold;
 
-  /** The function gets a future that completes when it should stop waiting behind others. */
-  Contender(Loop loop, String name, Function<Future<?>, Future<T>> enqueue) {
+  /**
+   * Prepares the wait.
+   *
+   * @param isScoped whether the caller runs work under the lock, and then ends that work
+   * @param toHold is called on the loop
+   */
+  Contender(Loop loop, HoldRequest request, boolean isScoped, Function<Acquisition, T> toHold) {
     this.loop = loop;
-    this.name = name;
-    this.enqueue = enqueue;
+    this.request = request;
+    this.isScoped = isScoped;
+    this.toHold = toHold;
   }
 
-  /** Waits as long as necessary. Any thread: the stack trace says where the hold was taken. */
-  Call<T> acquire() {
-    return acquire(this::attempt);
+  /** Returns how long a wait may last if a transaction can be the reason why it never ends. */
+  static long transactionWaitMillis(long ttlMillis) {
+    return ttlMillis + TRANSACTION_WAIT_MILLIS;
+  }
+
+  /** Waits as long as necessary. */
+  final Call<T> acquire() {
+    return loop.open(this::attempt, this::releaser).endless();
   }
 
   /**
-   * Works like {@link #acquire()}, but limits the wait while the caller's Spring transaction is
-   * open. Transactions keep their locks, and so can deadlock with each other or with a database.
+   * Works like {@link #acquire()}, but limits a wait that may be a deadlock. Transactions keep
+   * their locks, and so can deadlock with each other, with a database, or with their own workers.
    */
-  Call<T> acquire(long ttlSeconds) {
-    return SpringTransaction.current()
-        .map(transaction -> acquire(abandoned -> attemptIn(transaction, ttlSeconds, abandoned)))
-        .orElseGet(this::acquire);
-  }
-
-  private Future<T> attemptIn(SpringTransaction transaction, long ttlSeconds, Future<?> abandoned) {
-    long millis =
-        TimeUnit.SECONDS.toMillis(ttlSeconds + TRANSACTION_WAIT_SECONDS)
-            - loop.scheduler().random().nextLong(JITTER_MILLIS);
-    // An asynchronous call can outlive its transaction.
-    BooleanSupplier isOpen = () -> !transaction.hasEnded();
-    return loop.within(TimeUnit.MILLISECONDS.toNanos(millis), isOpen, abandoned, this::attempt)
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-                        ? ClientErrors.lockTimeoutInTransaction(name, millis)
-                        : failure));
-  }
-
-  private Call<T> acquire(Function<Future<?>, Future<T>> attempt) {
-    Throwable site = site();
-    return loop.open(
-            abandoned -> attempt.apply(abandoned).map(hold -> guarded(hold, site)),
-            (T hold) -> hold.tenure()::releaseAsync)
+  final Call<T> acquire(long ttlSeconds) {
+    long millis = transactionWaitMillis(TimeUnit.SECONDS.toMillis(ttlSeconds));
+    Optional<SpringTransaction> own = SpringTransaction.current();
+    return loop.open(abandoned -> new LimitedWait(own, millis).start(abandoned), this::releaser)
         .endless();
   }
 
-  private static Throwable site() {
-    return new Throwable("taken by thread '" + Thread.currentThread().getName() + "'");
-  }
-
-  private T guarded(T hold, Throwable site) {
-    hold.tenure().guard(new WeakReference<>(hold), name, site);
-    return hold;
-  }
-
-  /** Empty if another holder is still ahead after the wait. */
-  Call<Optional<T>> tryAcquire(long waitNanos) {
-    Throwable site = site();
+  /** The result is empty if another holder is still ahead after the wait. */
+  final Call<Optional<T>> tryAcquire(long waitNanos) {
     return loop.open(
             abandoned ->
                 loop.within(waitNanos, abandoned, this::attempt)
-                    .map(hold -> Optional.of(guarded(hold, site)))
+                    .map(Optional::of)
                     .recover(
                         failure ->
-                            ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-                                ? Future.succeededFuture(Optional.empty())
-                                : Future.failedFuture(failure)),
-            (Optional<T> hold) -> hold.orElseThrow().tenure()::releaseAsync)
+                            ifTimeout(failure, () -> Future.succeededFuture(Optional.<T>empty()))),
+            (Optional<T> hold) -> releaser(hold.orElseThrow()))
         .waiting(waitNanos);
   }
 
-  private Future<T> attempt(Future<?> giveUp) {
-    return enqueue
-        .apply(giveUp)
-        .recover(
+  private static <U> Future<U> ifTimeout(Throwable failure, Supplier<Future<U>> instead) {
+    return ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
+        ? instead.get()
+        : Future.failedFuture(failure);
+  }
+
+  private Runnable releaser(T unreceived) {
+    return () -> unreceived.tenure().discard(isScoped);
+  }
+
+  /** Sends the request, which stops waiting behind others when the future completes. */
+  Future<T> attempt(Future<?> giveUp) {
+    return request
+        .acquire(isScoped, giveUp)
+        .compose(
+            held -> {
+              T hold = toHold.apply(held);
+              held.holder().guard(hold, request.name(), site);
+              return Future.succeededFuture(hold);
+            },
             failure ->
                 ClientErrors.is(failure, ErrorKinds.LOCK_LOST) && !giveUp.isComplete()
                     ? attempt(giveUp)
                     : Future.failedFuture(failure));
+  }
+
+  /** Describes the transaction of this store that is all that keeps the caller waiting, if any. */
+  Optional<TransactionalLock.Keeping> blockingTransaction() {
+    return Optional.empty();
+  }
+
+  /** Ends a wait inside an open transaction, or behind one. It is confined to the loop. */
+  private final class LimitedWait {
+    private final Optional<SpringTransaction> own;
+    private final long limitMillis;
+    private final Promise<RefusedException> giveUp = Promise.promise();
+    private Scheduler.Pending timer;
+
+    LimitedWait(Optional<SpringTransaction> own, long limitMillis) {
+      this.own = own;
+      this.limitMillis = limitMillis;
+    }
+
+    Future<T> start(Future<?> abandoned) {
+      abandoned.onComplete((none, _) -> giveUp.tryComplete());
+      checkAfter(
+          limitMillis - (own.isEmpty() ? 0 : loop.scheduler().random().nextLong(JITTER_MILLIS)));
+      return attempt(giveUp.future())
+          .onComplete((hold, failure) -> timer.cancel())
+          .recover(
+              failure -> {
+                RefusedException why = giveUp.future().result();
+                return ifTimeout(failure, () -> Future.failedFuture(why == null ? failure : why));
+              });
+    }
+
+    private void checkAfter(long millis) {
+      timer = loop.scheduler().after(millis, () -> check(millis));
+    }
+
+    private void check(long waitedMillis) {
+      // An asynchronous call can outlive its transaction.
+      if (own.isPresent() && !own.get().hasEnded()) {
+        giveUp.tryComplete(ClientErrors.lockTimeoutInTransaction(request.name(), waitedMillis));
+        return;
+      }
+      TransactionalLock.Keeping keeping = blockingTransaction().orElse(null);
+      if (keeping == null || keeping.millis() < limitMillis) {
+        checkAfter(limitMillis - (keeping == null ? 0 : keeping.millis()));
+      } else {
+        giveUp.tryComplete(
+            ClientErrors.lockKeptByTransaction(request.name(), limitMillis, keeping.thread()));
+      }
+    }
   }
 }

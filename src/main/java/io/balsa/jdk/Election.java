@@ -1,6 +1,7 @@
 package io.balsa.jdk;
 
 import io.balsa.client.LockOptions;
+import io.balsa.client.scope.QueueElection;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -14,7 +15,7 @@ public class Election {
   private final Loop loop;
   private final InternalClient client;
   private final String name;
-  private final io.balsa.client.Election election;
+  private final QueueElection election;
   private final LockOptions options;
 
   Election(Loop loop, InternalClient client, String name, long ttlSeconds) {
@@ -41,8 +42,7 @@ public class Election {
         loop,
         client.calls(),
         thread ->
-            election.whileLeading(
-                candidate, options, scope -> thread.run(new Scope(loop, scope), work)));
+            election.lead(candidate, options, scope -> thread.run(new Scope(loop, scope), work)));
   }
 
   /**
@@ -68,11 +68,9 @@ public class Election {
   private Call<Leadership> candidate(Buffer value) {
     return new Contender<>(
             loop,
-            name,
-            giveUp ->
-                client
-                    .campaign(name, value, options, giveUp)
-                    .map(won -> new Leadership(loop, won, client.writeMillis())))
+            election.candidacy(value, options),
+            /* isScoped= */ false,
+            won -> new Leadership(new Tenure(loop, won), client.writeMillis()))
         .acquire();
   }
 

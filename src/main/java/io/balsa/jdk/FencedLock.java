@@ -2,11 +2,9 @@ package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.LockOptions;
-import io.balsa.client.recipe.RecipeKeys;
-import io.balsa.client.scope.ScopedCall;
-import io.balsa.client.scope.ScopedCalls;
+import io.balsa.client.scope.Acquisition;
+import io.balsa.client.scope.HoldRequest;
 import io.balsa.client.spi.InternalClient;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,20 +41,24 @@ import java.util.function.Function;
  * transaction is open on the thread, its release waits until the transaction has ended, and its
  * loss makes the commit fail with {@link LockLostException}. The thread can take the lock again
  * meanwhile. Because transactions can deadlock, a wait without a limit of its own lasts at most the
- * TTL plus 20 s inside a transaction, and is then refused as {@code lock-timeout}.
+ * TTL plus 20 s inside a transaction, and is then refused as {@code lock-timeout}. So is a wait for
+ * a lock that one transaction of the same store has kept for that long after its unlock.
  *
  * <p>If a thread ends while it holds the lock, the client logs where it was taken. The lock stays
  * held until it is lost or the client is closed.
  */
 public class FencedLock implements Lock {
-  private final ScopedCalls calls;
-  private final CallbackThreads threads;
+  // Whether a call runs work under the lock, or leaves the unlock to its caller.
+  private static final boolean SCOPED = true;
+  private static final boolean BARE = false;
+
+  private final Loop loop;
+  private final InternalClient client;
   private final ThreadHolds holds;
-  private final KeptLocks keptLocks;
   private final long ttlSeconds;
   private final String text;
   private final ThreadHolds.Name name;
-  private final Contender<Hold> contender;
+  private final HoldRequest request;
 
   FencedLock(
       Loop loop,
@@ -65,23 +67,24 @@ public class FencedLock implements Lock {
       String text,
       boolean isRead,
       long ttlSeconds) {
-    this.calls = client.calls();
+    this.loop = loop;
+    this.client = client;
     this.holds = holds;
-    this.text = Objects.requireNonNull(text, "name");
-    this.name = new ThreadHolds.Name(RecipeKeys.storedName(text), isRead);
-    LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
-    Function<Future<?>, Future<Hold>> request =
-        giveUp ->
-            isRead
-                ? client.readLock(text, options, giveUp).map(lock -> Hold.of(loop, lock))
-                : client
-                    .lock(text, options, giveUp)
-                    .map(lock -> new TransactionalLock(loop, client, text, name.stored(), lock))
-                    .map(TransactionalLock::firstHold);
-    this.threads = loop.threads();
-    this.keptLocks = loop.keptLocks();
     this.ttlSeconds = ttlSeconds;
-    this.contender = new Contender<>(loop, name.stored(), request);
+    this.text = Objects.requireNonNull(text, "name");
+    this.request = client.lockRequest(text, isRead, new LockOptions().setTtlSeconds(ttlSeconds));
+    this.name = new ThreadHolds.Name(request.name(), isRead);
+  }
+
+  private LockContender contender(boolean isScoped) {
+    return new LockContender(loop, request, name, isScoped, this::toHold);
+  }
+
+  private Hold toHold(Acquisition held) {
+    return new Hold(
+        name.isRead()
+            ? new Tenure(loop, held)
+            : new TransactionalLock(loop, client, text, name.stored(), held));
   }
 
   /** Returns the lock's name. */
@@ -106,15 +109,10 @@ public class FencedLock implements Lock {
   /** Like {@link #run}, and returns the result of the work. */
   public <T, E extends Exception> T call(Computation<Hold, T, E> work) throws E {
     Objects.requireNonNull(work, "work");
-    ScopedCall call = beginCall();
-    try {
-      if (!reenter()) {
-        enter(contender.acquire(ttlSeconds).until(call.cancelled()).get());
-      }
-      return runAndUnlock(call, work);
-    } finally {
-      call.end();
+    if (!reenter(SCOPED)) {
+      enter(contender(SCOPED).acquire(ttlSeconds).get());
     }
+    return runAndUnlock(work);
   }
 
   /**
@@ -124,21 +122,11 @@ public class FencedLock implements Lock {
   public <E extends Exception> boolean tryRun(Duration wait, Work<Hold, E> work) throws E {
     Computation<Hold, Void, E> computation = withoutResult(work);
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
-    ScopedCall call = beginCall();
-    try {
-      if (!reenter()
-          && contender.tryAcquire(nanos).until(call.cancelled()).get().map(this::enter).isEmpty()) {
-        return false;
-      }
-      runAndUnlock(call, computation);
-      return true;
-    } finally {
-      call.end();
+    if (!reenter(SCOPED) && contender(SCOPED).tryAcquire(nanos).get().map(this::enter).isEmpty()) {
+      return false;
     }
-  }
-
-  private ScopedCall beginCall() {
-    return calls.begin("lock=" + name.stored());
+    runAndUnlock(computation);
+    return true;
   }
 
   private static <E extends Exception> Computation<Hold, Void, E> withoutResult(
@@ -150,36 +138,37 @@ public class FencedLock implements Lock {
     };
   }
 
-  private <T, E extends Exception> T runAndUnlock(ScopedCall call, Computation<Hold, T, E> work)
-      throws E {
+  private <T, E extends Exception> T runAndUnlock(Computation<Hold, T, E> work) throws E {
     ThreadHolds.Counted current = current();
     Hold hold = current.hold();
     boolean isReentered = current.count() > 1 || holds.get(name.other()) != null;
     holds.set(name, current.enteringScope());
     T result;
     try {
-      result = HeldWork.run(call, isReentered ? hold.reentered() : hold, work);
-      HeldWork.checkNotCancelled(name(), hold);
+      result =
+          HeldWork.counted(text, hold, HeldWork.run(isReentered ? hold.reentered() : hold, work));
     } catch (Throwable failure) {
       try {
-        unlockAfterWork(current.scoped());
+        unlockAfterWork(current);
       } catch (RuntimeException also) {
         failure.addSuppressed(also);
       }
       throw failure;
     }
-    unlockAfterWork(current.scoped());
+    unlockAfterWork(current);
     return result;
   }
 
   /** If the release fails, the client keeps trying, and the work has had the lock all the same. */
-  private void unlockAfterWork(int outerScoped) {
-    Hold hold = current().hold();
-    holds.set(name, current().leavingScope(outerScoped));
+  private void unlockAfterWork(ThreadHolds.Counted scope) {
+    Tenure tenure = scope.hold().tenure();
     try {
+      holds.set(name, current().leavingScope(scope.scoped()));
       unlock();
     } catch (BalsaException notReleasedYet) {
-      hold.checkNotLost(name());
+      tenure.checkNotLost(name());
+    } finally {
+      tenure.acquisition.endWork();
     }
   }
 
@@ -187,12 +176,14 @@ public class FencedLock implements Lock {
    * Asynchronous variant of {@link #call}, whose hold belongs to no thread. The lock is released
    * when the work has thrown or its stage has completed. Cancelling the result, or a timeout on it,
    * gives up the place in the queue; it neither stops work that has begun nor leaks the lock.
+   *
+   * <p>If the caller's Spring transaction keeps the lock, the work begins without waiting for that
+   * transaction, and so does not see what the transaction has written.
    */
   public <T> CompletionStage<T> callAsync(Function<Hold, ? extends CompletionStage<T>> work) {
     Objects.requireNonNull(work, "work");
-    ScopedCall call = beginCall();
-    CompletionStage<Hold> acquired = contender.acquire(ttlSeconds).until(call.cancelled()).stage();
-    return HeldWork.runAsync(name(), call, acquired.toCompletableFuture(), threads::complete, work);
+    CompletableFuture<Hold> acquired = acquireAsync(SCOPED).toCompletableFuture();
+    return HeldWork.runAsync(name(), acquired, loop.threads()::complete, work);
   }
 
   /**
@@ -202,8 +193,8 @@ public class FencedLock implements Lock {
    */
   @Override
   public void lock() {
-    if (!reenter()) {
-      enter(contender.acquire(ttlSeconds).getUninterruptibly());
+    if (!reenter(BARE)) {
+      enter(contender(BARE).acquire(ttlSeconds).getUninterruptibly());
     }
   }
 
@@ -215,8 +206,8 @@ public class FencedLock implements Lock {
   @Override
   public void lockInterruptibly() throws InterruptedException {
     checkInterrupt();
-    if (!reenter()) {
-      enter(contender.acquire(ttlSeconds).getInterruptibly());
+    if (!reenter(BARE)) {
+      enter(contender(BARE).acquire(ttlSeconds).getInterruptibly());
     }
   }
 
@@ -228,7 +219,8 @@ public class FencedLock implements Lock {
    */
   @Override
   public boolean tryLock() {
-    return reenter() || contender.tryAcquire(0).getUninterruptibly().map(this::enter).isPresent();
+    return reenter(BARE)
+        || contender(BARE).tryAcquire(0).getUninterruptibly().map(this::enter).isPresent();
   }
 
   /**
@@ -239,8 +231,12 @@ public class FencedLock implements Lock {
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     checkInterrupt();
-    return reenter()
-        || contender.tryAcquire(unit.toNanos(time)).getInterruptibly().map(this::enter).isPresent();
+    return reenter(BARE)
+        || contender(BARE)
+            .tryAcquire(unit.toNanos(time))
+            .getInterruptibly()
+            .map(this::enter)
+            .isPresent();
   }
 
   /** Equivalent to {@link #tryLock(long, TimeUnit)}. */
@@ -268,7 +264,7 @@ public class FencedLock implements Lock {
     } else if (!name.isRead()) {
       current.hold().downgrade();
     }
-    current.hold().checkNotLost(name());
+    current.hold().tenure().checkNotLost(name());
   }
 
   /**
@@ -323,7 +319,7 @@ public class FencedLock implements Lock {
       return false;
     }
     boolean isHeld = current.hold().isHeld();
-    if (!isHeld && current.hold().loss().isPresent()) {
+    if (!isHeld && current.hold().tenure().state().loss() != null) {
       holds.set(name, current.withExcuse());
     }
     return isHeld;
@@ -347,7 +343,12 @@ public class FencedLock implements Lock {
    * client is closed. {@link #callAsync} cannot leak the lock.
    */
   public CompletionStage<Hold> lockAsync() {
-    return takeKeptAsync(hold -> hold).orElseGet(() -> contender.acquire(ttlSeconds).stage());
+    return acquireAsync(BARE);
+  }
+
+  private CompletionStage<Hold> acquireAsync(boolean isScoped) {
+    return takeKeptAsync(isScoped, hold -> hold)
+        .orElseGet(() -> contender(isScoped).acquire(ttlSeconds).stage());
   }
 
   /**
@@ -356,44 +357,54 @@ public class FencedLock implements Lock {
    */
   public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
-    return takeKeptAsync(Optional::of).orElseGet(() -> contender.tryAcquire(nanos).stage());
+    return takeKeptAsync(BARE, Optional::of)
+        .orElseGet(() -> contender(BARE).tryAcquire(nanos).stage());
   }
 
-  private <T> Optional<CompletionStage<T>> takeKeptAsync(Function<Hold, T> result) {
+  private <T> Optional<CompletionStage<T>> takeKeptAsync(
+      boolean isScoped, Function<Hold, T> result) {
     try {
-      Optional<Hold> kept = takeKept();
-      kept.ifPresent(hold -> hold.tenure().unbind());
-      return kept.map(result).map(CompletableFuture::completedFuture);
+      return takeKept(isScoped).map(result).map(CompletableFuture::completedFuture);
     } catch (LockLostException e) {
       return Optional.of(CompletableFuture.failedFuture(e));
     }
   }
 
-  private Optional<Hold> takeKept() {
-    return keptLocks.takeAgain(name.stored(), name.isRead());
+  private Optional<Hold> takeKept(boolean isScoped) {
+    return loop.keptLocks().containsKey(name.stored())
+        ? contender(isScoped).takeKept()
+        : Optional.empty();
   }
 
   private Hold enter(Hold hold) {
     holds.set(name, new ThreadHolds.Counted(hold, 1));
-    hold.tenure().bindTo(Thread.currentThread(), holds.forgetting(name));
-    hold.joinTransaction();
+    hold.tenure().acquisition.holder().bindToThread(holds.forgetting(name));
+    hold.tenure().joinTransaction();
     return hold;
   }
 
-  private boolean reenter() {
+  private boolean reenter(boolean isScoped) {
     holds.forgetIfExcused(name);
     ThreadHolds.Counted current = holds.get(name);
     if (current == null) {
       ThreadHolds.Counted other = holds.get(name.other());
       if (other == null) {
-        return takeKept().map(this::enter).isPresent();
+        return takeKept(isScoped).map(this::enter).isPresent();
       }
       refuseUpgrade();
       current = new ThreadHolds.Counted(other.hold(), 0); // A writer may read.
     }
-    current.hold().checkNotLost(name());
+    Tenure tenure = current.hold().tenure();
+    tenure.checkNotLost(name());
+    if (current.hold().isClosed()) {
+      throw new IllegalMonitorStateException(
+          "lock '" + name() + "' cannot be reentered, because its work has closed the hold");
+    }
     holds.set(name, current.plus(1));
-    current.hold().joinTransaction();
+    tenure.joinTransaction();
+    if (isScoped) {
+      tenure.acquisition.beginWork();
+    }
     return true;
   }
 

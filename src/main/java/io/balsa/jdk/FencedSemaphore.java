@@ -2,6 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.LockOptions;
+import io.balsa.client.scope.HoldRequest;
 import io.balsa.client.spi.InternalClient;
 import java.time.Duration;
 import java.util.Objects;
@@ -32,19 +33,20 @@ public class FencedSemaphore {
   private final String name;
   private final int permits;
   private final long ttlSeconds;
-  private final Contender<Hold> contender;
+  private final Loop loop;
+  private final HoldRequest request;
 
   FencedSemaphore(Loop loop, InternalClient client, String name, int permits, long ttlSeconds) {
     this.name = Objects.requireNonNull(name, "name");
     this.permits = permits;
     this.ttlSeconds = ttlSeconds;
-    LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
-    this.contender =
-        new Contender<>(
-            loop,
-            name,
-            giveUp ->
-                client.permit(name, permits, options, giveUp).map(lock -> Hold.of(loop, lock)));
+    this.loop = loop;
+    this.request = client.permitRequest(name, permits, new LockOptions().setTtlSeconds(ttlSeconds));
+  }
+
+  private Contender<Hold> contender() {
+    return new Contender<>(
+        loop, request, /* isScoped= */ false, permit -> new Hold(new Tenure(loop, permit)));
   }
 
   /** Returns the semaphore's name. */
@@ -62,7 +64,7 @@ public class FencedSemaphore {
    * limited like that for a {@link FencedLock}.
    */
   public Hold acquire() throws InterruptedException {
-    return contender.acquire(ttlSeconds).getInterruptibly();
+    return contender().acquire(ttlSeconds).getInterruptibly();
   }
 
   /**
@@ -70,7 +72,7 @@ public class FencedSemaphore {
    * queue; see {@link FencedLock#lockAsync}.
    */
   public CompletionStage<Hold> acquireAsync() {
-    return contender.acquire(ttlSeconds).stage();
+    return contender().acquire(ttlSeconds).stage();
   }
 
   /**
@@ -78,12 +80,12 @@ public class FencedSemaphore {
    * the request to the cluster.
    */
   public Optional<Hold> tryAcquire() {
-    return contender.tryAcquire(0).getUninterruptibly();
+    return contender().tryAcquire(0).getUninterruptibly();
   }
 
   /** Acquires a permit, or returns empty if none becomes available within the waiting time. */
   public Optional<Hold> tryAcquire(Duration wait) throws InterruptedException {
-    return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).getInterruptibly();
+    return contender().tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).getInterruptibly();
   }
 
   /**
@@ -91,7 +93,7 @@ public class FencedSemaphore {
    * place in the queue.
    */
   public CompletionStage<Optional<Hold>> tryAcquireAsync(Duration wait) {
-    return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();
+    return contender().tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();
   }
 
   @Override

@@ -1,9 +1,7 @@
 package io.balsa.jdk;
 
-import io.balsa.client.BalsaException;
 import io.balsa.client.core.WithdrawableStage;
-import io.balsa.client.scope.ScopedCall;
-import java.util.Optional;
+import io.balsa.client.scope.Holder;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -11,42 +9,34 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Runs the application's blocking or asynchronous work while a {@link FencedLock} is held. Closing
- * the {@link BalsaStore} cancels the work and waits for it to end. A {@link ScopedCall} tracks the
- * work for that purpose.
+ * Runs the application's blocking or asynchronous work while a {@link FencedLock} is held, and maps
+ * the verdict on that work to the JDK API's exceptions.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Every outcome reaches the returned stage.
 final class HeldWork {
   private HeldWork() {}
 
-  /** Runs the work on this thread, unless the call is cancelled. The caller releases the lock. */
-  static <T, E extends Exception> T run(ScopedCall call, Hold hold, Computation<Hold, T, E> work)
-      throws E {
-    if (!call.beginWork()) {
-      throw Call.unchecked(call.cancellation(), new Throwable());
-    }
-    call.cancelled().onSuccess(hold.tenure()::cancel);
-    call.enterThread();
+  /** Runs the work on this thread. The caller releases the lock. */
+  static <T, E extends Exception> T run(Hold hold, Computation<Hold, T, E> work) throws E {
+    Holder holder = hold.tenure().acquisition.holder();
+    Thread outer = holder.enterThread();
     try {
       return work.call(hold);
     } finally {
-      call.leaveThread();
+      holder.leaveThread(outer);
     }
   }
 
-  /**
-   * Throws if the work noticed its cancellation. Such work may have stopped early, so its result
-   * does not count.
-   */
-  static void checkNotCancelled(String name, Hold hold) {
-    Optional<BalsaException> cause = hold.tenure().knownCancellation();
-    if (cause.isPresent()) {
-      throw new LockLostException(name, hold.fencingToken(), cause.get());
-    }
+  /** Returns the result of work that has returned normally, or throws if it does not count. */
+  static <T> T counted(String name, Hold hold, T result) {
+    return switch (hold.tenure().state().verdict(/* hasThrown= */ false)) {
+      case DONE, FAILED -> result;
+      case STOPPED, LOST -> throw hold.tenure().lostError(name);
+    };
   }
 
   /**
-   * Runs asynchronous work, releases the lock, and ends the call. The intermediate stages are
+   * Runs asynchronous work, releases the lock, and ends the work. The intermediate stages are
    * hidden from the application. If it set a timeout on such a stage, the JDK could skip the
    * stage's function, and the lock would never be released.
    *
@@ -55,41 +45,38 @@ final class HeldWork {
    */
   static <T> CompletionStage<T> runAsync(
       String name,
-      ScopedCall call,
       CompletableFuture<Hold> acquired,
       Executor callbacks,
       Function<Hold, ? extends CompletionStage<T>> work) {
     WithdrawableStage<T> result =
         new WithdrawableStage<>(Call.withdrawal(acquired), /* isResultLock= */ false);
     acquired
-        .thenComposeAsync(hold -> runAndRelease(name, call, hold, work), callbacks)
+        .thenComposeAsync(hold -> runAndRelease(name, hold, work), callbacks)
         .whenComplete(
-            (value, failure) -> {
-              // End the call first, because a callback of the result may close the store.
-              call.end();
-              result.settle(
-                  value, failure instanceof CompletionException ? failure.getCause() : failure);
-            });
+            (value, failure) ->
+                result.settle(
+                    value, failure instanceof CompletionException ? failure.getCause() : failure));
     return result;
   }
 
   private static <T> CompletionStage<T> runAndRelease(
-      String name, ScopedCall call, Hold hold, Function<Hold, ? extends CompletionStage<T>> work) {
+      String name, Hold hold, Function<Hold, ? extends CompletionStage<T>> work) {
     CompletableFuture<T> done =
         CompletableFuture.completedFuture(hold)
-            .thenCompose(same -> run(call, hold, work::apply))
-            .thenApply(
-                value -> {
-                  checkNotCancelled(name, hold);
-                  return value;
-                });
+            .thenCompose(same -> run(hold, work::apply))
+            .thenApply(value -> counted(name, hold, value));
     return done.handle((value, failure) -> hold)
         .thenCompose(Hold::closeAsync)
-        .handle((none, notReleasedYet) -> done) // The client retries a failed release.
+        .handle(
+            (none, notReleasedYet) -> { // The client retries a failed release.
+              // End the work first, because a callback of the result may close the store.
+              hold.tenure().acquisition.endWork();
+              return done;
+            })
         .thenCompose(Function.identity())
         .thenApply(
             value -> {
-              hold.checkNotLost(name);
+              hold.tenure().checkNotLost(name);
               return value;
             });
   }

@@ -1,13 +1,13 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
-import io.balsa.client.BalsaLock;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.scope.BareLock;
-import java.util.Optional;
+import java.lang.ref.Reference;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One acquisition of a lock, a permit or a leadership. It belongs to no thread, and is not
@@ -21,30 +21,17 @@ import java.util.concurrent.CompletionStage;
  * {@link FencedLock#run} and its relatives release a hold whatever happens.
  */
 public class Hold implements AutoCloseable {
-  private final long fencingToken;
-  private final Condition held;
   private final Tenure tenure;
-  private final Call<Void> downgrade; // Null for a leadership.
+  // A transaction can take its lock again with a new hold, which a closed hold must not release.
+  private final AtomicBoolean isClosed;
 
-  Hold(long fencingToken, Condition held, Tenure tenure, Call<Void> downgrade) {
-    this.downgrade = downgrade;
-    this.fencingToken = fencingToken;
-    this.held = held;
+  Hold(Tenure tenure) {
+    this(tenure, new AtomicBoolean());
+  }
+
+  private Hold(Tenure tenure, AtomicBoolean isClosed) {
     this.tenure = tenure;
-  }
-
-  /** Creates another handle of the same acquisition. */
-  Hold(Hold other) {
-    this(other.fencingToken, other.held, other.tenure, other.downgrade);
-  }
-
-  /** Must be called on the loop. */
-  static Hold of(Loop loop, BalsaLock lock) {
-    return new Hold(
-        lock.fencingToken(),
-        new Condition(lock.held()),
-        new Tenure(loop, (BareLock) lock),
-        loop.write(0, lock::downgrade));
+    this.isClosed = isClosed;
   }
 
   /**
@@ -53,12 +40,12 @@ public class Hold implements AutoCloseable {
    * semaphore's permits, have different tokens at the same time, in the order of their requests.
    */
   public long fencingToken() {
-    return fencingToken;
+    return tenure.acquisition.lock().fencingToken();
   }
 
   /** Returns a condition that lets a transaction succeed only during this hold. */
   public Condition held() {
-    return held;
+    return new Condition(tenure.acquisition.lock().held());
   }
 
   /**
@@ -67,7 +54,7 @@ public class Hold implements AutoCloseable {
    * is being closed, so that the holder can stop and release it.
    */
   public boolean isHeld() {
-    return tenure.isHeld();
+    return tenure.poll() && !isClosed();
   }
 
   /**
@@ -86,17 +73,29 @@ public class Hold implements AutoCloseable {
    */
   @Override
   public void close() {
-    tenure.release();
+    EventLoops.refuseToBlock();
+    Call.join(release());
   }
 
   /** Asynchronous variant of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
-    return tenure.releaseAsync();
+    return MachineThreads.isCurrent()
+        ? CompletableFuture.failedFuture(MachineThreads.callRefused())
+        : tenure.loop.threads().stage(release());
+  }
+
+  private CompletableFuture<Void> release() {
+    if (!isClosed.getAndSet(true)) {
+      tenure.joinTransaction();
+      tenure.letGo();
+    }
+    Reference.reachabilityFence(this); // A hold that is being released has not leaked.
+    return tenure.release();
   }
 
   /** The same hold for work that has reentered it. Only the outermost holder can release it. */
   Hold reentered() {
-    return new Hold(this) {
+    return new Hold(tenure, isClosed) {
       @Override
       public void close() {}
 
@@ -109,30 +108,23 @@ public class Hold implements AutoCloseable {
 
   /** Lets readers hold beside this writer. A loss is left for its release to report. */
   void downgrade() {
+    EventLoops.refuseToBlock();
     try {
-      downgrade.getUninterruptibly();
+      if (tenure.requestDowngrade()) {
+        Call.join(tenure.downgrade());
+      }
     } catch (BalsaException e) {
-      if (tenure.isActive() && !ClientErrors.is(e, ErrorKinds.LOCK_LOST)) {
+      if (tenure.state().reliesOnLease() && !ClientErrors.is(e, ErrorKinds.LOCK_LOST)) {
         throw e;
       }
     }
   }
 
-  /** Lets the current thread's Spring transaction keep an exclusive lock until its end. */
-  void joinTransaction() {}
-
-  void checkNotLost(String name) {
-    Optional<BalsaException> loss = loss();
-    if (loss.isPresent()) {
-      throw new LockLostException(name, fencingToken, loss.get());
-    }
+  boolean isClosed() {
+    return isClosed.get();
   }
 
   Tenure tenure() {
     return tenure;
-  }
-
-  Optional<BalsaException> loss() {
-    return tenure.loss();
   }
 }

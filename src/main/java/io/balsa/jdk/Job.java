@@ -51,7 +51,7 @@ public class Job {
     this.client = client;
     this.name = name;
     this.options = options;
-    this.job = (PeriodicJob) client.job(name, options);
+    this.job = client.job(name, options);
   }
 
   /** Returns the same job with periods in the local time of this zone. */
@@ -191,7 +191,7 @@ public class Job {
         loop.write(
                 0,
                 () ->
-                    job.runIfDue(
+                    job.executeIfDue(
                         run -> {
                           begun.complete(new JobRun(loop, run));
                           return done.future();
@@ -202,7 +202,7 @@ public class Job {
     JobRun run = Call.join(begun);
     if (run != null) {
       try {
-        Scope.run(run, work);
+        Scope.run(run, work, /* task= */ null);
       } catch (Throwable failure) {
         // Pass only a message, because an Error that comes out of the loop is treated as a failure
         // of the client itself.

@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.client.scope.JobExecution;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ public class JobRun extends Scope {
   private final int attempt;
 
   /** Must be called on the loop. */
-  JobRun(Loop loop, io.balsa.client.JobRun run) {
+  JobRun(Loop loop, JobExecution run) {
     super(loop, run);
     this.periodStart = Instant.ofEpochMilli(run.periodStartMillis());
     this.lastDoneMillis = run.lastDoneMillis();

@@ -1,23 +1,14 @@
 package io.balsa.jdk;
 
-import io.balsa.client.scope.BareLock;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletionStage;
 
 /** The leadership of an {@link Election}. Closing it resigns. */
 public class Leadership extends Hold {
-  private final Loop loop;
-  private final io.balsa.client.Leadership leadership;
   private final long writeMillis;
 
-  Leadership(Loop loop, io.balsa.client.Leadership leadership, long writeMillis) {
-    super(
-        leadership.fencingToken(),
-        new Condition(leadership.held()),
-        new Tenure(loop, (BareLock) leadership),
-        null);
-    this.loop = loop;
-    this.leadership = leadership;
+  Leadership(Tenure tenure, long writeMillis) {
+    super(tenure);
     this.writeMillis = writeMillis;
   }
 
@@ -35,6 +26,6 @@ public class Leadership extends Hold {
   }
 
   private Call<Void> write(Buffer value) {
-    return loop.write(writeMillis, () -> leadership.proclaim(value));
+    return tenure().loop.write(writeMillis, () -> tenure().acquisition.lock().proclaim(value));
   }
 }

@@ -1,19 +1,65 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
 import io.balsa.client.lease.KeptLease;
+import io.balsa.watchdog.Watchdog;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** A lease that its client renews. The keys attached to it are deleted when it ends. */
 public class Lease implements AutoCloseable {
-  private final io.balsa.client.Lease lease;
-  private final Tenure tenure;
+  private final Loop loop;
+  private final KeptLease lease;
+  private final CompletableFuture<BalsaException> lost = new CompletableFuture<>();
+  private final Notice<BalsaException> notice;
+  private final Expiry expiry = new Expiry();
+  private volatile boolean isReleased;
 
-  Lease(io.balsa.client.Lease lease, Tenure tenure) {
+  /** Must be called on the loop. */
+  Lease(Loop loop, KeptLease lease) {
+    this.loop = loop;
     this.lease = lease;
-    this.tenure = tenure;
+    this.notice = new Notice<>(lost, loop.threads());
+    loop.addCloseHook(expiry);
+    lease.givenUp().onComplete((none, failure) -> end(failure));
+  }
+
+  /** Reports the loss also if the event loop is stalled or dead. */
+  private final class Expiry implements Loop.Timed {
+    @Override
+    public void run() {
+      end(null);
+    }
+
+    @Override
+    public long check() {
+      return isKept()
+          ? TimeUnit.MILLISECONDS.toNanos(lease.remainingMillis())
+          : Watchdog.ROUND_NANOS;
+    }
+  }
+
+  /** An end without a failure and without a release means that the client was closed. */
+  private void end(Throwable failure) {
+    if (!isReleased) {
+      lost.complete(failure instanceof BalsaException known ? known : loop.closedError());
+    }
+    loop.removeCloseHook(expiry);
+  }
+
+  private boolean isKept() {
+    if (isReleased || lost.isDone()) {
+      return false;
+    }
+    if (loop.isClosed()) {
+      end(null);
+    } else if (lease.isOverdue() && lost.complete(lease.expiry())) {
+      loop.run(lease::revoke); // A renewal may have arrived at this moment.
+    }
+    return !lost.isDone();
   }
 
   /** Returns the ID, in lower-case hexadecimal. */
@@ -32,7 +78,7 @@ public class Lease implements AutoCloseable {
    * complete if the lease is closed in time.
    */
   public CompletionStage<BalsaException> lost() {
-    return tenure.lost();
+    return notice.stage();
   }
 
   /**
@@ -58,21 +104,32 @@ public class Lease implements AutoCloseable {
     }
     long nanos = TimeUnit.NANOSECONDS.convert(delay);
     long millis = nanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1;
-    tenure.detach(() -> ((KeptLease) lease).expireAfter(millis));
+    letGo();
+    loop.run(() -> lease.expireAfter(millis));
   }
 
   /** Revokes the lease, retrying until it expires. Succeeds if it has ended already. */
   @Override
   public void close() {
-    tenure.release();
+    EventLoops.refuseToBlock();
+    Call.join(revoke());
   }
 
   /** Asynchronous variant of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
-    return tenure.releaseAsync();
+    return MachineThreads.isCurrent()
+        ? CompletableFuture.failedFuture(MachineThreads.callRefused())
+        : loop.threads().stage(revoke());
   }
 
-  Tenure tenure() {
-    return tenure;
+  private CompletableFuture<Void> revoke() {
+    letGo();
+    return loop.release(lease::revoke);
+  }
+
+  /** A lease that is overdue at this moment is still reported as lost. */
+  private void letGo() {
+    isKept();
+    isReleased = true;
   }
 }

@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,7 +44,7 @@ final class Loop {
   private final Runnable afterStop;
   private final CallbackThreads threads = new CallbackThreads();
   private final OpenRoutines routines = new OpenRoutines();
-  private final KeptLocks keptLocks = new KeptLocks();
+  private final Map<String, TransactionalLock> keptLocks = new ConcurrentHashMap<>();
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
   private final AtomicReference<String> closeReason = new AtomicReference<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -123,6 +123,11 @@ final class Loop {
     client = InternalClient.of(served);
   }
 
+  /** Implements {@link Shutdown#skipWaitForHolders} for the served client. */
+  void skipWaitForHolders() {
+    client.calls().shutdown().skipWaitForHolders();
+  }
+
   /** Sets what follows a lost task or event loop. It must {@link #close} this. */
   void onLoss(Consumer<Throwable> action) {
     onLoss = action;
@@ -196,7 +201,8 @@ final class Loop {
     return routines;
   }
 
-  KeptLocks keptLocks() {
+  /** Returns the locks that open transactions keep, by their stored names. */
+  Map<String, TransactionalLock> keptLocks() {
     return keptLocks;
   }
 
@@ -242,28 +248,13 @@ final class Loop {
    * @param work gets a future that completes after the waiting time, or when it is abandoned
    */
   <T> Future<T> within(long waitNanos, Future<?> abandoned, Function<Future<?>, Future<T>> work) {
-    return within(waitNanos, () -> true, abandoned, work);
-  }
-
-  /** Runs work that waits, and ignores the end of the waiting time unless it still applies. */
-  <T> Future<T> within(
-      long waitNanos,
-      BooleanSupplier applies,
-      Future<?> abandoned,
-      Function<Future<?>, Future<T>> work) {
     Promise<Void> giveUp = Promise.promise();
     abandoned.onComplete(none -> giveUp.tryComplete());
-    Runnable timeIsOver =
-        () -> {
-          if (applies.getAsBoolean()) {
-            giveUp.tryComplete();
-          }
-        };
     if (waitNanos <= 0) {
-      timeIsOver.run();
+      giveUp.tryComplete();
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, waitNanos)) + 1;
-    Scheduler.Pending timer = scheduler().after(millis, timeIsOver);
+    Scheduler.Pending timer = scheduler().after(millis, giveUp::tryComplete);
     return work.apply(giveUp.future()).andThen(done -> timer.cancel());
   }
 
@@ -276,22 +267,12 @@ final class Loop {
   CompletableFuture<Void> releaseAfterWork(Supplier<Future<Void>> work) {
     Supplier<Future<Void>> steps =
         () -> {
-          if (isJvmExiting()) {
+          if (Shutdown.isJvmExiting()) {
             client.calls().shutdown().begin();
           }
           return work.get();
         };
     return release(read(steps).waiting(TimeUnit.MILLISECONDS.toNanos(Shutdown.WORK_MILLIS)));
-  }
-
-  /** The JVM reveals that it runs its shutdown hooks only by refusing to change them. */
-  private static boolean isJvmExiting() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-      return false;
-    } catch (IllegalStateException e) {
-      return true;
-    }
   }
 
   CompletableFuture<Void> release(Call<Void> call) {

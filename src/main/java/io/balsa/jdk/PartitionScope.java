@@ -1,5 +1,7 @@
 package io.balsa.jdk;
 
+import io.balsa.client.scope.OwnedScope;
+
 /**
  * Tells the work of {@link Partitions} which partition it owns. As a {@link Scope}, it also
  * provides the fencing token of that partition's lock. It is cancelled when the partition moves to
@@ -9,7 +11,7 @@ public class PartitionScope extends Scope {
   private final int partition;
 
   /** Must be called on the loop. */
-  PartitionScope(Loop loop, io.balsa.client.PartitionScope scope) {
+  PartitionScope(Loop loop, OwnedScope scope) {
     super(loop, scope);
     this.partition = scope.partition();
   }

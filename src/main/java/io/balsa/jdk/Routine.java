@@ -32,7 +32,7 @@ public class Routine implements AutoCloseable {
 
   private final Loop loop;
   private final WorkThread thread;
-  private final Function<WorkThread, io.balsa.client.Routine> start;
+  private final Function<WorkThread, ClientRoutine> start;
   private final Set<RoutineGroup> groups = new CopyOnWriteArraySet<>();
   private volatile boolean isClosed;
   private volatile Runnable freeName = () -> {};
@@ -43,7 +43,7 @@ public class Routine implements AutoCloseable {
   private boolean isSuspending;
 
   /** Creates a routine. {@code start} is called on the event loop at each start or resumption. */
-  Routine(Loop loop, ScopedCalls store, Function<WorkThread, io.balsa.client.Routine> start) {
+  Routine(Loop loop, ScopedCalls store, Function<WorkThread, ClientRoutine> start) {
     this(loop, store, start, owner -> () -> {});
   }
 
@@ -56,7 +56,7 @@ public class Routine implements AutoCloseable {
   Routine(
       Loop loop,
       ScopedCalls store,
-      Function<WorkThread, io.balsa.client.Routine> start,
+      Function<WorkThread, ClientRoutine> start,
       Function<RoutineGroup, Runnable> claimName) {
     MachineThreads.refuseCall();
     if (loop.isClosed() && !loop.isIdle()) {
@@ -116,7 +116,7 @@ public class Routine implements AutoCloseable {
       return;
     }
     try {
-      running = (ClientRoutine) start.apply(thread);
+      running = start.apply(thread);
       running.ended().onComplete(none -> loop.run(this::afterRounds));
     } catch (BalsaException e) {
       LOG.warn("routine not started reason=\"{}\"", e.getMessage());

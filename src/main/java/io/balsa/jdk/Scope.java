@@ -1,12 +1,11 @@
 package io.balsa.jdk;
 
+import io.balsa.client.scope.Acquisition;
 import io.balsa.client.scope.HeldScope;
 import io.balsa.watchdog.InterruptibleTask;
-import io.balsa.watchdog.Watchdog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Gives running work access to the lock or leadership that protects it, and signals when the work
@@ -17,52 +16,25 @@ import java.util.concurrent.TimeUnit;
  * Hold}.
  */
 public class Scope {
-  private final Loop loop;
   private final HeldScope scope;
+  private final Tenure tenure;
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   private final Notice<Void> notice;
   private final CountDownLatch latch = new CountDownLatch(1);
-  private volatile boolean isListening; // Whether the work listens for its cancellation.
   private volatile InterruptibleTask task; // Null unless a routine runs the work.
 
   /** Must be called on the loop. */
-  Scope(Loop loop, io.balsa.client.Scope scope) {
-    this.loop = loop;
-    this.scope = (HeldScope) scope;
+  Scope(Loop loop, HeldScope scope) {
+    this.scope = scope;
+    this.tenure = new Tenure(loop, scope.acquisition());
     this.notice = new Notice<>(cancelled, loop.threads());
-    Runnable cancel = new Cancellation();
-    loop.addCloseHook(cancel);
-    this.scope.onCancellation(
-        () -> {
-          loop.removeCloseHook(cancel);
-          cancel.run();
-        });
+    scope.acquisition().alarm().onComplete(none -> cancel()); // This needs no event loop.
+    scope.onCancellation(this::cancel);
   }
 
-  /**
-   * Cancels the scope when the client closes, or when the lease has expired and the event loop has
-   * not reported it.
-   */
-  private final class Cancellation implements Loop.Timed {
-    @Override
-    public void run() {
-      latch.countDown();
-      cancelled.complete(null);
-    }
-
-    @Override
-    public long check() {
-      long millis = remainingMillis();
-      if (millis > 0) {
-        return TimeUnit.MILLISECONDS.toNanos(millis);
-      }
-      run();
-      return Watchdog.ROUND_NANOS;
-    }
-  }
-
-  private long remainingMillis() {
-    return scope.remainingMillis();
+  private void cancel() {
+    latch.countDown();
+    cancelled.complete(null);
   }
 
   /** Returns the fencing token, which is larger for each later holder. */
@@ -81,15 +53,12 @@ public class Scope {
    * This method sends no request.
    */
   public boolean isCancelled() {
-    if (loop.isClosed() || cancelled.isDone() || remainingMillis() <= 0) {
-      scope.markCancellationObserved();
-    }
-    return scope.isCancelled();
+    return !tenure.poll();
   }
 
   /** Returns a stage that completes when the work should stop, or has ended. */
   public CompletionStage<Void> cancelled() {
-    isListening = true;
+    scope.acquisition().listen();
     return notice.stage();
   }
 
@@ -104,7 +73,7 @@ public class Scope {
    */
   public void awaitCancellation() throws InterruptedException {
     EventLoops.refuseToBlock();
-    isListening = true;
+    scope.acquisition().listen();
     InterruptibleTask own = task;
     if (own == null || !own.isOnCurrentThread()) {
       latch.await();
@@ -121,44 +90,41 @@ public class Scope {
     own.end();
   }
 
-  /** Notes the routine's task, which is interrupted when this scope is cancelled. */
-  void runsAs(InterruptibleTask routineTask) {
-    task = routineTask;
-  }
-
-  /** Runs the work on this thread, and notes whether it knew of a cancellation when it ended. */
-  static <S extends Scope, E extends Exception> void run(S scope, Work<S, E> work) throws E {
+  /**
+   * Runs the work on this thread, and judges it.
+   *
+   * @param task is interrupted when the scope is cancelled; null unless a routine runs the work
+   */
+  static <S extends Scope, E extends Exception> void run(
+      S scope, Work<S, E> work, InterruptibleTask task) throws E {
     Scope own = scope;
-    boolean hasReturned = false;
-    own.scope.call().enterThread();
+    Acquisition acquisition = own.scope.acquisition();
+    own.task = task;
+    boolean hasThrown = true;
+    Thread outer = acquisition.holder().enterThread();
     try {
       work.run(scope);
-      hasReturned = true;
+      hasThrown = false;
     } finally {
-      own.scope.call().leaveThread();
-      if (own.latch.getCount() == 0 && (own.isListening || !hasReturned)) {
-        own.scope.markCancellationObserved();
+      acquisition.holder().leaveThread(outer);
+      if (task != null) {
+        boolean isPending = task.end();
+        if (task.wasInterrupted()) {
+          acquisition.noteInterrupt(/* isConsumed= */ !isPending);
+        }
       }
-    }
-  }
-
-  /**
-   * Records that the work was interrupted, and so may have stopped early however it has returned.
-   * An interrupt that is still pending does not count if it came from the work's own close, because
-   * work that closes its routine or store has decided that it is finished.
-   */
-  void noteInterrupt(boolean isConsumed) {
-    if (isConsumed || scope.wasCancelledByTimeout() || !scope.call().isClosedByWork()) {
-      scope.markCancellationObserved();
+      own.scope.judge(hasThrown);
     }
   }
 
   /** Notes that the current thread closes the routine that runs this scope's work. */
   void noteClose() {
-    scope.call().noteClose();
+    scope.acquisition().holder().noteCloseByWork();
   }
 
-  /** Runs a quick action on the loop when this scope is cancelled, or at once if it already is. */
+  /**
+   * Runs a quick action on any thread when this scope is cancelled, or at once if it already is.
+   */
   @SuppressWarnings("FutureReturnValueIgnored") // The action does not fail.
   void onCancellation(Runnable action) {
     cancelled.thenRun(action);

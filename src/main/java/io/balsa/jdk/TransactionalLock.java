@@ -1,163 +1,217 @@
 package io.balsa.jdk;
 
-import io.balsa.bus.MachineThreads;
-import io.balsa.client.BalsaLock;
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.scope.Acquisition;
+import io.balsa.client.scope.HoldState;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.transaction.SpringTransaction;
-import java.util.HashMap;
-import java.util.Map;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One acquisition of an exclusive or write lock, which lasts as long as the application or a Spring
- * transaction needs it.
- *
- * <p>A transaction keeps the lock if the lock is taken or released while that transaction is open.
- * The release, or a downgrade, then happens when the last such transaction has ended, so the next
- * holder sees what was committed. A lock that is lost before the commit makes the commit fail.
+ * The tenure of an exclusive or write lock, which also reports the events of Spring transactions. A
+ * transaction keeps the lock if the lock is taken or released while that transaction is open, so
+ * that the next holder sees what was committed. A lock that is lost before the commit makes the
+ * commit fail.
  *
  * <p>This class is thread-safe.
  */
-final class TransactionalLock {
-  private final Loop loop;
+final class TransactionalLock extends Tenure {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionalLock.class);
+
   private final InternalClient client;
   private final String name;
   private final String storedName;
-  private final BalsaLock lock;
-  // The client reports a leak if this hold becomes unreachable, so a transaction refers to it too.
-  private final Hold first;
-  // This object guards the next four fields.
-  private final Map<SpringTransaction, Thread> keepers = new HashMap<>(0);
-  private Hold user; // The application's current hold; null after the application's release.
-  private boolean isDowngradeDue;
-  private boolean isExclusive = true; // False once the release or downgrade has begun.
+  private volatile List<Keeper> keepers = List.of(); // Oldest first. Written while holding "this".
+  private boolean hasQueue; // Whether a keeper's thread has had to wait. Guarded by this.
+  private Promise<Void> turn; // Null unless a request waits for its turn. Confined to the loop.
+
+  /** How long a thread's open transaction has kept the lock while the work had unlocked it. */
+  record Keeping(String thread, long millis) {}
 
   /** Must be called on the loop. */
-  TransactionalLock(Loop loop, InternalClient client, String name, String stored, BalsaLock lock) {
-    this.loop = loop;
+  TransactionalLock(
+      Loop loop, InternalClient client, String name, String stored, Acquisition acquisition) {
+    super(loop, acquisition);
     this.client = client;
     this.name = name;
     this.storedName = stored;
-    this.lock = lock;
-    this.first = new Use(Hold.of(loop, lock));
-    this.user = first;
   }
 
-  /** Returns the hold of the caller that has acquired the lock. */
-  Hold firstHold() {
-    return first;
-  }
-
-  /** Implements {@link KeptLocks#takeAgain}. */
-  synchronized Optional<Hold> takeAgain(boolean isRead) {
-    if (user != null || !keepers.containsValue(Thread.currentThread())) {
-      return Optional.empty();
-    }
-    first.checkNotLost(name);
-    user = new Use(first);
-    isDowngradeDue = isRead;
-    return Optional.of(user);
-  }
-
-  private synchronized void joinTransaction() {
-    if (!isExclusive) {
+  @Override
+  synchronized void joinTransaction() {
+    if (!state().canBeKept()) {
       return;
     }
-    SpringTransaction.current()
-        .filter(transaction -> !keepers.containsKey(transaction))
-        .ifPresent(
-            transaction -> {
-              keepers.put(transaction, Thread.currentThread());
-              loop.keptLocks().add(storedName, this);
-              transaction.add(new Participation(transaction));
-            });
-  }
-
-  /** Ends the application's use, and returns whether the lock must be released now. */
-  private synchronized boolean letGo(Hold hold) {
-    if (hold.equals(user)) {
-      joinTransaction();
-      user = null;
+    SpringTransaction transaction = SpringTransaction.current().orElse(null);
+    if (transaction != null && keepers.stream().noneMatch(each -> each.belongsTo(transaction))) {
+      Keeper keeper = new Keeper(transaction);
+      if (transaction.add(keeper)) {
+        acquisition.joinTransaction();
+        keepers = Stream.concat(keepers.stream(), Stream.of(keeper)).toList();
+        loop.keptLocks().put(storedName, this);
+      }
     }
-    return user == null && endExclusionUnlessKept();
   }
 
-  /** Returns whether the lock must be downgraded now. */
-  private synchronized boolean requestDowngrade() {
+  @Override
+  synchronized void letGo() {
+    super.letGo();
+    if (!keepers.isEmpty()) {
+      updateClocks();
+      loop.run(this::offerTurn);
+    }
+  }
+
+  @Override
+  synchronized boolean requestDowngrade() {
     joinTransaction();
-    isDowngradeDue = true;
-    return endExclusionUnlessKept();
+    boolean isDue = super.requestDowngrade();
+    updateClocks();
+    return isDue;
   }
 
-  private synchronized boolean endExclusionUnlessKept() {
-    isExclusive &= !keepers.isEmpty();
-    return keepers.isEmpty();
+  /** Returns whether a transaction of the thread keeps the lock. */
+  boolean isKeptBy(Thread thread) {
+    return keepers.stream().anyMatch(keeper -> keeper.thread.equals(thread));
   }
 
-  private synchronized boolean isUsedBy(Hold hold) {
-    return hold.equals(user);
+  /**
+   * Works like {@link #takeAgain} on the caller's thread. Once such a call has found the lock in
+   * use, all later calls queue on the loop, so that none overtakes it.
+   */
+  synchronized Optional<Hold> takeAgainAtOnce(boolean isRead, boolean isScoped, Throwable site) {
+    if (!isKeptBy(Thread.currentThread())) {
+      return Optional.empty();
+    }
+    checkNotLost(name);
+    Optional<Hold> again = hasQueue ? Optional.empty() : takeAgain(isRead, isScoped, site);
+    hasQueue = again.isEmpty();
+    return again;
+  }
+
+  /**
+   * Works like {@link #takeAgain}, unless another request is waiting. Must be called on the loop.
+   */
+  Optional<Hold> takeAgainInTurn(boolean isRead, boolean isScoped, Throwable site) {
+    return turn == null ? takeAgain(isRead, isScoped, site) : Optional.empty();
+  }
+
+  /**
+   * Returns a new hold, if the work has unlocked and only transactions keep the lock.
+   *
+   * @param isRead whether the hold is for a reader, and so is downgraded after the transaction
+   */
+  private synchronized Optional<Hold> takeAgain(boolean isRead, boolean isScoped, Throwable site) {
+    if (!state().isOnlyKept(/* fromReader= */ false)) {
+      return Optional.empty();
+    }
+    Hold hold = new Hold(this);
+    acquisition.holder().unbind();
+    acquisition.holder().guard(hold, storedName, site);
+    acquisition.retake(isRead);
+    if (isScoped) {
+      acquisition.beginWork();
+    }
+    updateClocks();
+    return Optional.of(hold);
+  }
+
+  /** Completes when the work unlocks, or a transaction ends. Must be called on the loop. */
+  Future<Void> nextTurn() {
+    if (turn == null) {
+      turn = Promise.promise();
+    }
+    return turn.future();
+  }
+
+  private void offerTurn() {
+    Promise<Void> due = turn;
+    turn = null;
+    if (due != null) {
+      due.complete();
+    }
+  }
+
+  /** Describes the oldest transaction, if only transactions keep a reader or a writer waiting. */
+  synchronized Optional<Keeping> keeping(boolean fromReader) {
+    return keepers.isEmpty() || !state().reliesOnLease() || !state().isOnlyKept(fromReader)
+        ? Optional.empty()
+        : Optional.of(keepers.getFirst().keeping());
+  }
+
+  private void updateClocks() {
+    keepers.forEach(keeper -> keeper.runClock(state().isOnlyKept(/* fromReader= */ true)));
+  }
+
+  @Override
+  public long check() {
+    if (!keepers.isEmpty()) {
+      loop.run(this::warnOfLongKeeping); // A logger may block, which the watchdog must not.
+    }
+    return super.check();
+  }
+
+  /** Other instances wait without a limit, and cannot see why. */
+  private synchronized void warnOfLongKeeping() {
+    long limit = Contender.transactionWaitMillis(acquisition.lock().ttlMillis());
+    Keeping oldest = keeping(/* fromReader= */ true).orElse(null);
+    if (oldest != null && oldest.millis() >= limit && !keepers.getFirst().isReported) {
+      keepers.getFirst().isReported = true;
+      LOG.warn(
+          "a Spring transaction has kept a lock for {} ms after its unlock, so nobody else can take it name={} thread=\"{}\"",
+          oldest.millis(),
+          storedName,
+          oldest.thread());
+    }
   }
 
   /** Starts what was put off for the transaction, unless another one still keeps the lock. */
-  private synchronized CompletableFuture<Void> leave(SpringTransaction transaction) {
-    keepers.remove(transaction);
+  private synchronized CompletableFuture<Void> leave(Keeper ended) {
+    keepers = keepers.stream().filter(keeper -> !keeper.equals(ended)).toList();
     if (keepers.isEmpty()) {
       loop.keptLocks().remove(storedName, this);
     }
-    if ((user == null || isDowngradeDue) && endExclusionUnlessKept()) {
-      return user == null ? first.tenure().requestRelease() : loop.write(0, lock::downgrade).send();
-    }
-    return CompletableFuture.completedFuture(null);
+    HoldState next = acquisition.endTransaction();
+    loop.run(this::offerTurn);
+    return next.isDowngraded() ? downgrade() : release();
   }
 
-  /** A hold whose release and downgrade wait for the transactions. */
-  private final class Use extends Hold {
-    Use(Hold plain) {
-      super(plain);
-    }
-
-    @Override
-    public boolean isHeld() {
-      return super.isHeld() && isUsedBy(this);
-    }
-
-    @Override
-    public void close() {
-      EventLoops.refuseToBlock();
-      if (letGo(this)) {
-        super.close();
-      }
-    }
-
-    @Override
-    public CompletionStage<Void> closeAsync() {
-      return MachineThreads.isCurrent() || letGo(this) // The superclass refuses a machine.
-          ? super.closeAsync()
-          : CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    void downgrade() {
-      if (requestDowngrade()) {
-        super.downgrade();
-      }
-    }
-
-    @Override
-    void joinTransaction() {
-      TransactionalLock.this.joinTransaction();
-    }
-  }
-
-  private final class Participation implements SpringTransaction.Participant {
+  /** One open transaction that keeps the lock. The enclosing object guards its fields. */
+  private final class Keeper implements SpringTransaction.Participant {
     private final SpringTransaction transaction;
+    private final Thread thread = Thread.currentThread();
+    private long keptNanos;
+    private long updatedNanos;
+    private boolean isClockRunning;
+    private boolean isReported;
 
-    Participation(SpringTransaction transaction) {
+    Keeper(SpringTransaction transaction) {
       this.transaction = transaction;
+    }
+
+    boolean belongsTo(SpringTransaction other) {
+      return transaction.equals(other);
+    }
+
+    void runClock(boolean runs) {
+      long now = System.nanoTime();
+      keptNanos += isClockRunning ? now - updatedNanos : 0;
+      updatedNanos = now;
+      isClockRunning = runs;
+    }
+
+    Keeping keeping() {
+      runClock(isClockRunning);
+      return new Keeping(thread.getName(), TimeUnit.NANOSECONDS.toMillis(keptNanos));
     }
 
     /**
@@ -166,27 +220,27 @@ final class TransactionalLock {
      */
     @Override
     public Runnable beginCommitCheck() {
+      String key = acquisition.lock().key();
       CompletableFuture<Boolean> isDeleted =
-          loop.read(() -> client.get(lock.key()).map(this::isNotOwn))
+          loop.read(() -> client.get(key).map(this::isNotOwn))
               .send()
               .exceptionally(unavailable -> false);
       return () -> {
-        boolean wasDeleted = first.loss().isEmpty() && Call.join(isDeleted);
-        first.checkNotLost(name);
-        if (wasDeleted) {
-          throw new LockLostException(name, first.fencingToken(), ClientErrors.keyLost(lock.key()));
+        if (state().loss() == null && Call.join(isDeleted)) {
+          acquisition.lose(ClientErrors.keyLost(key));
         }
+        checkNotLost(name);
       };
     }
 
     private boolean isNotOwn(KeyValue item) {
-      return item == null || item.createRevision() != lock.fencingToken();
+      return item == null || item.createRevision() != acquisition.lock().fencingToken();
     }
 
     @Override
     public Runnable beginRelease() {
       // The client keeps retrying a release that fails.
-      CompletableFuture<Void> released = leave(transaction).exceptionally(notReleasedYet -> null);
+      CompletableFuture<Void> released = leave(this).exceptionally(notReleasedYet -> null);
       return () -> Call.join(released);
     }
   }

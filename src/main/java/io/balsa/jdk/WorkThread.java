@@ -36,7 +36,6 @@ final class WorkThread {
     InterruptibleTask task = InterruptibleTask.begin();
     Thread thread = Thread.currentThread();
     running.put(thread, scope);
-    scope.runsAs(task);
     scope.onCancellation(
         () -> {
           // A scope is also cancelled when its work has ended.
@@ -45,16 +44,12 @@ final class WorkThread {
           }
         });
     try {
-      Scope.run(scope, work);
+      Scope.run(scope, work, task);
       return null;
     } catch (Throwable e) {
       return e;
     } finally {
       running.remove(thread);
-      boolean isPending = task.end();
-      if (task.wasInterrupted()) {
-        scope.noteInterrupt(/* isConsumed= */ !isPending);
-      }
     }
   }
 

@@ -3,12 +3,8 @@ package io.balsa.jdk;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.scope.ScopedCall;
-import io.balsa.client.spi.InternalClient;
 import io.balsa.kit.Await;
-import io.balsa.kit.Seed;
 import io.balsa.kit.StalledChannel;
-import io.balsa.sim.ClientCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,13 +53,10 @@ class ApplicationThreadsTest {
   void asynchronousWorkDoesNotRunOnItsCallerEvenIfTheLockIsAlreadyAcquired() {
     CompletableFuture<Hold> acquired = balsa.lock("l").lockAsync().toCompletableFuture();
     assertThat(acquired).succeedsWithin(Await.LIMIT);
-    ClientCluster simulated = new ClientCluster(Seed.of(getClass()));
-    ScopedCall call = InternalClient.of(simulated.client()).calls().begin("lock=l");
 
     CompletionStage<Thread> worker =
         HeldWork.runAsync(
             "l",
-            call,
             acquired,
             task -> new Thread(task).start(),
             hold -> CompletableFuture.completedFuture(Thread.currentThread()));

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.scope.BareLock;
+import io.balsa.client.scope.Acquisition;
 import io.balsa.kit.LogLines;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ class CloseUnderHolderTest {
   private static BalsaMember member;
 
   private final BalsaStore store = BalsaStore.connect(Stores.url(member));
-  private final LogLines log = LogLines.of(BareLock.class.getPackage());
+  private final LogLines log = LogLines.of(Acquisition.class.getPackage());
 
   record Held(CompletionStage<BalsaException> lost, Runnable release) {
     Held(Hold hold) {

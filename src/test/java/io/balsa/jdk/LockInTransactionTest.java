@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaLockRegistry;
 import java.time.Duration;
@@ -52,6 +53,7 @@ class LockInTransactionTest {
     WRITE_LOCK,
     LOCK_ASYNC,
     TRY_LOCK_ASYNC,
+    CALL_ASYNC,
     CLOSE_IN_THE_WORK,
     REGISTRY;
 
@@ -65,6 +67,7 @@ class LockInTransactionTest {
         case LOCK_ASYNC -> done(lock.lockAsync()).close();
         case TRY_LOCK_ASYNC ->
             done(done(lock.tryLockAsync(Duration.ZERO)).orElseThrow().closeAsync());
+        case CALL_ASYNC -> done(lock.callAsync(CompletableFuture::completedFuture));
         case CLOSE_IN_THE_WORK -> lock.run(Hold::close);
         case REGISTRY -> lockAndUnlock(new BalsaLockRegistry(store).obtain("n"));
       }
@@ -113,7 +116,7 @@ class LockInTransactionTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CALL_ASYNC") // Its work has no transaction.
   void theReleaseWaitsForTheCommitAndTheLockCanBeTakenAgain(Use use) {
     inTransaction(
         () -> {
@@ -254,7 +257,7 @@ class LockInTransactionTest {
   }
 
   @Test
-  void workOnAnotherThreadBeginsAfterTheCommit() {
+  void anotherThreadsWorkBeginsAfterTheCommit() {
     CompletableFuture<List<String>> seen = new CompletableFuture<>();
     CompletableFuture<CompletionStage<?>> call = new CompletableFuture<>();
 
@@ -262,13 +265,142 @@ class LockInTransactionTest {
         () -> {
           Use.RUN.once();
           call.complete(
-              lock.callAsync(
-                  hold -> CompletableFuture.completedFuture(seen.complete(List.copyOf(ends)))));
+              Stores.run(() -> lock.call(hold -> seen.complete(List.copyOf(ends)))).result());
           never("the work begins", MOMENT, seen::isDone);
         });
 
     done(done(call));
     assertThat(done(seen)).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void theCallsOfATransactionTakeTurnsWithItsAsynchronousWork() {
+    List<String> steps = new CopyOnWriteArrayList<>();
+    CompletableFuture<Void> first = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          CompletionStage<?> slow = lock.callAsync(hold -> first.thenRun(() -> steps.add("first")));
+          CompletionStage<?> next =
+              lock.callAsync(hold -> CompletableFuture.completedFuture(steps.add("second")));
+          assertThat(lock.tryLock()).isFalse();
+          never("the second work begins", MOMENT, () -> !steps.isEmpty());
+
+          first.complete(null);
+          lock.run(hold -> steps.add("third"));
+
+          done(slow);
+          done(next);
+        });
+
+    assertThat(steps).containsExactly("first", "second", "third");
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void asynchronousWorkThatOutlastsTheTransactionKeepsTheLock() {
+    CompletableFuture<Void> work = new CompletableFuture<>();
+    List<CompletionStage<?>> calls = new CopyOnWriteArrayList<>();
+
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          calls.add(lock.callAsync(hold -> work));
+          calls.add(lock.callAsync(hold -> CompletableFuture.completedFuture(null)));
+        });
+
+    assertThat(member.lock("n").tryLock()).isFalse();
+    work.complete(null);
+    calls.forEach(Stores::done);
+  }
+
+  @Test
+  void aClosedHoldDoesNotReleaseTheHoldThatItsTransactionTakesNext() {
+    List<Hold> holds = new CopyOnWriteArrayList<>();
+
+    inTransaction(
+        () -> {
+          Hold first = done(lock.lockAsync());
+          first.close();
+          holds.add(done(lock.lockAsync()));
+          first.close();
+          assertThat(first.isHeld()).isFalse();
+        });
+
+    assertThat(holds.getFirst().isHeld()).isTrue();
+    holds.getFirst().close();
+  }
+
+  /** Runs all cases together, because each takes over 20 s. */
+  @Test
+  @Tag("extended")
+  void aWaitBehindOneTransactionEndsButNotAWaitBehindSeveralOrBehindWork() {
+    Duration ttl = Duration.ofSeconds(3);
+    Duration half = Duration.ofSeconds(13); // Two of these exceed the bound of 23 s.
+    Stores.Running<Boolean> behindWork;
+    CompletionStage<Hold> behindSeveral;
+    CompletionStage<Optional<Hold>> patient;
+    try (LogLines log = LogLines.of(TransactionalLock.class.getPackage());
+        Hold work = done(store.lock("worked", ttl).lockAsync())) {
+      behindWork = Stores.run(() -> store.lock("worked", ttl).call(Hold::isHeld));
+      CompletableFuture<Void> isKept = new CompletableFuture<>();
+      CompletableFuture<Void> mayCommit = new CompletableFuture<>();
+      Stores.Running<Object> deadlocked = keep("one", ttl, isKept, mayCommit);
+      done(isKept);
+      CompletableFuture<?> worker = Stores.run(() -> store.lock("one", ttl).call(h -> 1)).result();
+      CompletionStage<Hold> reader = store.readWriteLock("one", ttl).readLock().lockAsync();
+      patient = store.lock("one", ttl).tryLockAsync(Duration.ofHours(1));
+
+      CompletableFuture<Void> firstKeeps = new CompletableFuture<>();
+      CompletableFuture<Void> firstEnds = new CompletableFuture<>();
+      CompletableFuture<Void> secondEnds = new CompletableFuture<>();
+      keep("several", ttl, firstKeeps, firstEnds);
+      done(firstKeeps);
+      Stores.Running<Object> second = keep("several", ttl, new CompletableFuture<>(), secondEnds);
+      until("the second waits", () -> second.thread().getState() == Thread.State.WAITING);
+      behindSeveral = store.lock("several", ttl).lockAsync();
+      for (CompletableFuture<Void> end : List.of(firstEnds, secondEnds)) {
+        never("the last waiter gives up", half, behindSeveral.toCompletableFuture()::isDone);
+        end.complete(null);
+      }
+
+      assertThat(List.of(worker, reader))
+          .map(Stores::failure)
+          .allSatisfy(
+              failure ->
+                  assertThat(failure)
+                      .isInstanceOf(RefusedException.class)
+                      .hasMessageContainingAll("'one'", "'" + deadlocked.thread().getName() + "'"));
+      until(() -> log.count("WARN", "name=one", deadlocked.thread().getName()) == 1);
+      assertThat(log.find("WARN")).hasSize(1);
+      assertThat(member.lock("one").tryLock()).isFalse();
+      assertThat(work.isHeld()).isTrue();
+      mayCommit.complete(null);
+      done(deadlocked.result());
+    }
+    done(behindSeveral).close();
+    done(patient).orElseThrow().close();
+    assertThat(done(behindWork.result())).isTrue();
+  }
+
+  /** Starts a transaction that uses a lock, and then stays open until it may commit. */
+  private Stores.Running<Object> keep(
+      String name,
+      Duration ttl,
+      CompletableFuture<Void> isKept,
+      CompletableFuture<Void> mayCommit) {
+    Runnable work =
+        () -> {
+          assertThat(store.lock(name, ttl).tryRun(Duration.ofHours(1), hold -> {})).isTrue();
+          isKept.complete(null);
+          mayCommit.join();
+        };
+    return Stores.run(
+        () -> {
+          inTransaction(work);
+          return null;
+        });
   }
 
   @Test

@@ -78,6 +78,34 @@ class ScopedCallsTest {
   }
 
   @Test
+  void workThatHasClosedItsHoldCannotReenter() {
+    lock.run(
+        hold -> {
+          hold.close();
+
+          assertThatThrownBy(lock::tryLock).isExactlyInstanceOf(IllegalMonitorStateException.class);
+          assertThatThrownBy(() -> lock.run(this::fail)).hasMessageContaining("closed the hold");
+        });
+
+    assertThat(lock.call(Hold::isHeld)).isTrue();
+  }
+
+  @Test
+  void aNestedRunDoesNotHideThatItsThreadIsAtWork() {
+    BalsaStore session = balsa.exactlyOnce(Duration.ofMinutes(1));
+    FencedLock own = session.lock(name);
+
+    own.run(
+        hold -> {
+          own.run(nested -> {});
+          session.close();
+          assertThat(keys()).isOne();
+        });
+
+    until(() -> keys() == 0);
+  }
+
+  @Test
   void aLossIsThrownAfterTheWorkAndDoesNotHideWhatTheWorkThrew() {
     Work<Hold, RuntimeException> lose = hold -> balsa.deletePrefix("balsa/lock/" + name + "/");
 

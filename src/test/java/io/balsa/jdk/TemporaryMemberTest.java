@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
 import io.balsa.examples.Tally;
+import io.balsa.kit.Await;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +44,21 @@ class TemporaryMemberTest {
           .satisfies(self -> assertThat(self.peerUrls()).isEmpty());
     }
     assertThat(data).doesNotExist();
+  }
+
+  @Test
+  void closesWithoutWaitingForALeaderThatHasNotResigned() throws InterruptedException {
+    try (LogLines log = LogLines.warningsOf("io.balsa.client.scope")) {
+      BalsaMember balsa = BalsaMember.startTemporary();
+      Leadership leader = balsa.election("e", Duration.ofHours(1)).campaign("me");
+
+      CompletableFuture<Void> closed = balsa.closeAsync().toCompletableFuture();
+
+      // A store that waited for this leader would give up after 30 s.
+      Await.until("it has closed", Duration.ofSeconds(25), closed::isDone);
+      assertThat(leader.isHeld()).isFalse();
+      assertThat(log.find("WARN")).isEmpty();
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
+import io.balsa.client.scope.Acquisition;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
@@ -148,7 +149,7 @@ class TrustedLockTest {
 
   @Test
   void theLockOfAThreadThatHasEndedStaysHeldAndItsLossIsTold() throws InterruptedException {
-    try (LogLines log = LogLines.of(Tenure.class.getPackage())) {
+    try (LogLines log = LogLines.of(Acquisition.class.getPackage())) {
       Stores.Running<CompletionStage<BalsaException>> main =
           Stores.run(
               () -> {
@@ -170,7 +171,7 @@ class TrustedLockTest {
   @Test
   @Tag("extended")
   void aHoldThatItsCallerHasDroppedStaysHeldWithAWarning() {
-    try (LogLines log = LogLines.of(Tenure.class.getPackage())) {
+    try (LogLines log = LogLines.of(Acquisition.class.getPackage())) {
       done(lock.lockAsync().thenAccept(dropped -> {}));
 
       until(

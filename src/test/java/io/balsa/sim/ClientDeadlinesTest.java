@@ -90,7 +90,9 @@ class ClientDeadlinesTest {
     plain.put("unlock", held.unlock());
     plain.put(
         "tryLock",
-        client.lock("free", new LockOptions().setHolder("client"), Future.succeededFuture()));
+        client
+            .lockRequest("free", false, new LockOptions().setHolder("client"))
+            .hold(Future.succeededFuture()));
     plain.forEach((name, call) -> expectFailure(name, TIMEOUT_MILLIS, call));
     for (int i = 0; i < BURST; i++) {
       expectFailure("increment", TIMEOUT_MILLIS, client.counter("c").increment());

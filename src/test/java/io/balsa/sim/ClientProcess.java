@@ -94,14 +94,19 @@ final class ClientProcess {
     repeat(this::write);
     for (int i = 0; world.hasSharedLocks() && i < 2; i++) {
       repeat(
-          () -> share(READ, LOCK, Integer.MAX_VALUE, stop -> client.readLock(LOCK, options, stop)));
+          () ->
+              share(
+                  READ,
+                  LOCK,
+                  Integer.MAX_VALUE,
+                  stop -> client.lockRequest(LOCK, true, options).hold(stop)));
       repeat(
           () ->
               share(
                   SEMAPHORE,
                   SEMAPHORE,
                   PERMITS,
-                  stop -> client.permit(SEMAPHORE, PERMITS, options, stop)));
+                  stop -> client.permitRequest(SEMAPHORE, PERMITS, options).hold(stop)));
     }
     client
         .mirror(WatchOptions.ofPrefix(MIRRORED))
@@ -214,10 +219,16 @@ final class ClientProcess {
     Future<BalsaLock> acquired =
         switch (random.nextInt(4)) {
           case 0 -> timed("lock", Integer.MAX_VALUE, client.lock(LOCK, options));
-          case 1 -> timed("tryLock", 0, client.lock(LOCK, options, Future.succeededFuture()));
+          case 1 ->
+              timed(
+                  "tryLock",
+                  0,
+                  client.lockRequest(LOCK, false, options).hold(Future.succeededFuture()));
           case 2 ->
               timed(
-                  "tryLock with a time", waitMillis, client.lock(LOCK, options, sleep(waitMillis)));
+                  "tryLock with a time",
+                  waitMillis,
+                  client.lockRequest(LOCK, false, options).hold(sleep(waitMillis)));
           default ->
               timed(
                   "lock with a time",

@@ -8,6 +8,8 @@ import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
 import io.balsa.client.Scope;
+import io.balsa.client.scope.Acquisition;
+import io.balsa.client.scope.HoldRequest;
 import io.balsa.client.scope.RoutineLoop;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.sim.ShutdownHistory.Run;
@@ -66,28 +68,54 @@ final class ShutdownApplication {
   private final ClientCluster cluster;
   private final LockOptions options = new LockOptions().setTtlSeconds(TTL_SECONDS);
 
-  /** Returns once the client holds a bare lock, which shares its lease with the tasks' locks. */
-  ShutdownApplication(ShutdownWorld world, String name) {
+  /**
+   * Returns once the client holds a bare lock, which shares its lease with the tasks' locks.
+   *
+   * @param isInTransaction whether that lock is unlocked at once, and a transaction keeps it
+   */
+  ShutdownApplication(ShutdownWorld world, String name, boolean isInTransaction) {
     this.world = world;
     this.cluster = world.cluster;
     this.name = name;
     this.client = cluster.client();
-    BalsaLock lock = cluster.await(client.lock(name, options));
+    if (isInTransaction) {
+      keepInTransaction();
+    } else {
+      BalsaLock lock = cluster.await(client.lock(name, options));
+      holdUntil(lock.ended().otherwiseEmpty(), lock.key()).onSuccess(none -> lock.unlock());
+    }
+  }
+
+  /** Reports the same events as the JDK API does for a lock inside a Spring transaction. */
+  private void keepInTransaction() {
+    HoldRequest request = InternalClient.of(client).lockRequest(name, /* isRead= */ false, options);
+    Acquisition lock =
+        cluster.await(request.acquire(/* isScoped= */ true, Promise.promise().future()));
+    lock.joinTransaction();
+    lock.letGo();
+    lock.release();
+    lock.endWork();
+    holdUntil(lock.alarm(), lock.lock().key())
+        .onSuccess(
+            none -> {
+              lock.endTransaction();
+              lock.release();
+            });
+  }
+
+  /** Records a holder. The result succeeds when that holder has stopped after its notification. */
+  private Future<Void> holdUntil(Future<Void> notified, String key) {
     Task holder = new Task(name + "-holder", /* isBare= */ true);
-    Run run = new Run(holder, world.observe(lock.key()));
+    Run run = new Run(holder, world.observe(key));
     holder.runs.add(run);
     history.tasks.add(holder);
-    lock.ended()
-        .recover(
-            closing -> {
+    return notified
+        .compose(
+            none -> {
               run.notifiedMillis = cluster.millis();
               return after(holderStopMillis);
             })
-        .onSuccess(
-            none -> {
-              run.endedMillis = cluster.millis();
-              lock.unlock();
-            });
+        .onSuccess(none -> run.endedMillis = cluster.millis());
   }
 
   // ---- Starting work

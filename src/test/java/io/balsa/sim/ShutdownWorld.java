@@ -38,7 +38,9 @@ final class ShutdownWorld {
   }
 
   ShutdownApplication addApplication() {
-    ShutdownApplication application = new ShutdownApplication(this, "app" + applications.size());
+    ShutdownApplication application =
+        new ShutdownApplication(
+            this, "app" + applications.size(), /* isInTransaction= */ applications.size() % 2 == 1);
     applications.add(application);
     return application;
   }

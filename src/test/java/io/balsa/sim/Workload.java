@@ -106,10 +106,15 @@ enum Workload {
     LockOptions options = new LockOptions();
     Future<Void> now = Future.succeededFuture();
     return switch (this) {
-      case LOCK_WAITERS -> hold(cluster, internal.lock("job", options, now), WAIT_MILLIS);
+      case LOCK_WAITERS ->
+          hold(cluster, internal.lockRequest("job", false, options).hold(now), WAIT_MILLIS);
       case PERMITS ->
-          hold(cluster, internal.permit("exports", PERMIT_COUNT, options, now), WAIT_MILLIS);
-      case READERS -> hold(cluster, internal.readLock("catalog", options, now), WAIT_MILLIS);
+          hold(
+              cluster,
+              internal.permitRequest("exports", PERMIT_COUNT, options).hold(now),
+              WAIT_MILLIS);
+      case READERS ->
+          hold(cluster, internal.lockRequest("catalog", true, options).hold(now), WAIT_MILLIS);
       case ADDITIONS, SESSIONS, COMMANDS, QUERIES -> null;
     };
   }

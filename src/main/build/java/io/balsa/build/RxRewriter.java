@@ -29,34 +29,39 @@ public final class RxRewriter {
           // A result that is one of Balsa's own interfaces is a resource, such as a lock. It must
           // be released if it arrives after a disposal. The next rule takes the other results.
           new Rule(
-              "resources",
-              "AsyncResultSingle\\.toSingle\\((.*, __value -> io\\.balsa\\.rxjava3\\..*)\\);",
-              "io.balsa.client.rx.RxCalls.toResource($1, io.balsa.client.rx.Resources::release);").leavingNo("RxCalls\\.toSingle\\(.*io\\.balsa\\.rxjava3\\..*newInstance"),
+                  "resources",
+                  "AsyncResultSingle\\.toSingle\\((.*, __value -> io\\.balsa\\.rxjava3\\..*)\\);",
+                  "io.balsa.client.rx.RxCalls.toResource($1, io.balsa.client.rx.Resources::release);")
+              .leavingNo("RxCalls\\.toSingle\\(.*io\\.balsa\\.rxjava3\\..*newInstance"),
           // Vert.x's adapters for a call do not pass a disposal on.
+          new Rule("singles", "AsyncResultSingle\\.toSingle", "io.balsa.client.rx.RxCalls.toSingle")
+              .leavingNo("AsyncResultSingle\\."),
           new Rule(
-              "singles", "AsyncResultSingle\\.toSingle", "io.balsa.client.rx.RxCalls.toSingle").leavingNo("AsyncResultSingle\\."),
-          new Rule(
-              "completables",
-              "AsyncResultCompletable\\.toCompletable",
-              "io.balsa.client.rx.RxCalls.toCompletable").leavingNo("AsyncResultCompletable\\."),
+                  "completables",
+                  "AsyncResultCompletable\\.toCompletable",
+                  "io.balsa.client.rx.RxCalls.toCompletable")
+              .leavingNo("AsyncResultCompletable\\."),
           lazyGetter("ended"),
           lazyGetter("cancelled"),
           lazyGetter("synced"),
           // Nor do its adapters for a stream, which would leave a watch open. The items of a
           // typed value are the application's own objects, and so need no conversion either.
           new Rule(
-              "streams",
-              "io\\.vertx\\.rxjava3\\.core\\.streams\\.ReadStream\\.newInstance"
-                  + "\\((.*), (?:TypeArg\\.unknown\\(\\)|__typeArg_0)\\)",
-              "new io.balsa.client.rx.RxStream($1)").leavingNo("ReadStream\\.newInstance\\("),
+                  "streams",
+                  "io\\.vertx\\.rxjava3\\.core\\.streams\\.ReadStream\\.newInstance"
+                      + "\\((.*), (?:TypeArg\\.unknown\\(\\)|__typeArg_0)\\)",
+                  "new io.balsa.client.rx.RxStream($1)")
+              .leavingNo("ReadStream\\.newInstance\\("),
           new Rule(
-              "flowables",
-              "FlowableHelper\\.toFlowable\\(",
-              "io.balsa.client.rx.RxStream.flowableOf(").leavingNo("FlowableHelper\\."),
+                  "flowables",
+                  "FlowableHelper\\.toFlowable\\(",
+                  "io.balsa.client.rx.RxStream.flowableOf(")
+              .leavingNo("FlowableHelper\\."),
           new Rule(
-              "observables",
-              "ObservableHelper\\.toObservable\\(this\\.getDelegate\\(\\)\\)",
-              "toFlowable().toObservable()").leavingNo("ObservableHelper\\."),
+                  "observables",
+                  "ObservableHelper\\.toObservable\\(this\\.getDelegate\\(\\)\\)",
+                  "toFlowable().toObservable()")
+              .leavingNo("ObservableHelper\\."),
           // The generator describes an eager and a lazy method with the same words.
           new Rule(
               "javadoc",

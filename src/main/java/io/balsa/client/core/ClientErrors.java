@@ -195,6 +195,20 @@ public final class ClientErrors {
             + " the same order, or set your own limit with tryRun or tryLock");
   }
 
+  /** Ends a wait for a lock that only another thread's transaction has kept all that time. */
+  public static RefusedException lockKeptByTransaction(
+      String name, long waitMillis, String thread) {
+    return refused(
+        LOCKED,
+        ErrorKinds.LOCK_TIMEOUT,
+        Text.format(
+            "'%s' was not acquired within %d ms, because the Spring transaction of thread '%s'"
+                + " keeps it until that transaction ends. If the transaction waits for this call,"
+                + " this is a deadlock: take the lock outside the transaction. Otherwise, set your"
+                + " own limit with tryRun or tryLock",
+            name, waitMillis, thread));
+  }
+
   public static RefusedException sessionEnded(String session) {
     return refused(
         NOT_FOUND,

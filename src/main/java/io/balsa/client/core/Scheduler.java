@@ -75,6 +75,14 @@ public interface Scheduler {
     return Future.succeededFuture();
   }
 
+  /**
+   * Runs a quick check of threads or of the garbage collector about once a second, on another
+   * thread. Any thread may cancel it. The simulator never runs it, because neither is simulated.
+   */
+  default Pending inspectRegularly(Runnable check) {
+    return Pending.NONE;
+  }
+
   /** Whether this is the scheduler of a verticle, which may have been undeployed. */
   default boolean belongsToVerticle() {
     return false;

@@ -2,6 +2,7 @@ package io.balsa.client.core;
 
 import io.balsa.internals.CloseHooks;
 import io.balsa.internals.Contexts;
+import io.balsa.watchdog.Watchdog;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -127,6 +128,17 @@ public final class VertxScheduler implements Scheduler {
         .compose(none -> context.executeBlocking(ended::tryComplete))
         .onFailure(poolIsClosed -> ended.tryComplete());
     return ended.future();
+  }
+
+  @Override
+  public Pending inspectRegularly(Runnable check) {
+    Watchdog.Check each =
+        () -> {
+          check.run();
+          return Watchdog.ROUND_NANOS;
+        };
+    Watchdog.add(each);
+    return () -> Watchdog.remove(each);
   }
 
   @Override

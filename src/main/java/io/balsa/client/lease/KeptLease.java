@@ -262,7 +262,8 @@ public final class KeptLease implements Lease, Expiring {
 
   // ---- Expiry and revocation
 
-  private void expire() {
+  /** Gives up the lease because its time has run out. */
+  public void expire() {
     if (use != Use.STANDING || !usable.future().isComplete()) {
       abandon(expiry());
     }

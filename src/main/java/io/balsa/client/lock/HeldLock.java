@@ -3,25 +3,24 @@ package io.balsa.client.lock;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Condition;
-import io.balsa.client.Leadership;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Expiring;
-import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.data.HolderLimit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The handle that the application gets for an acquired lock, semaphore permit or leadership. It
- * wraps the holder's key in the cluster: the key's create revision is the fencing token, and
- * unlocking deletes the key. This class is thread-safe.
+ * A granted lock, semaphore permit or leadership. It wraps the holder's key in the cluster: the
+ * key's create revision is the fencing token, and unlocking deletes the key. It knows nothing of
+ * the holder's work. This class is thread-safe.
  */
-final class HeldLock implements BalsaLock, Leadership, Expiring {
+public final class HeldLock implements BalsaLock, Expiring {
   private static final Buffer MARK = Buffer.buffer("mark of a downgraded writer");
 
   private final Channel channel;
@@ -56,9 +55,9 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
     return channel.context().toCaller(key.ended());
   }
 
-  @Override
-  public boolean isCancelled() {
-    return key.ended().isComplete() || remainingMillis() <= 0;
+  /** Completes like {@link #ended}, but on the client's scheduler. */
+  public Future<Void> keyEnded() {
+    return key.ended();
   }
 
   @Override
@@ -71,8 +70,22 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
     return key.lease().expiry();
   }
 
-  KeptLease lease() {
-    return key.lease();
+  /** Returns the TTL that the cluster has granted. */
+  public long ttlMillis() {
+    return TimeUnit.SECONDS.toMillis(key.lease().ttlSeconds());
+  }
+
+  /** Gives up the lease as overdue. Must be called on the client's scheduler. */
+  public void expire() {
+    key.lease().expire();
+  }
+
+  /**
+   * Stops renewing the lease, as if the process had crashed. All locks of that lease are lost. Must
+   * be called on the client's scheduler.
+   */
+  public void letExpire(Throwable why) {
+    key.lease().lose(why);
   }
 
   @Override
@@ -80,12 +93,7 @@ final class HeldLock implements BalsaLock, Leadership, Expiring {
     return channel.context().release(key::delete);
   }
 
-  @Override
-  public Future<Void> resign() {
-    return unlock();
-  }
-
-  @Override
+  /** Publishes a leader's new value. */
   public Future<Void> proclaim(Buffer other) {
     return channel
         .send(LinkCalls.txn(whileHeld(key(), other)))

@@ -1,9 +1,7 @@
 package io.balsa.client.lock;
 
-import io.balsa.client.BalsaLock;
 import io.balsa.client.Election;
 import io.balsa.client.KeyValue;
-import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.lease.KeptLease;
@@ -19,7 +17,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -59,18 +56,18 @@ public final class Locks {
    * @param stop once this future completes, the request is refused instead of waiting behind
    *     another request
    */
-  public Future<BalsaLock> lock(
+  public Future<HeldLock> lock(
       Supplier<String> prefix, int limit, LockOptions options, Future<?> stop) {
     return hold(Kind.LOCK, prefix, limit, options, stop);
   }
 
   /** Requests a semaphore permit, in the same way as {@link #lock}. */
-  public Future<BalsaLock> permit(
+  public Future<HeldLock> permit(
       Supplier<String> prefix, int permits, LockOptions options, Future<?> stop) {
     return hold(Kind.PERMIT, prefix, permits, options, stop);
   }
 
-  private Future<BalsaLock> hold(
+  private Future<HeldLock> hold(
       Kind kind, Supplier<String> prefix, int limit, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
     return channel
@@ -79,34 +76,17 @@ public final class Locks {
             () -> {
               String keys = prefix.get();
               return holder(copy.getHolder())
-                  .compose(holder -> acquire(kind, keys, limit, holder, copy, stop))
-                  .map(lock -> lock);
+                  .compose(holder -> acquire(kind, keys, limit, holder, copy, stop));
             });
   }
 
   /** Campaigns in an election, and returns a future that completes when the candidate leads. */
-  public Future<Leadership> campaign(
+  public Future<HeldLock> campaign(
       String prefix, Buffer value, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
     return channel
         .context()
-        .call(
-            () ->
-                acquire(Kind.LEADERSHIP, prefix, HolderLimit.EXCLUSIVE, value, copy, stop)
-                    .map(lock -> lock));
-  }
-
-  /** Returns the TTL that the cluster has granted to a lock from this class. */
-  public static long ttlMillis(BalsaLock lock) {
-    return TimeUnit.SECONDS.toMillis(((HeldLock) lock).lease().ttlSeconds());
-  }
-
-  /**
-   * Stops renewing the lease of a lock from this class, as if the process had crashed. All locks of
-   * that lease are lost. Must be called on the client's scheduler.
-   */
-  public static void letExpire(BalsaLock lock, Throwable why) {
-    ((HeldLock) lock).lease().lose(why);
+        .call(() -> acquire(Kind.LEADERSHIP, prefix, HolderLimit.EXCLUSIVE, value, copy, stop));
   }
 
   /** Reads the key and value of the election's leader. The result is null if there is no leader. */

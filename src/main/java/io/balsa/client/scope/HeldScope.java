@@ -1,13 +1,14 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.BalsaLock;
 import io.balsa.client.Condition;
 import io.balsa.client.Scope;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Expiring;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.lock.HeldLock;
+import io.balsa.client.scope.HoldState.Verdict;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,106 +21,72 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the application's work under an acquired lock or leadership, and cancels the work if the
- * lock is lost or the client shuts down. The lock is released only after the work has ended.
- *
- * <p>The scope also tracks whether the work noticed a cancellation. Such work may have stopped
- * early, so it does not count as successful even if it returns normally.
- *
- * <p>Every {@link Scope} that Balsa passes to the application is an instance of this class. It must
- * be created on the client's scheduler.
+ * Runs the application's work under a granted lock or leadership, and maps the {@link
+ * HoldState.Verdict} to a future. It is also the {@link Scope} that the work gets. It must be
+ * created on the client's scheduler.
  */
 public class HeldScope implements Scope, Expiring {
   private static final Logger LOG = LoggerFactory.getLogger(HeldScope.class);
   private static final int CAUSES_MAX = 16; // Causes can form a cycle.
 
   private final ClientContext clientContext;
-  private final ScopedCall call;
-  private final BalsaLock hold;
-  private final Future<Void> ended;
+  private final Acquisition acquisition;
   private final Promise<Void> cancelled = Promise.promise();
-  private volatile boolean isListening; // Whether the work listens for its cancellation.
-  // Whether the work has noticed its cancellation, and so may have stopped early.
-  private volatile boolean isCancellationObserved;
-  private volatile boolean wasCancelledByTimeout;
+  private volatile Verdict verdict; // Null until the work has ended.
 
-  HeldScope(ClientContext clientContext, ScopedCall call, BalsaLock hold) {
+  HeldScope(ClientContext clientContext, Acquisition acquisition, HeldLock lock) {
     this.clientContext = clientContext;
-    this.call = call;
-    this.hold = hold;
-    this.ended = hold.ended();
-    ended.onComplete(none -> cancelled.tryComplete());
-    call.cancelled().onComplete(none -> cancelled.tryComplete());
+    this.acquisition = acquisition;
+    acquisition.grant(lock);
+    acquisition.alarm().onComplete((none, _) -> acquisition.onScheduler(cancelled::tryComplete));
   }
 
-  public final ScopedCall call() {
-    return call;
+  public final Acquisition acquisition() {
+    return acquisition;
   }
 
   @Override
   public final long fencingToken() {
-    return hold.fencingToken();
+    return acquisition.lock().fencingToken();
   }
 
   @Override
   public final Condition held() {
-    return hold.held();
+    return acquisition.lock().held();
   }
 
   @Override
   public final Future<Void> cancelled() {
-    isListening = true;
+    acquisition.listen();
     return clientContext.toCaller(cancelled.future());
   }
 
   @Override
   public final boolean isCancelled() {
-    // After a pause of the process, the lease's timer may not have fired yet.
-    if (cancelled.future().isComplete() || remainingMillis() <= 0) {
-      markCancellationObserved();
-    }
-    return isCancellationObserved;
+    return !acquisition.poll();
   }
 
   /**
-   * Runs an adapter's action on cancellation. Unlike {@link #cancelled}, this does not count as the
-   * work noticing the cancellation.
+   * Runs an adapter's action on the scheduler when {@link #cancelled} completes. This does not
+   * count as the work noticing the cancellation.
    */
   public final void onCancellation(Runnable action) {
     cancelled.future().onComplete(none -> action.run());
   }
 
-  /**
-   * Records that the work has noticed a cancellation. The cause may be a lease expiry that the
-   * scheduler has not reported yet.
-   */
-  public final void markCancellationObserved() {
-    isCancellationObserved = true;
-  }
-
   @Override
   public final long remainingMillis() {
-    return ((Expiring) hold).remainingMillis();
+    return acquisition.lock().remainingMillis();
   }
 
   @Override
   public final BalsaException expiry() {
-    return ((Expiring) hold).expiry();
+    return acquisition.lock().expiry();
   }
 
-  /** Signals the work to stop because its time is up, although the lock is still held. */
-  final void cancelAtTimeout() {
-    wasCancelledByTimeout = !cancelled.future().isComplete();
-    cancelled.tryComplete();
-  }
-
-  /** Returns whether a timeout cancelled the work before any shutdown or loss of the lock did. */
-  public final boolean wasCancelledByTimeout() {
-    return wasCancelledByTimeout;
-  }
-
+  /** Returns whether the lock's key is gone, or may be. */
   final boolean hasEnded() {
-    return ended.isComplete();
+    return acquisition.lock().keyEnded().isComplete();
   }
 
   /**
@@ -127,15 +94,15 @@ public class HeldScope implements Scope, Expiring {
    * has begun, any failure is a {@link WorkFailure}.
    */
   final <T> Future<T> run(Scheduler caller, Supplier<Future<T>> work) {
-    if (hasEnded() || remainingMillis() <= 0 || !call.beginWork()) {
-      return Future.failedFuture(loss());
+    if (!acquisition.receive()) {
+      return Future.failedFuture(reason());
     }
     Promise<T> outcome = Promise.promise();
-    call.abandoned().onComplete(none -> outcome.tryFail(WorkFailure.cancelled(null)));
+    acquisition.onAbandonment(() -> outcome.tryFail(WorkFailure.cancelled(null)));
     try {
       caller.later(
           () -> {
-            if (call.isWithdrawn()) { // The caller gave up while this task was queued.
+            if (acquisition.isWithdrawn()) { // The caller gave up while this task was queued.
               clientContext.scheduler().run(() -> outcome.tryFail(ClientErrors.withdrawn()));
             } else {
               begin(work).onComplete(done -> finish(done, caller, outcome));
@@ -148,35 +115,38 @@ public class HeldScope implements Scope, Expiring {
   }
 
   private <T> Future<T> begin(Supplier<Future<T>> work) {
-    call.enterThread();
+    Thread outer = acquisition.holder().enterThread();
     try {
       return Objects.requireNonNull(work.get(), "the work's future");
     } catch (Throwable thrown) {
       return Future.failedFuture(thrown);
     } finally {
-      call.leaveThread();
+      acquisition.holder().leaveThread(outer);
     }
   }
 
   /**
-   * Decides the outcome while still on the work's thread, because a cancellation that arrives later
-   * cannot have cut the work short.
+   * Judges the work; only the first call counts. Call this on the work's own thread as soon as the
+   * work has ended, because a stop that arrives later cannot have cut the work short.
    */
+  public final void judge(boolean hasThrown) {
+    if (verdict == null) {
+      verdict = acquisition.state().verdict(hasThrown);
+    }
+  }
+
   private <T> void finish(AsyncResult<T> work, Scheduler caller, Promise<T> outcome) {
-    boolean wasCancelled =
-        isCancellationObserved
-            || (cancelled.future().isComplete() && (isListening || work.failed()));
+    judge(work.failed());
     Runnable report =
         () -> {
-          if (wasCancelled) {
-            outcome.tryFail(WorkFailure.cancelled(work.cause()));
-          } else if (work.failed()) {
-            outcome.tryFail(WorkFailure.failed(work.cause()));
-          } else {
-            outcome.tryComplete(work.result());
+          switch (verdict) {
+            case STOPPED -> outcome.tryFail(WorkFailure.cancelled(work.cause()));
+            case FAILED -> outcome.tryFail(WorkFailure.failed(work.cause()));
+            // The release, or the write that records a job's run, reports the loss.
+            case DONE, LOST -> outcome.tryComplete(work.result());
           }
         };
-    if (wasCancelled || (work.failed() && isCutShort(work.cause()))) {
+    if (verdict == Verdict.STOPPED || (work.failed() && isCutShort(work.cause()))) {
       Future<?> stepsEnded = caller.blockingStepsEnded();
       clientContext.scheduler().run(() -> awaitSteps(stepsEnded, report));
     } else {
@@ -211,58 +181,45 @@ public class HeldScope implements Scope, Expiring {
                     "an executeBlocking step still runs {} ms after the work was cut short;"
                         + " releasing the lock {}",
                     Shutdown.WORK_MILLIS,
-                    call.name());
+                    acquisition.name());
               }
               report.run();
             });
   }
 
-  /** Returns why the lock was lost before its release, or otherwise why the work was cancelled. */
-  final BalsaException loss() {
-    if (ended.cause() instanceof BalsaException known) {
-      return known;
-    }
-    if (clientContext.isClosed()) {
-      return clientContext.closedError();
-    }
-    if (call.cancellation() != null) {
-      return call.cancellation();
-    }
-    return remainingMillis() <= 0 ? expiry() : ClientErrors.keyLost(hold.key());
+  /** Returns why the work had to stop. If no stop is known, a guarded write has missed the key. */
+  final BalsaException reason() {
+    BalsaException known = acquisition.state().reason();
+    return known != null ? known : ClientErrors.keyLost(acquisition.lock().key());
   }
 
   /** Releases the lock. A failure is not reported, because the client keeps retrying. */
   final Future<Void> release() {
     cancelled.tryComplete();
-    Future<Void> released = hold.unlock().otherwiseEmpty();
-    // A closing client need not wait for the release: it revokes the lease anyway, and there may be
-    // no quorum.
-    call.endWork();
+    Future<Void> released = acquisition.unlock().otherwiseEmpty();
+    acquisition.endWork();
     return released;
   }
 
   /**
-   * Releases the lock, and returns the work's outcome. A success counts only if the lock was held
-   * throughout the work.
+   * Releases the lock, and returns the work's outcome. A shutdown waits for this release, because
+   * only the deletion shows for certain that the lock was held throughout the work.
    */
   final <T> Future<T> release(AsyncResult<T> work) {
-    boolean wasLost = ended.failed() || clientContext.isClosed();
-    return hold.unlock()
-        .transform(
-            released -> {
-              if (work.cause() instanceof WorkFailure failure) {
-                return Future.failedFuture(
-                    failure.getCause() == null
-                        ? ClientErrors.cancelledWork(loss())
-                        : failure.getCause());
-              }
-              if (work.failed()) {
-                return Future.failedFuture(work.cause());
-              }
-              // A failed release also fails "ended", but does not show that the lock was lost.
-              return wasLost || (released.succeeded() && ended.failed())
-                  ? Future.failedFuture(ClientErrors.lostDuringWork(loss()))
-                  : Future.succeededFuture(work.result());
-            });
+    return acquisition.unlock().transform(released -> outcome(work));
+  }
+
+  private <T> Future<T> outcome(AsyncResult<T> work) {
+    Throwable thrown = work.cause() instanceof WorkFailure own ? own.getCause() : work.cause();
+    if (thrown != null) {
+      return Future.failedFuture(thrown);
+    }
+    BalsaException loss = acquisition.state().loss();
+    if (loss != null) {
+      return Future.failedFuture(ClientErrors.lostDuringWork(loss));
+    }
+    return work.succeeded()
+        ? Future.succeededFuture(work.result())
+        : Future.failedFuture(ClientErrors.cancelledWork(reason()));
   }
 }

@@ -1,7 +1,6 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.BalsaLock;
 import io.balsa.client.JobRun;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
@@ -16,6 +15,7 @@ import io.balsa.client.job.JobPlanner;
 import io.balsa.client.job.JobRecord;
 import io.balsa.client.job.JobState;
 import io.balsa.client.job.PeriodRange;
+import io.balsa.client.lock.HeldLock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * store, runs the application's work, and records the outcome. Each write succeeds only if the lock
  * is still held, so a client that has lost the lock cannot overwrite its successor's record.
  */
-final class JobExecution extends HeldScope implements JobRun {
+public final class JobExecution extends HeldScope implements JobRun {
   private static final Logger LOG = LoggerFactory.getLogger(JobExecution.class);
 
   /** The state that all executions of a job share. */
@@ -56,7 +56,7 @@ final class JobExecution extends HeldScope implements JobRun {
   private long durationMillis;
   private RefusedException timeout; // Null unless the work has timed out.
 
-  JobExecution(Shared job, ScopedCall call, BalsaLock lock) {
+  JobExecution(Shared job, Acquisition call, HeldLock lock) {
     super(job.clientContext, call, lock);
     this.job = job;
     this.scheduler = job.clientContext.scheduler();
@@ -85,8 +85,9 @@ final class JobExecution extends HeldScope implements JobRun {
   Future<Boolean> recordStart(JobState state, JobPlanner.Run due, String instance) {
     run = due;
     // From here on a shutdown waits, so that it can withdraw the attempt from the record.
-    if (!call().beginWork()) {
-      return Future.failedFuture(call().cancellation());
+    if (!acquisition().receive()) {
+      RefusedException why = acquisition().cancellation();
+      return Future.failedFuture(why != null ? why : ClientErrors.beforeSending(reason(), "job: "));
     }
     begun = job.planner.begun(state, due, fencingToken(), instance, scheduler.wallMillis());
     return Retry.until(
@@ -105,7 +106,7 @@ final class JobExecution extends HeldScope implements JobRun {
   }
 
   private boolean shouldContinue() {
-    return !hasEnded() && call().cancellation() == null && !job.clientContext.isClosed();
+    return !hasEnded() && acquisition().cancellation() == null && !job.clientContext.isClosed();
   }
 
   private void logMissed(PeriodRange missed) {
@@ -131,7 +132,7 @@ final class JobExecution extends HeldScope implements JobRun {
   // ---- The work
 
   /** Runs the work, and succeeds once the period is recorded as done. */
-  Future<Void> perform(Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+  Future<Void> perform(Scheduler caller, Function<? super JobExecution, ? extends Future<?>> work) {
     return work(caller, work)
         .compose(
             none -> {
@@ -146,7 +147,8 @@ final class JobExecution extends HeldScope implements JobRun {
             this::recordFailure);
   }
 
-  private Future<Void> work(Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+  private Future<Void> work(
+      Scheduler caller, Function<? super JobExecution, ? extends Future<?>> work) {
     long limit = job.planner.timeoutMillis();
     Scheduler.Pending timer =
         limit == 0 ? Scheduler.Pending.NONE : scheduler.after(limit, () -> timeOut(limit));
@@ -163,7 +165,7 @@ final class JobExecution extends HeldScope implements JobRun {
     if (shouldContinue()) {
       timeout = ClientErrors.timeout("the run was cancelled at its timeout of " + limit + " ms");
       LOG.warn("cancelling a run at its timeout job={} {}", job.keys.name(), logFields());
-      cancelAtTimeout();
+      acquisition().timeOut();
     }
   }
 
@@ -179,17 +181,17 @@ final class JobExecution extends HeldScope implements JobRun {
     }
     Throwable thrown = workFailure.getCause();
     if (thrown == null) {
-      thrown = ClientErrors.notRecorded(job.keys.name(), timeout != null ? timeout : loss());
+      thrown = ClientErrors.notRecorded(job.keys.name(), timeout != null ? timeout : reason());
     }
     if (workFailure.isCancellation() && timeout == null) {
-      if (call().cancellation() != null && job.planner.isScheduled()) {
+      if (acquisition().cancellation() != null && job.planner.isScheduled()) {
         LOG.info(
             "the run was cancelled, and will be repeated unless its period ends first job={} {}",
             job.keys.name(),
             logFields());
       }
       // If it was not a shutdown, the lock is lost, and the next holder counts the attempt.
-      boolean isShutdown = call().cancellation() != null;
+      boolean isShutdown = acquisition().cancellation() != null;
       return recordAndFail(
           isShutdown ? begun.withdrawn(durationMillis) : null, WorkFailure.cancelled(thrown));
     }
@@ -238,7 +240,7 @@ final class JobExecution extends HeldScope implements JobRun {
                 return Future.succeededFuture();
               }
               if (!(written.cause() instanceof BalsaException refusal) || hasEnded()) {
-                return Future.failedFuture(ClientErrors.notRecorded(job.keys.name(), loss()));
+                return Future.failedFuture(ClientErrors.notRecorded(job.keys.name(), reason()));
               }
               BalsaException why =
                   ClientErrors.isDenied(refusal)
@@ -257,7 +259,7 @@ final class JobExecution extends HeldScope implements JobRun {
                     why.getMessage());
               }
               long millis = Math.min(remaining, backoff.nextMillis(scheduler.random()));
-              return call()
+              return acquisition()
                   .pause(scheduler, millis, Promise.promise())
                   .compose(none -> recordSuccess(backoff, false));
             });

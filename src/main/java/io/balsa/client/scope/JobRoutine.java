@@ -1,7 +1,6 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.Change;
-import io.balsa.client.JobRun;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VerticleInstance;
 import io.balsa.client.job.JobPlanner;
@@ -36,7 +35,7 @@ final class JobRoutine {
   private final JobPlanner planner;
   private final Scheduler scheduler;
   private final Scheduler caller;
-  private final Function<JobRun, ? extends Future<?>> work;
+  private final Function<? super JobExecution, ? extends Future<?>> work;
   private final ControlWatches.Listener control;
   private final JobRunner runner;
   private RoutineLoop routineLoop;
@@ -47,7 +46,7 @@ final class JobRoutine {
       JobPlanner planner,
       ControlWatches controls,
       Scheduler caller,
-      Function<JobRun, ? extends Future<?>> work) {
+      Function<? super JobExecution, ? extends Future<?>> work) {
     this.parts = parts;
     this.planner = planner;
     this.scheduler = parts.clientContext().scheduler();
@@ -65,13 +64,13 @@ final class JobRoutine {
   }
 
   /** Runs the job if it is due, and returns the time until the next round. */
-  Future<Long> round(ScopedCall call) {
+  Future<Long> round(Acquisition call) {
     Promise<Long> sleep = Promise.promise();
     standBy(call, sleep);
     return sleep.future();
   }
 
-  private void standBy(ScopedCall call, Promise<Long> sleep) {
+  private void standBy(Acquisition call, Promise<Long> sleep) {
     if (call.cancellation() != null) {
       sleep.complete(1L);
       return;
@@ -94,7 +93,7 @@ final class JobRoutine {
   }
 
   /** Completes when a key of the lock is deleted, the call is cancelled, or a TTL has passed. */
-  private Future<Void> awaitRelease(ScopedCall call, long revision) {
+  private Future<Void> awaitRelease(Acquisition call, long revision) {
     Promise<Void> over = Promise.promise();
     DeletionWatch watch =
         DeletionWatch.following(

@@ -1,7 +1,6 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.ErrorKinds;
-import io.balsa.client.JobRun;
 import io.balsa.client.LockOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientContext;
@@ -71,7 +70,9 @@ final class JobRunner {
   }
 
   Future<Outcome> tryOnce(
-      ScopedCall call, Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+      Acquisition call,
+      Scheduler caller,
+      Function<? super JobExecution, ? extends Future<?>> work) {
     DueCheck once = new DueCheck(call, caller, work);
     return once.begin().andThen(ended -> once.releasePermits()).recover(keys::explainDenial);
   }
@@ -125,13 +126,16 @@ final class JobRunner {
    * application paces its own calls of {@code runIfDue}.
    */
   private final class DueCheck {
-    private final ScopedCall call;
+    private final Acquisition call;
     private final Scheduler caller;
-    private final Function<JobRun, ? extends Future<?>> work;
+    private final Function<? super JobExecution, ? extends Future<?>> work;
     private final Permits.Claim startPermit = parts.scheduled().starts().claim();
     private final Permits.Claim runPermit = parts.scheduled().runs().claim();
 
-    DueCheck(ScopedCall call, Scheduler caller, Function<JobRun, ? extends Future<?>> work) {
+    DueCheck(
+        Acquisition call,
+        Scheduler caller,
+        Function<? super JobExecution, ? extends Future<?>> work) {
       this.call = call;
       this.caller = caller;
       this.work = work;
@@ -224,7 +228,7 @@ final class JobRunner {
                 // lost.
                 return retries > 0 && !execution.hasEnded()
                     ? runUnder(execution, retries - 1)
-                    : Future.failedFuture(ClientErrors.beforeSending(execution.loss(), "job: "));
+                    : Future.failedFuture(ClientErrors.beforeSending(execution.reason(), "job: "));
               });
     }
   }

@@ -1,10 +1,9 @@
 package io.balsa.client.scope;
 
-import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
-import io.balsa.client.PartitionScope;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Scheduler;
+import io.balsa.client.lock.HeldLock;
 import io.balsa.data.HolderLimit;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
 final class PartitionRoutine implements ClientRoutine {
   private final QueuePartitions partitions;
   private final LockOptions options;
-  private final Function<PartitionScope, ? extends Future<?>> work;
+  private final Function<? super OwnedScope, ? extends Future<?>> work;
   private final ClientContext clientContext;
   private final Scheduler caller;
   private final CountBarrier barrier;
@@ -41,25 +40,11 @@ final class PartitionRoutine implements ClientRoutine {
   private volatile RoutineLoop presenceLoop;
   private BitSet share = new BitSet();
 
-  private static final class OwnedScope extends HeldScope implements PartitionScope {
-    private final int partition;
-
-    OwnedScope(ClientContext clientContext, ScopedCall call, BalsaLock lock, int partition) {
-      super(clientContext, call, lock);
-      this.partition = partition;
-    }
-
-    @Override
-    public int partition() {
-      return partition;
-    }
-  }
-
   /** Creates the routine. Must be called by the application, on whose context the work runs. */
   PartitionRoutine(
       QueuePartitions partitions,
       LockOptions options,
-      Function<PartitionScope, ? extends Future<?>> work) {
+      Function<? super OwnedScope, ? extends Future<?>> work) {
     this.partitions = partitions;
     this.options = options;
     this.work = work;
@@ -102,7 +87,7 @@ final class PartitionRoutine implements ClientRoutine {
 
   // ---- The share
 
-  private Future<Long> attend(ScopedCall call) {
+  private Future<Long> attend(Acquisition call) {
     return lock(partitions.keys().presences(partitions.count()), HolderLimit.READERS, call)
         .compose(
             presence ->
@@ -113,7 +98,7 @@ final class PartitionRoutine implements ClientRoutine {
         .map(RoutineLoop.PAUSE_MILLIS);
   }
 
-  private Future<BalsaLock> lock(String prefix, int holders, ScopedCall call) {
+  private Future<HeldLock> lock(String prefix, int holders, Acquisition call) {
     return partitions.locks().lock(() -> prefix, holders, options, call.cancelled());
   }
 
@@ -157,7 +142,7 @@ final class PartitionRoutine implements ClientRoutine {
     loop.start();
   }
 
-  private Future<Long> own(int partition, ScopedCall call) {
+  private Future<Long> own(int partition, Acquisition call) {
     String prefix = partitions.keys().owners(partitions.count(), partition);
     return lock(prefix, HolderLimit.EXCLUSIVE, call)
         .map(lock -> new OwnedScope(clientContext, call, lock, partition))

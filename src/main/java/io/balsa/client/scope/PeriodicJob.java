@@ -45,7 +45,11 @@ public final class PeriodicJob implements Job {
 
   @Override
   public <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work) {
-    Objects.requireNonNull(work, "work");
+    return executeIfDue(Objects.requireNonNull(work, "work"));
+  }
+
+  /** Works like {@link #runIfDue}, for an adapter that reports the work's events. */
+  public <T> Future<Boolean> executeIfDue(Function<? super JobExecution, Future<T>> work) {
     Scheduler caller = scheduler.ofCaller();
     return scopes.once(
         "job=" + parts.keys().name(),
@@ -109,7 +113,7 @@ public final class PeriodicJob implements Job {
   }
 
   /** Works like {@link #schedule}, for a caller that has {@linkplain #claimName the name}. */
-  public <T> RoutineLoop scheduleClaimed(Function<JobRun, Future<T>> work) {
+  public <T> RoutineLoop scheduleClaimed(Function<? super JobExecution, Future<T>> work) {
     Scheduler caller = clientContext.schedulerOfCaller();
     VerticleInstance owner = VerticleInstance.current();
     JobRoutine routine =

@@ -64,7 +64,7 @@ final class Permits {
     }
 
     /** Waits for a permit, and fails if the call is cancelled first. */
-    Future<Void> acquire(ScopedCall call) {
+    Future<Void> acquire(Acquisition call) {
       if (tryAcquire()) {
         return Future.succeededFuture();
       }

@@ -1,6 +1,5 @@
 package io.balsa.client.scope;
 
-import io.balsa.client.BalsaLock;
 import io.balsa.client.Election;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
@@ -26,24 +25,27 @@ public record QueueElection(
     implements Election {
   @Override
   public Future<Leadership> campaign(Buffer value, LockOptions options) {
-    return WithdrawableFuture.of(stop -> campaign(value, options, stop), Leadership::resign);
+    HoldRequest request = candidacy(value, options);
+    return WithdrawableFuture.<Leadership>of(
+        stop -> scopes.hold(request, stop, handle -> handle), Leadership::resign);
   }
 
-  /** Campaigns, but stops waiting when {@code stop} completes. */
-  public Future<Leadership> campaign(Buffer value, LockOptions options, Future<?> stop) {
+  /** Returns the request behind {@link #campaign}. */
+  public HoldRequest candidacy(Buffer value, LockOptions options) {
     LockOptions copy = new LockOptions(options);
-    return scopes
-        .hold(
-            "election=" + name,
-            stop,
-            over -> locks.campaign(prefix, value, copy, over).map(BalsaLock.class::cast))
-        .map(Leadership.class::cast);
+    return new HoldRequest(
+        scopes, "election", name, stop -> locks.campaign(prefix, value, copy, stop));
   }
 
   @Override
   public <T> Routine whileLeading(
       Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
-    Objects.requireNonNull(work, "work");
+    return lead(value, options, Objects.requireNonNull(work, "work"));
+  }
+
+  /** Works like {@link #whileLeading}, for an adapter that reports the work's events. */
+  public <T> ClientRoutine lead(
+      Buffer value, LockOptions options, Function<? super HeldScope, Future<T>> work) {
     Buffer candidate = value.copy();
     LockOptions ttl = Scopes.ttl(options.getTtlSeconds());
     Scheduler caller = clientContext.schedulerOfCaller();
@@ -55,12 +57,12 @@ public record QueueElection(
         call ->
             locks
                 .campaign(prefix, candidate, ttl, call.cancelled())
-                .map(won -> new HeldScope(clientContext, call, (BalsaLock) won))
-                .compose(scope -> lead(scope, caller, work)));
+                .map(won -> new HeldScope(clientContext, call, won))
+                .compose(scope -> runAndResign(scope, caller, work)));
   }
 
-  private static <T> Future<Long> lead(
-      HeldScope scope, Scheduler caller, Function<Scope, Future<T>> work) {
+  private static <T> Future<Long> runAndResign(
+      HeldScope scope, Scheduler caller, Function<? super HeldScope, Future<T>> work) {
     return scope
         .run(caller, () -> work.apply(scope))
         .map(RoutineLoop.PAUSE_MILLIS)

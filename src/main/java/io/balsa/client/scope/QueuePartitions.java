@@ -55,12 +55,12 @@ public record QueuePartitions(
 
   /** Works like {@code whileOwning}, for a caller that has {@linkplain #claimName the name}. */
   public <T> ClientRoutine whileOwningClaimed(
-      LockOptions options, Function<PartitionScope, Future<T>> work) {
+      LockOptions options, Function<? super OwnedScope, Future<T>> work) {
     return start(options, work);
   }
 
   private <T> PartitionRoutine start(
-      LockOptions options, Function<PartitionScope, Future<T>> work) {
+      LockOptions options, Function<? super OwnedScope, Future<T>> work) {
     LockOptions own = Scopes.ttl(options.getTtlSeconds()).setHolder(options.getHolder());
     PartitionRoutine routine = new PartitionRoutine(this, own, work);
     routine.start();

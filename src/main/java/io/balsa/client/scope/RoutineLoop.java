@@ -31,13 +31,13 @@ public final class RoutineLoop implements ClientRoutine {
   private final Shutdown shutdown;
   private final String name;
   private final BooleanSupplier isOwnerEnding;
-  private final Supplier<ScopedCall> calls;
-  private final Function<ScopedCall, Future<Long>> round;
+  private final Supplier<Acquisition> calls;
+  private final Function<Acquisition, Future<Long>> round;
   private final Backoff workBackoff = Backoff.ofWork();
   private final Backoff clusterBackoff = Backoff.ofFailures();
   private final Promise<Void> ended = Promise.promise();
   private final Promise<Void> stopRequested = Promise.promise();
-  private volatile ScopedCall call; // The current round's call; null between rounds.
+  private volatile Acquisition call; // The current round's call; null between rounds.
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private boolean isClosed;
   private boolean isInOutage;
@@ -56,8 +56,8 @@ public final class RoutineLoop implements ClientRoutine {
       Shutdown shutdown,
       String name,
       BooleanSupplier isOwnerEnding,
-      Supplier<ScopedCall> calls,
-      Function<ScopedCall, Future<Long>> round) {
+      Supplier<Acquisition> calls,
+      Function<Acquisition, Future<Long>> round) {
     this.clientContext = clientContext;
     this.scheduler = clientContext.scheduler();
     this.shutdown = shutdown;
@@ -106,7 +106,7 @@ public final class RoutineLoop implements ClientRoutine {
   }
 
   private void next(AsyncResult<Long> outcome) {
-    ScopedCall over = call;
+    Acquisition over = call;
     call = null;
     if (outcome.cause() instanceof WorkFailure failure) {
       log(failure);
@@ -180,8 +180,8 @@ public final class RoutineLoop implements ClientRoutine {
    * Returns whether the current round's work runs on this thread. May be called from any thread.
    */
   boolean runsOn(Thread thread) {
-    ScopedCall running = call;
-    return running != null && running.runsOn(thread);
+    Acquisition running = call;
+    return running != null && running.holder().worksOn(thread);
   }
 
   @Override
@@ -218,8 +218,9 @@ public final class RoutineLoop implements ClientRoutine {
   @Override
   public Future<Void> close() {
     stopRequested.tryComplete();
-    ScopedCall running = call;
-    boolean wouldDeadlock = running != null && (running.runsOnThisThread() || running.isExiting());
+    Acquisition running = call;
+    boolean wouldDeadlock =
+        runsOn(Thread.currentThread()) || (running != null && running.holder().isExiting());
     return clientContext.release(
         () -> {
           if (wouldDeadlock) {
@@ -231,7 +232,7 @@ public final class RoutineLoop implements ClientRoutine {
   }
 
   private Future<Void> stopAndAwaitRelease() {
-    ScopedCall running = call;
+    Acquisition running = call;
     Future<Boolean> workEnded = stopAndAwaitWork();
     Future<Boolean> released = shutdown.completesWithin(Shutdown.WORK_MILLIS, ended());
     return workEnded
@@ -241,7 +242,7 @@ public final class RoutineLoop implements ClientRoutine {
                 isInTime ? Future.succeededFuture() : Future.failedFuture(stillRunning(running)));
   }
 
-  private Throwable stillRunning(ScopedCall running) {
+  private Throwable stillRunning(Acquisition running) {
     return ClientErrors.unanswered(
         name
             + ": the work has not stopped within "

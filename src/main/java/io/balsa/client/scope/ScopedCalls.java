@@ -6,7 +6,6 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks all calls that run application work under a lock, such as {@code withLock} and job runs,
- * for one client and its sessions. When the client is closed or a verticle is undeployed, it
- * cancels the calls and waits for their work. This keeps a lock from being released while its work
- * is still running.
+ * Tracks the {@link Acquisition} of every call for a lock, such as {@code lock}, {@code withLock}
+ * or a job's run, for one client and its sessions. When the client is closed or a verticle is
+ * undeployed, it cancels the calls and waits for their work. This keeps a lock from being released
+ * while its work is still running.
  *
  * <p>Methods may be called from any thread, unless stated otherwise.
  */
@@ -40,7 +39,7 @@ public final class ScopedCalls {
   private final ScopedCalls parent; // Null unless this instance belongs to a session.
   private final Shutdown shutdown;
   private final NamedRoutines routines;
-  private final Set<ScopedCall> open = new LinkedHashSet<>(); // Guarded by itself.
+  private final Set<Acquisition> open = new LinkedHashSet<>(); // Guarded by itself.
   private Promise<Void> drained = Promise.promise(); // Confined to the scheduler.
   private volatile State state = State.OPEN; // Written on the scheduler.
 
@@ -81,20 +80,13 @@ public final class ScopedCalls {
    *
    * @param name identifies the call in log messages
    */
-  public ScopedCall begin(String name) {
-    ScopedCall call = new ScopedCall(name, false, scheduler::nanos);
+  Acquisition begin(String name, HoldState initial) {
+    Acquisition call = new Acquisition(clientContext, name, initial);
     add(call);
     return call;
   }
 
-  /** Begins the call of a {@link BareLock}, in the same way as {@link #begin(String)}. */
-  ScopedCall beginBare(String name) {
-    ScopedCall call = new ScopedCall(name, true, scheduler::nanos);
-    add(call);
-    return call;
-  }
-
-  private void add(ScopedCall call) {
+  private void add(Acquisition call) {
     synchronized (open) {
       open.add(call);
     }
@@ -107,13 +99,13 @@ public final class ScopedCalls {
     }
   }
 
-  private void remove(ScopedCall call) {
+  private void remove(Acquisition call) {
     synchronized (open) {
       open.remove(call);
     }
   }
 
-  private List<ScopedCall> all() {
+  private List<Acquisition> all() {
     synchronized (open) {
       return List.copyOf(open);
     }
@@ -125,7 +117,7 @@ public final class ScopedCalls {
 
   /** Returns whether any work still relies on its lock. */
   public boolean isAtWork() {
-    return all().stream().anyMatch(ScopedCall::isAtWork);
+    return all().stream().anyMatch(call -> call.state().isAtWork());
   }
 
   /**
@@ -134,11 +126,13 @@ public final class ScopedCalls {
    */
   public boolean noteClose() {
     boolean isCalledByWork = false;
-    for (ScopedCall call : all()) {
-      isCalledByWork |= call.noteClose();
+    for (Acquisition call : all()) {
+      isCalledByWork |= call.holder().noteCloseByWork();
     }
     if (!isCalledByWork) { // Work goes on after the call, and may still need its thread's locks.
-      all().forEach(ScopedCall::noteCloseByHolder);
+      all().stream()
+          .filter(call -> call.holder().noteCloseByOwner())
+          .forEach(call -> call.lose(clientContext.closedError()));
     }
     return isCalledByWork;
   }
@@ -167,7 +161,7 @@ public final class ScopedCalls {
       state = State.BACKGROUND_ENDED;
       announceClose();
     }
-    return cancelAndAwait(all().stream().filter(ScopedCall::isBackgroundWork).toList()).mapEmpty();
+    return cancelAndAwait(all().stream().filter(Acquisition::isBackgroundWork).toList()).mapEmpty();
   }
 
   /**
@@ -181,9 +175,11 @@ public final class ScopedCalls {
       // The second pass cancels the calls that began during the first. It also refuses new calls,
       // so a steady load cannot prolong the drain. Only the second pass waits for bare locks, so
       // that no waiter of this client takes over from a holder that lets go.
-      List<ScopedCall> scoped = all().stream().filter(call -> !call.isBare()).toList();
-      List<ScopedCall> held =
-          all().stream().filter(call -> call.isBare() && call.isAtWork()).toList();
+      List<Acquisition> scoped = all().stream().filter(call -> !call.state().isBare()).toList();
+      List<Acquisition> held =
+          all().stream()
+              .filter(call -> call.state().isBare() && !call.state().isPending())
+              .toList();
       Future<?> passes =
           cancelAndAwait(scoped)
               .compose(
@@ -201,7 +197,7 @@ public final class ScopedCalls {
 
   /** Succeeds when the calls that are open now have ended, and so have released their locks. */
   public Future<Void> ended() {
-    return Future.join(all().stream().map(ScopedCall::ended).toList()).mapEmpty();
+    return Future.join(all().stream().map(Acquisition::ended).toList()).mapEmpty();
   }
 
   /**
@@ -215,7 +211,7 @@ public final class ScopedCalls {
     }
   }
 
-  private Future<?> cancelAndAwait(List<ScopedCall> calls) {
+  private Future<?> cancelAndAwait(List<Acquisition> calls) {
     RefusedException why = clientContext.closedError();
     return Future.join(calls.stream().map(call -> shutdown.cancelAndAwaitWork(call, why)).toList());
   }
@@ -231,24 +227,19 @@ public final class ScopedCalls {
       return; // It was aborted.
     }
     refuseAndCancel();
-    List<ScopedCall> overdue = all().stream().filter(ScopedCall::becomeOverdue).toList();
-    Set<String> reported = new HashSet<>(); // The JDK API's scoped calls use a bare lock.
-    for (ScopedCall call : overdue) {
-      if (!call.isBare()) {
-        reported.add(call.name());
+    for (Acquisition call : all().stream().filter(Acquisition::becomeOverdue).toList()) {
+      if (!call.state().isBare()) {
         LOG.warn(
             "work has not stopped within {} ms of its cancellation; its lock expires after its TTL {}",
             call.millisSinceCancellation(),
             call.name());
-      } else {
-        if (reported.add(call.name())) {
-          LOG.warn(
-              "the holder has not let go within {} ms of the close; its lock expires after its TTL {}",
-              call.millisSinceCancellation(),
-              call.name());
-        }
-        call.abandon();
+      } else if (shutdown.awaitsHolders()) {
+        LOG.warn(
+            "the holder has not let go within {} ms of the close; its lock expires after its TTL {}",
+            call.millisSinceCancellation(),
+            call.name());
       }
+      call.letExpire();
     }
     drained.tryComplete();
   }
@@ -269,8 +260,8 @@ public final class ScopedCalls {
    *
    * @param ttlSeconds the TTL of the call's lock
    */
-  ScopedCall begin(String name, Scheduler caller, long ttlSeconds) {
-    ScopedCall call = begin(name);
+  Acquisition begin(String name, Scheduler caller, long ttlSeconds) {
+    Acquisition call = begin(name, HoldState.SCOPED);
     if (caller.hasEnded()) { // Cancelled work may need another lock to clean up.
       scheduler.run(() -> releaseIfStuck(call, ttlSeconds));
     } else {
@@ -280,7 +271,7 @@ public final class ScopedCalls {
     return call;
   }
 
-  private Future<Void> undeploy(ScopedCall call, long ttlSeconds) {
+  private Future<Void> undeploy(Acquisition call, long ttlSeconds) {
     Promise<Void> over = Promise.promise();
     scheduler.run(
         () -> {
@@ -296,7 +287,7 @@ public final class ScopedCalls {
    * Gives up on the call if it has not ended after 30 s, however long anybody waits for it. Vert.x
    * drops an undeployed verticle's timers and sockets, so its work may never end.
    */
-  private void releaseIfStuck(ScopedCall call, long ttlSeconds) {
+  private void releaseIfStuck(Acquisition call, long ttlSeconds) {
     shutdown
         .completesWithin(Shutdown.WORK_MILLIS, call.ended())
         .onSuccess(
@@ -311,7 +302,7 @@ public final class ScopedCalls {
    * Releases the lock after its TTL, as if the process had crashed. The lock would not expire by
    * itself, because its lease serves other locks and is still renewed.
    */
-  private void releaseLater(ScopedCall call, long ttlSeconds) {
+  private void releaseLater(Acquisition call, long ttlSeconds) {
     call.cancel(ClientErrors.undeployed());
     if (call.becomeOverdue()) {
       LOG.warn(

@@ -1,7 +1,6 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.BalsaLock;
-import io.balsa.client.Job;
 import io.balsa.client.JobOptions;
 import io.balsa.client.LockOptions;
 import io.balsa.client.core.CallCancellation;
@@ -9,6 +8,7 @@ import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.job.JobKeys;
+import io.balsa.client.lock.HeldLock;
 import io.balsa.client.lock.Locks;
 import io.balsa.client.partition.PartitionKeys;
 import io.balsa.client.watch.Watches;
@@ -40,6 +40,7 @@ public final class Scopes {
   private final ScopedCalls calls;
   private final ScheduledJobs scheduled;
   private final ControlWatches controls;
+  private final LeakDetector leaks;
   private final Set<RoutineLoop> routines = new LinkedHashSet<>(); // Confined to the scheduler.
 
   public Scopes(Watches watches, Locks locks, ScopedCalls calls, ScheduledJobs scheduled) {
@@ -49,61 +50,98 @@ public final class Scopes {
     this.calls = calls;
     this.scheduled = scheduled;
     this.controls = new ControlWatches(watches);
+    this.leaks = new LeakDetector(clientContext);
   }
 
-  /**
-   * Implements {@link io.balsa.client.BalsaClient#withLock}.
-   *
-   * @param acquire requests the lock. It is called on the client's scheduler, with a future that
-   *     completes when the request should stop waiting
-   */
+  /** Implements {@link io.balsa.client.BalsaClient#withLock}. */
   public <T> Future<T> withLock(
-      String name,
-      long ttlSeconds,
-      Function<Future<?>, Future<BalsaLock>> acquire,
-      Function<BalsaLock, Future<T>> work) {
+      HoldRequest request, long ttlSeconds, Function<BalsaLock, Future<T>> work) {
     Objects.requireNonNull(work, "work");
     Scheduler caller = clientContext.scheduler().ofCaller();
     return once(
-        "lock=" + name,
+        request.logName(),
         caller,
         ttlSeconds,
         call -> {
           if (caller.belongsToVerticle()) {
             call.leaveToVerticle();
           }
-          return acquire
+          return request
+              .send()
               .apply(call.cancelled())
-              .recover(failure -> Future.failedFuture(call.explain(failure)))
-              .compose(lock -> runUnder(lock, call, caller, work));
-        });
-  }
-
-  /**
-   * Acquires a {@link BareLock}, which the application releases itself.
-   *
-   * @param name identifies the lock in log messages
-   * @param stop completes when the caller no longer wants to wait
-   * @param acquire requests the lock, as for {@link #withLock}
-   */
-  public Future<BalsaLock> hold(
-      String name, Future<?> stop, Function<Future<?>, Future<BalsaLock>> acquire) {
-    CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
-    return clientContext.call(
-        () -> {
-          ScopedCall call = calls.beginBare(name);
-          Scheduler.Pending hook =
-              verticle.onStopping(clientContext.scheduler(), () -> limitWait(call));
-          return BareLock.acquire(clientContext, call, stop, acquire)
-              .andThen(none -> hook.cancel());
+              .compose(
+                  lock -> runUnder(new HeldScope(clientContext, call, lock), caller, work),
+                  failure -> Future.failedFuture(call.explain(failure)));
         });
   }
 
   private <T> Future<T> runUnder(
-      BalsaLock lock, ScopedCall call, Scheduler caller, Function<BalsaLock, Future<T>> work) {
-    HeldScope scope = new HeldScope(clientContext, call, lock);
-    BalsaLock scoped = new ScopedLock(clientContext, scope, lock);
-    return scope.run(caller, () -> work.apply(scoped)).transform(done -> scope.release(done));
+      HeldScope scope, Scheduler caller, Function<BalsaLock, Future<T>> work) {
+    BalsaLock lock =
+        new LockHandle(clientContext, scope.acquisition(), ClientErrors::cancelledWork);
+    return scope.run(caller, () -> work.apply(lock)).transform(done -> scope.release(done));
+  }
+
+  /** Implements {@link HoldRequest#hold}. The function only picks the type of the result. */
+  <T> Future<T> hold(HoldRequest request, Future<?> stop, Function<LockHandle, T> asResult) {
+    Throwable site = Holder.site();
+    return acquire(
+        request,
+        HoldState.BARE,
+        stop,
+        held -> {
+          LockHandle handle = new LockHandle(clientContext, held, why -> why);
+          held.holder().guard(handle, request.name(), site);
+          return asResult.apply(handle);
+        });
+  }
+
+  /**
+   * Implements {@link HoldRequest#acquire}.
+   *
+   * @param toHandle is called on the scheduler when the lock is held
+   */
+  <T> Future<T> acquire(
+      HoldRequest request, HoldState initial, Future<?> stop, Function<Acquisition, T> toHandle) {
+    CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
+    return clientContext.call(
+        () -> {
+          Acquisition call = calls.begin(request.logName(), initial);
+          Scheduler.Pending hook =
+              verticle.onStopping(clientContext.scheduler(), () -> limitWait(call));
+          Promise<Void> over = Promise.promise();
+          stop.onComplete((none, _) -> over.tryComplete());
+          call.cancelled().onComplete((none, _) -> over.tryComplete());
+          return (call.cancellation() == null
+                  ? request.send().apply(over.future())
+                  : Future.<HeldLock>failedFuture(call.cancellation()))
+              .transform(
+                  granted -> {
+                    hook.cancel();
+                    if (granted.succeeded()) {
+                      return deliver(call, granted.result(), toHandle);
+                    }
+                    call.end();
+                    return Future.failedFuture(call.explain(granted.cause()));
+                  });
+        });
+  }
+
+  private <T> Future<T> deliver(
+      Acquisition call, HeldLock lock, Function<Acquisition, T> toHandle) {
+    call.grant(lock);
+    leaks.add(call);
+    lock.keyEnded()
+        .onComplete(
+            (none, _) -> {
+              leaks.remove(call);
+              call.idle().onComplete(idle -> call.end());
+            });
+    if (call.receive()) {
+      return Future.succeededFuture(toHandle.apply(call));
+    }
+    Throwable why = call.cancellation() != null ? call.cancellation() : ClientErrors.lockLost();
+    return call.release().transform(released -> Future.failedFuture(why));
   }
 
   /**
@@ -111,13 +149,13 @@ public final class Scopes {
    * it precedes the end of a shutdown.
    */
   <T> Future<T> once(
-      String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<T>> steps) {
+      String name, Scheduler caller, long ttlSeconds, Function<Acquisition, Future<T>> steps) {
     Future<Void> withdrawn = CallCancellation.current();
     CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
     return clientContext.call(
         () -> {
-          ScopedCall call = calls.begin(name, caller, ttlSeconds);
-          call.withdrawOn(withdrawn, clientContext.scheduler());
+          Acquisition call = calls.begin(name, caller, ttlSeconds);
+          call.withdrawOn(withdrawn);
           Promise<T> outcome = Promise.promise();
           (call.cancellation() != null
                   ? Future.<T>failedFuture(call.cancellation())
@@ -139,20 +177,20 @@ public final class Scopes {
    * cancelled at once. Any other call may serve an open request, so it is cancelled only if it does
    * not get its lock soon, or if it keeps blocking the verticle's thread.
    */
-  private void makeWayForStop(ScopedCall call) {
+  private void makeWayForStop(Acquisition call) {
     if (call.isBackgroundWork()) {
       call.cancel(ClientErrors.undeployed());
     } else {
       limitWait(call);
-      cancelIf(call, Shutdown.WORK_MILLIS, call::occupiesThread);
+      cancelIf(call, Shutdown.WORK_MILLIS, call.holder()::occupiesThread);
     }
   }
 
-  private void limitWait(ScopedCall call) {
-    cancelIf(call, LAST_WAIT_MILLIS, () -> !call.isAtWork());
+  private void limitWait(Acquisition call) {
+    cancelIf(call, LAST_WAIT_MILLIS, () -> !call.state().isAtWork());
   }
 
-  private void cancelIf(ScopedCall call, long millis, BooleanSupplier isInTheWay) {
+  private void cancelIf(Acquisition call, long millis, BooleanSupplier isInTheWay) {
     calls
         .shutdown()
         .completesWithin(millis, call.ended())
@@ -185,7 +223,7 @@ public final class Scopes {
   }
 
   /** Implements {@link io.balsa.client.BalsaClient#job}. */
-  public Job job(String name, JobOptions options) {
+  public PeriodicJob job(String name, JobOptions options) {
     JobKeys keys = new JobKeys(watches.channel(), name);
     return new PeriodicJob(
         this,
@@ -217,7 +255,7 @@ public final class Scopes {
       Scheduler caller,
       long ttlSeconds,
       Consumer<RoutineLoop> beforeStart,
-      Function<ScopedCall, Future<Long>> round) {
+      Function<Acquisition, Future<Long>> round) {
     if (calls.isClosing()) {
       throw clientContext.closedError();
     }
@@ -250,7 +288,7 @@ public final class Scopes {
 
   /** Creates a loop, which the caller must start and stop. */
   RoutineLoop loop(
-      String name, Scheduler caller, long ttlSeconds, Function<ScopedCall, Future<Long>> round) {
+      String name, Scheduler caller, long ttlSeconds, Function<Acquisition, Future<Long>> round) {
     return new RoutineLoop(
         clientContext,
         calls.shutdown(),
@@ -263,5 +301,6 @@ public final class Scopes {
   /** Stops all routines, because the client is closed. Must be called on the client's scheduler. */
   public void end() {
     List.copyOf(routines).forEach(RoutineLoop::stop);
+    leaks.stopIfIdle();
   }
 }

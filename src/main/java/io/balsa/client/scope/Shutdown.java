@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *   <li>The client cancels the work that runs under its locks, such as jobs, and waits for that
  *       work to end. Meanwhile, if the cluster manages its own membership, the member announces its
  *       stop and hands its voter role to another member.
- *   <li>The client waits for the holders of its {@linkplain BareLock bare locks}, which it has
+ *   <li>The client waits for the holders of its {@linkplain HoldState bare locks}, which it has
  *       notified at the start, to release them.
  *   <li>The client closes. It releases its locks and leases, unless some work is still running.
  *   <li>The member finishes its requests, takes a backup if one is due, and closes its files.
@@ -100,13 +100,27 @@ public final class Shutdown {
     awaitsHolders = false;
   }
 
+  boolean awaitsHolders() {
+    return awaitsHolders;
+  }
+
+  /** The JVM reveals that it runs its shutdown hooks only by refusing to change them. */
+  public static boolean isJvmExiting() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException e) {
+      return true;
+    }
+  }
+
   /** Cancels the call, and waits for its work. Returns whether the work has ended in time. */
-  Future<Boolean> cancelAndAwaitWork(ScopedCall call, RefusedException why) {
-    return cancelAndAwait(call, why, call.workEnded());
+  Future<Boolean> cancelAndAwaitWork(Acquisition call, RefusedException why) {
+    return cancelAndAwait(call, why, call.idle());
   }
 
   /** Cancels the call, and returns whether the event has happened within the call's time. */
-  Future<Boolean> cancelAndAwait(ScopedCall call, RefusedException why, Future<?> event) {
+  Future<Boolean> cancelAndAwait(Acquisition call, RefusedException why, Future<?> event) {
     call.cancel(why);
     if (event.isComplete()) {
       return Future.succeededFuture(true);
@@ -118,7 +132,7 @@ public final class Shutdown {
       budgetMillis += RESERVE_MILLIS;
     }
     long millis = Math.min(budgetMillis, call.graceMillis() - cancelledMillis);
-    if (millis <= 0 || (call.isBare() && !awaitsHolders)) {
+    if (millis <= 0 || (call.state().isBare() && !awaitsHolders)) {
       return Future.succeededFuture(false);
     }
     waiters++;

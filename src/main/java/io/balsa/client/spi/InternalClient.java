@@ -4,9 +4,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Counter;
 import io.balsa.client.Election;
+import io.balsa.client.JobOptions;
 import io.balsa.client.KeyValue;
-import io.balsa.client.Leadership;
-import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.LockOptions;
 import io.balsa.client.MirrorStream;
@@ -19,18 +18,21 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.job.JobAction;
 import io.balsa.client.job.JobReport;
+import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Link;
 import io.balsa.client.lock.StandingLease;
 import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.TypedMachine;
 import io.balsa.client.recipe.TypedValue;
+import io.balsa.client.scope.HoldRequest;
+import io.balsa.client.scope.PeriodicJob;
+import io.balsa.client.scope.QueueElection;
 import io.balsa.client.scope.QueuePartitions;
 import io.balsa.client.scope.ScopedCalls;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.function.Consumer;
@@ -75,7 +77,7 @@ public interface InternalClient extends BalsaClient {
   /** The timeout of a write. In a session, it may be longer than the request timeout. */
   long writeMillis();
 
-  /** Returns the running scoped calls, such as {@code withLock}. Adapters register theirs here. */
+  /** Returns the calls that hold or await a lock, such as {@code withLock}. */
   ScopedCalls calls();
 
   /**
@@ -102,11 +104,8 @@ public interface InternalClient extends BalsaClient {
    */
   Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss);
 
-  /**
-   * Completes like {@link Lease#ended}, but before any revocation is sent. The lease must belong to
-   * this client.
-   */
-  Future<Void> givenUp(Lease lease);
+  /** Works like {@link #lease}. */
+  Future<KeptLease> keptLease(long ttlSeconds);
 
   /** Grants a lease that is never renewed or revoked, and so expires after its time to live. */
   Future<LeaseInfo> expiringLease(long ttlSeconds);
@@ -129,25 +128,20 @@ public interface InternalClient extends BalsaClient {
    */
   InternalClient inSessions(long ttlSeconds);
 
-  /**
-   * Acquires a lock, but stops waiting when {@code stop} completes, and then fails with {@code
-   * lock-timeout}. If {@code stop} is already complete, the request never queues a key behind
-   * another holder. The result of this method and its relatives is a {@link
-   * io.balsa.client.scope.BareLock}.
-   */
-  Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop);
+  /** Returns the request behind {@code lock} or {@code readLock}. */
+  HoldRequest lockRequest(String name, boolean isRead, LockOptions options);
 
-  /** Acquires a read lock, but stops waiting when {@code stop} completes. */
-  Future<BalsaLock> readLock(String name, LockOptions options, Future<?> stop);
-
-  /** Acquires a semaphore permit, but stops waiting when {@code stop} completes. */
-  Future<BalsaLock> permit(String semaphore, int permits, LockOptions options, Future<?> stop);
+  /** Returns the request behind {@code permit}. */
+  HoldRequest permitRequest(String semaphore, int permits, LockOptions options);
 
   @Override
   KeyLatch latch(String name);
 
-  /** Works like {@link Election#campaign}, but stops waiting when {@code stop} completes. */
-  Future<Leadership> campaign(String name, Buffer value, LockOptions options, Future<?> stop);
+  @Override
+  QueueElection election(String name);
+
+  @Override
+  PeriodicJob job(String name, JobOptions options);
 
   /** Works like {@link Election#observe}, but outlasts refusals even with an exception handler. */
   ReadStream<KeyValue> leaders(String name);
@@ -166,7 +160,8 @@ public interface InternalClient extends BalsaClient {
   Future<ClusterFacts> examine(boolean followsClientUrls);
 
   /**
-   * Works like {@code lock} for the exclusive lock whose keys have this prefix, such as a job's.
+   * Works like {@link HoldRequest#hold} for the exclusive lock whose keys have this prefix, such as
+   * a job's.
    */
   Future<BalsaLock> lockAt(String prefix, LockOptions options, Future<?> stop);
 

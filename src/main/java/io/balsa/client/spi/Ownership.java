@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * connections to revoke its leases. So the link's resources belong to this object, which closes
  * them last.
  */
-final class Ownership implements Closeable {
+final class Ownership implements Closeable, VertxCloseHook.Service {
   /** How long the owner's end waits for revocations. Leases that are left expire. */
   private static final long CLOSE_MILLIS_MAX = 2_000;
 
@@ -67,7 +67,9 @@ final class Ownership implements Closeable {
       if (link instanceof EventBusLink) {
         ON_EVENT_BUS.add(ownership);
       }
-      if (!ownership.owner.add(ownership)) {
+      if (!(ownership.belongsToVertx()
+          ? VertxCloseHook.add(vertx, ownership)
+          : ownership.owner.add(ownership))) {
         ownership.trap.close();
         ON_EVENT_BUS.remove(ownership);
         if (VertxScheduler.current(vertx).belongsToVerticle()) { // It was undeployed.
@@ -84,6 +86,10 @@ final class Ownership implements Closeable {
   /** Returns the ownerships of the open event-bus clients of a Vert.x instance. */
   static List<Ownership> onEventBusOf(Vertx vertx) {
     return ON_EVENT_BUS.stream().filter(each -> each.eventBus().equals(vertx.eventBus())).toList();
+  }
+
+  private boolean belongsToVertx() {
+    return owner.equals(CloseHooks.of(home.owner()));
   }
 
   private EventBus eventBus() {
@@ -111,6 +117,7 @@ final class Ownership implements Closeable {
     trap.close();
     ON_EVENT_BUS.remove(this);
     owner.remove(this);
+    VertxCloseHook.remove(home.owner(), this);
     return resources.close();
   }
 
@@ -120,6 +127,17 @@ final class Ownership implements Closeable {
     home.runOnContext(
         none ->
             (open == null ? releaseInTime(this::release) : closeAfterWork(open)).onComplete(done));
+  }
+
+  @Override
+  public Future<Void> endBackgroundWork() {
+    StandardClient open = client.get();
+    return open == null ? Future.succeededFuture() : open.endBackgroundWork();
+  }
+
+  @Override
+  public Future<Void> stopWithVertx() {
+    return Future.future(this::close);
   }
 
   private static Future<Void> closeAfterWork(StandardClient open) {

@@ -9,11 +9,9 @@ import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
 import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
-import io.balsa.client.Job;
 import io.balsa.client.JobInfo;
 import io.balsa.client.JobOptions;
 import io.balsa.client.KeyValue;
-import io.balsa.client.Leadership;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.LockOptions;
@@ -58,6 +56,8 @@ import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.recipe.RenewalStream;
 import io.balsa.client.recipe.TypedMachine;
 import io.balsa.client.recipe.TypedValue;
+import io.balsa.client.scope.HoldRequest;
+import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.scope.QueueElection;
 import io.balsa.client.scope.QueuePartitions;
 import io.balsa.client.scope.ScheduledJobs;
@@ -244,7 +244,12 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<Lease> lease(long ttlSeconds) {
-    return leases.grant(ttlSeconds, KeptLease.Use.PLAIN).map(lease -> lease);
+    return keptLease(ttlSeconds).map(lease -> lease);
+  }
+
+  @Override
+  public Future<KeptLease> keptLease(long ttlSeconds) {
+    return leases.grant(ttlSeconds, KeptLease.Use.PLAIN);
   }
 
   @Override
@@ -255,11 +260,6 @@ final class StandardClient implements InternalClient {
   @Override
   public long writeMillis() {
     return channel.writer().timeoutMillis();
-  }
-
-  @Override
-  public Future<Void> givenUp(Lease lease) {
-    return clientContext.toCaller(((KeptLease) lease).givenUp());
   }
 
   @Override
@@ -315,30 +315,32 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<BalsaLock> lock(String name, LockOptions options) {
-    return withdrawable(stop -> lock(name, options, stop));
+    return withdrawable(lockRequest(name, /* isRead= */ false, options));
   }
 
-  private static Future<BalsaLock> withdrawable(Function<Future<Void>, Future<BalsaLock>> request) {
-    return WithdrawableFuture.of(request, BalsaLock::unlock);
+  private static Future<BalsaLock> withdrawable(HoldRequest request) {
+    return WithdrawableFuture.of(request::hold, BalsaLock::unlock);
   }
 
   @Override
-  public Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop) {
-    return scopes.hold("lock=" + logged(name), stop, request(name, HolderLimit.EXCLUSIVE, options));
-  }
-
-  private Function<Future<?>, Future<BalsaLock>> request(
-      String name, int limit, LockOptions options) {
+  public HoldRequest lockRequest(String name, boolean isRead, LockOptions options) {
     LockOptions copy = new LockOptions(options);
-    return stop -> locks.lock(() -> RecipeKeys.lock(name), limit, copy, stop);
+    int limit = isRead ? HolderLimit.READERS : HolderLimit.EXCLUSIVE;
+    return new HoldRequest(
+        scopes,
+        "lock",
+        logged(name),
+        stop -> locks.lock(() -> RecipeKeys.lock(name), limit, copy, stop));
   }
 
   @Override
   public Future<BalsaLock> lockAt(String prefix, LockOptions options, Future<?> stop) {
-    return scopes.hold(
-        "prefix=" + prefix,
-        stop,
-        over -> locks.lock(() -> prefix, HolderLimit.EXCLUSIVE, options, over));
+    return new HoldRequest(
+            scopes,
+            "prefix",
+            prefix,
+            over -> locks.lock(() -> prefix, HolderLimit.EXCLUSIVE, options, over))
+        .hold(stop);
   }
 
   private static String logged(String name) {
@@ -348,18 +350,13 @@ final class StandardClient implements InternalClient {
   @Override
   public <T> Future<T> withLock(
       String name, LockOptions options, Function<BalsaLock, Future<T>> work) {
-    Supplier<Future<T>> call =
-        () ->
-            scopes.withLock(
-                logged(name),
-                options.getTtlSeconds(),
-                request(name, HolderLimit.EXCLUSIVE, options),
-                work);
+    HoldRequest request = lockRequest(name, /* isRead= */ false, options);
+    Supplier<Future<T>> call = () -> scopes.withLock(request, options.getTtlSeconds(), work);
     return WithdrawableFuture.of(stop -> CallCancellation.during(stop, call), null);
   }
 
   @Override
-  public Job job(String name, JobOptions options) {
+  public PeriodicJob job(String name, JobOptions options) {
     return scopes.job(name, options);
   }
 
@@ -391,43 +388,32 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<BalsaLock> readLock(String name, LockOptions options) {
-    return withdrawable(stop -> readLock(name, options, stop));
-  }
-
-  @Override
-  public Future<BalsaLock> readLock(String name, LockOptions options, Future<?> stop) {
-    return scopes.hold("lock=" + logged(name), stop, request(name, HolderLimit.READERS, options));
+    return withdrawable(lockRequest(name, /* isRead= */ true, options));
   }
 
   @Override
   public Future<BalsaLock> permit(String semaphore, int permits, LockOptions options) {
-    return withdrawable(stop -> permit(semaphore, permits, options, stop));
+    return withdrawable(permitRequest(semaphore, permits, options));
   }
 
   @Override
-  public Future<BalsaLock> permit(
-      String semaphore, int permits, LockOptions options, Future<?> stop) {
-    if (permits < 1 || permits > HolderLimit.PERMITS_MAX) {
-      return Future.failedFuture(
-          ClientErrors.invalid(
-              "permits: found " + permits + ", expected 1 to " + HolderLimit.PERMITS_MAX));
-    }
+  public HoldRequest permitRequest(String semaphore, int permits, LockOptions options) {
     LockOptions copy = new LockOptions(options);
-    return scopes.hold(
-        "semaphore=" + logged(semaphore),
-        stop,
-        over -> locks.permit(() -> RecipeKeys.semaphore(semaphore), permits, copy, over));
+    return new HoldRequest(
+        scopes,
+        "semaphore",
+        logged(semaphore),
+        stop ->
+            permits < 1 || permits > HolderLimit.PERMITS_MAX
+                ? Future.failedFuture(
+                    ClientErrors.invalid(
+                        "permits: found " + permits + ", expected 1 to " + HolderLimit.PERMITS_MAX))
+                : locks.permit(() -> RecipeKeys.semaphore(semaphore), permits, copy, stop));
   }
 
   @Override
   public QueueElection election(String name) {
     return scopes.election(RecipeKeys.storedName(name), RecipeKeys.election(name));
-  }
-
-  @Override
-  public Future<Leadership> campaign(
-      String name, Buffer value, LockOptions options, Future<?> stop) {
-    return election(name).campaign(value, options, stop);
   }
 
   @Override

@@ -148,7 +148,8 @@ class CrowdsTest {
 
   @Test
   void aBurstOfAttemptsTakesThePermitsAndWritesNothingElse() {
-    List<String> outcomes = outcomes(burst(1_000, () -> client.permit("s", 10, PLAIN, NOW)));
+    List<String> outcomes =
+        outcomes(burst(1_000, () -> client.permitRequest("s", 10, PLAIN).hold(NOW)));
 
     assertThat(outcomes.subList(0, 10)).containsOnly("held");
     assertThat(outcomes.subList(10, 1_000)).containsOnly("lock-timeout");
@@ -160,7 +161,7 @@ class CrowdsTest {
   void aBurstOfAttemptsAtATakenLockCostsTwoRequests() {
     cluster.await(other.lock("job"));
 
-    assertThat(outcomes(burst(1_000, () -> client.lock("job", PLAIN, NOW))))
+    assertThat(outcomes(burst(1_000, () -> client.lockRequest("job", false, PLAIN).hold(NOW))))
         .containsOnly("lock-timeout");
     assertThat(link.sent(RequestKind.TXN)).isEqualTo(2);
   }
@@ -169,10 +170,10 @@ class CrowdsTest {
   void anAttemptIsNotRefusedByAnAnswerFromBeforeIt() {
     BalsaLock first = cluster.await(other.lock("job"));
     link.holdAnswers();
-    Future<BalsaLock> early = client.lock("job", PLAIN, NOW);
+    Future<BalsaLock> early = client.lockRequest("job", false, PLAIN).hold(NOW);
     cluster.advance(100);
     cluster.await(first.unlock());
-    Future<BalsaLock> late = client.lock("job", PLAIN, NOW);
+    Future<BalsaLock> late = client.lockRequest("job", false, PLAIN).hold(NOW);
 
     link.releaseAnswers();
 
@@ -183,7 +184,8 @@ class CrowdsTest {
   void inAnOutageNoAttemptIsToldThatSomebodyIsAhead() {
     link.allWrites(FaultyLink.Fault.NO_ANSWER);
 
-    assertThat(outcomes(burst(3, () -> client.lock("job", PLAIN, NOW)))).containsOnly("timeout");
+    assertThat(outcomes(burst(3, () -> client.lockRequest("job", false, PLAIN).hold(NOW))))
+        .containsOnly("timeout");
   }
 
   @Test
@@ -212,7 +214,7 @@ class CrowdsTest {
     cluster.await(client.lock("keeps-the-lease"));
     BalsaLock writer = cluster.await(client.lock("rw"));
     cluster.await(writer.downgrade());
-    cluster.await(cluster.await(other.readLock("rw", PLAIN, NOW)).unlock());
+    cluster.await(cluster.await(other.lockRequest("rw", true, PLAIN).hold(NOW)).unlock());
 
     cluster.await(other.delete(writer.key()));
 
@@ -269,7 +271,7 @@ class CrowdsTest {
   void attemptsBesideManyHoldersTakeExactlyTheFreePermits() {
     assertThat(outcomes(burst(97, () -> other.permit("s", 100, PLAIN)))).containsOnly("held");
 
-    assertThat(outcomes(burst(5, () -> client.permit("s", 100, PLAIN, NOW))))
+    assertThat(outcomes(burst(5, () -> client.permitRequest("s", 100, PLAIN).hold(NOW))))
         .containsExactly("held", "held", "held", "lock-timeout", "lock-timeout");
   }
 
@@ -282,12 +284,12 @@ class CrowdsTest {
       String name = (i < readersBeforeByName ? "a" : "z") + i + "-read";
       cluster.await(other.put("balsa/lock/rw/" + name, Buffer.buffer()));
     }
-    assertThat(kind(client.readLock("rw", PLAIN, NOW))).isEqualTo("lock-timeout");
+    assertThat(kind(client.lockRequest("rw", true, PLAIN).hold(NOW))).isEqualTo("lock-timeout");
     assertThat(keys()).hasSize(41);
 
     cluster.await(other.put("balsa/lock/rw/m-read", Buffer.buffer()));
 
-    cluster.await(client.readLock("rw", PLAIN, NOW));
+    cluster.await(client.lockRequest("rw", true, PLAIN).hold(NOW));
   }
 
   @Test

@@ -28,7 +28,7 @@ class BareLockTest {
   private final ClientCluster cluster = new ClientCluster(Seed.of(BareLockTest.class));
   private final BalsaClient client = cluster.client();
   private final BalsaClient other = cluster.client();
-  private final LogLines log = LogLines.of(BareLock.class.getPackage());
+  private final LogLines log = LogLines.of(Acquisition.class.getPackage());
 
   enum Kind {
     LOCK("lock=n"),

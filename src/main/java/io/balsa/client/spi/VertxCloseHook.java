@@ -1,4 +1,6 @@
-package io.balsa;
+package io.balsa.client.spi;
+
+import static java.util.function.Predicate.not;
 
 import io.balsa.bus.StopSteps;
 import io.balsa.client.core.Scheduler;
@@ -9,47 +11,57 @@ import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the members of one Vert.x instance when that instance closes, so that they outlive the
- * application's verticles. Vert.x undeploys its verticles only after its close hooks have
- * completed, so this hook undeploys the application's verticles itself. The order is:
+ * Stops the members and clients that belong to one Vert.x instance when that instance closes, so
+ * that they outlive the application's verticles. Vert.x undeploys its verticles only after its
+ * close hooks have completed, so this hook undeploys the application's verticles itself. The order
+ * is:
  *
  * <ol>
- *   <li>Each member announces its stop, cancels the background work of its clients, such as jobs,
- *       and waits for that work. The verticles still have the resources that the work uses.
- *   <li>The application's verticles are undeployed, while the members serve their open requests.
- *   <li>The members stop when the verticles have stopped, or after 30 s.
+ *   <li>Each member announces its stop. Members and clients cancel their background work, such as
+ *       jobs, and wait for that work. The verticles still have the resources that the work uses.
+ *   <li>The application's verticles are undeployed. They can finish their open requests, and
+ *       release their locks.
+ *   <li>When the verticles have stopped, or after 30 s, the clients close, and then the members.
  * </ol>
  *
- * <p>All members of a Vert.x instance share one hook, so that no verticle is undeployed before the
- * background work of every member has ended. This class is thread-safe.
+ * <p>A Vert.x instance has one hook, so that no verticle is undeployed before all background work
+ * has ended. This class is thread-safe.
  */
-final class VertxCloseHook implements Closeable {
+public final class VertxCloseHook implements Closeable {
+  /** A member, or a client that was created outside of verticles. */
+  public interface Service {
+    Future<Void> endBackgroundWork();
+
+    Future<Void> stopWithVertx();
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(VertxCloseHook.class);
 
-  /** How long the members keep serving for verticles that are being undeployed. */
+  /** How long the services keep serving for verticles that are being undeployed. */
   private static final long UNDEPLOY_MILLIS_MAX = 30_000;
 
-  // Has an entry for each Vert.x instance with a running member. Also guards the field "members".
+  // Has an entry for each Vert.x instance with a running service. Also guards the field "services".
   private static final Map<CloseHooks, VertxCloseHook> HOOKS = new HashMap<>();
 
   private final Vertx vertx;
-  private final List<StartedMember> members = new ArrayList<>();
+  private final Set<Service> services = new LinkedHashSet<>();
 
   private VertxCloseHook(Vertx vertx) {
     this.vertx = vertx;
   }
 
-  /** Lets the member stop with Vert.x. Returns false if Vert.x has already begun to close. */
-  static boolean add(Vertx vertx, StartedMember member) {
+  /** Lets the service stop with Vert.x. Returns false if Vert.x has already begun to close. */
+  public static boolean add(Vertx vertx, Service service) {
     synchronized (HOOKS) {
       CloseHooks closing = CloseHooks.of(vertx);
       VertxCloseHook hook = HOOKS.getOrDefault(closing, new VertxCloseHook(vertx));
@@ -57,33 +69,33 @@ final class VertxCloseHook implements Closeable {
         return false;
       }
       HOOKS.put(closing, hook);
-      hook.members.add(member);
+      hook.services.add(service);
       return true;
     }
   }
 
-  /** Forgets a member that has stopped. Repeating the call has no effect. */
-  static void remove(Vertx vertx, StartedMember member) {
+  /** Forgets a service that has stopped. Repeating the call has no effect. */
+  public static void remove(Vertx vertx, Service service) {
     synchronized (HOOKS) {
       CloseHooks closing = CloseHooks.of(vertx);
       VertxCloseHook hook = HOOKS.get(closing);
-      if (hook != null && hook.members.remove(member) && hook.members.isEmpty()) {
+      if (hook != null && hook.services.remove(service) && hook.services.isEmpty()) {
         HOOKS.remove(closing);
         closing.remove(hook);
       }
     }
   }
 
-  /** Returns whether Vert.x has begun to close, so that this hook stops its members. */
-  static boolean isClosing(Vertx vertx) {
+  /** Returns whether Vert.x has begun to close, so that this hook stops its services. */
+  public static boolean isClosing(Vertx vertx) {
     return CloseHooks.of(vertx).haveStarted();
   }
 
   @Override
   public void close(Completable<Void> done) {
-    List<StartedMember> running;
+    List<Service> running;
     synchronized (HOOKS) {
-      running = List.copyOf(members);
+      running = List.copyOf(services);
     }
     ApplicationVerticles application = new ApplicationVerticles(vertx);
     if (application.isEmpty()) { // Needs no event loop, which a failed member may have lost.
@@ -92,14 +104,14 @@ final class VertxCloseHook implements Closeable {
     }
     // The caller's context may belong to a verticle, and would then end before the last step.
     Scheduler scheduler = VertxScheduler.create(vertx);
-    forAll(running, "end the background work", StartedMember::endBackgroundWork)
+    forAll(running, "end the background work", Service::endBackgroundWork)
         .onComplete(
             ended -> scheduler.later(() -> undeployAndStop(application, running, scheduler, done)));
   }
 
   private static void undeployAndStop(
       ApplicationVerticles application,
-      List<StartedMember> running,
+      List<Service> running,
       Scheduler scheduler,
       Completable<Void> done) {
     Future<Void> undeployed = StopSteps.attempt("undeploy the verticles", application::undeploy);
@@ -109,7 +121,7 @@ final class VertxCloseHook implements Closeable {
             UNDEPLOY_MILLIS_MAX,
             () -> {
               LOG.warn(
-                  "verticles have not stopped within {} ms, so the member stops before them verticles={}",
+                  "verticles have not stopped within {} ms, so Balsa stops before them verticles={}",
                   UNDEPLOY_MILLIS_MAX,
                   application.stopping());
               mayStop.tryComplete();
@@ -118,21 +130,23 @@ final class VertxCloseHook implements Closeable {
     mayStop
         .future()
         .andThen(none -> limit.cancel())
-        .compose(none -> stop(running))
+        // A client may need a member of this Vert.x to revoke its leases.
+        .compose(none -> stop(running.stream().filter(Ownership.class::isInstance).toList()))
+        .compose(none -> stop(running.stream().filter(not(Ownership.class::isInstance)).toList()))
         // Vert.x would not wait for these verticles any more, and would cut off a slow flush.
         .eventually(() -> undeployed)
         .onComplete(done);
   }
 
-  private static Future<Void> stop(List<StartedMember> members) {
-    return forAll(members, "stop the member", StartedMember::stopWithVertx);
+  private static Future<Void> stop(List<Service> services) {
+    return forAll(services, "stop a member or client", Service::stopWithVertx);
   }
 
   private static Future<Void> forAll(
-      List<StartedMember> members, String name, Function<StartedMember, Future<Void>> step) {
+      List<Service> services, String name, Function<Service, Future<Void>> step) {
     return Future.join(
-            members.stream()
-                .map(member -> StopSteps.attempt(name, () -> step.apply(member)))
+            services.stream()
+                .map(service -> StopSteps.attempt(name, () -> step.apply(service)))
                 .toList())
         .mapEmpty();
   }

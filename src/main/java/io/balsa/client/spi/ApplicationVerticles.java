@@ -1,4 +1,4 @@
-package io.balsa;
+package io.balsa.client.spi;
 
 import io.balsa.bus.MemberDeployable;
 import io.balsa.bus.StopSteps;
