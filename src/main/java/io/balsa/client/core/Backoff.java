@@ -46,6 +46,11 @@ public final class Backoff {
     return Math.max(1, most / 2 + random.nextLong(most / 2 + 1));
   }
 
+  /** Returns the longest delay. */
+  public long millisMax() {
+    return firstMillis << doublingsMax;
+  }
+
   /** Starts again with the shortest delay, after a success. */
   public void reset() {
     attempts = 0;

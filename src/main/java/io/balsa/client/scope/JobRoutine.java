@@ -59,6 +59,7 @@ final class JobRoutine {
   /** Connects this job to the loop that repeats it. Must be called before the first round. */
   void attach(RoutineLoop loop, VerticleInstance owner) {
     routineLoop = loop;
+    loop.keepBackoffAfterLongRounds();
     parts.scheduled().register(parts.keys().name(), loop, owner);
     loop.ended().onComplete(none -> control.close());
   }

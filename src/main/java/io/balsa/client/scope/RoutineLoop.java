@@ -8,6 +8,7 @@ import io.balsa.client.core.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,6 +43,8 @@ public final class RoutineLoop implements ClientRoutine {
   private boolean isClosed;
   private boolean isInOutage;
   private boolean isWoken; // Whether the next round should start without a delay.
+  private boolean keepsBackoff;
+  private long roundBeganNanos;
 
   /**
    * Creates the loop without starting it.
@@ -81,6 +84,14 @@ public final class RoutineLoop implements ClientRoutine {
     return isClosed || isOwnerEnding.getAsBoolean();
   }
 
+  /**
+   * Lets the backoff grow however long a failed round has taken. Otherwise a round that outlasts
+   * the longest backoff counts as healthy, which suits only work that runs until it is cancelled.
+   */
+  void keepBackoffAfterLongRounds() {
+    keepsBackoff = true;
+  }
+
   /** Begins a round. Must be called on the client's scheduler. */
   void start() {
     if (isEnding()) {
@@ -88,6 +99,7 @@ public final class RoutineLoop implements ClientRoutine {
       return;
     }
     isWoken = false;
+    roundBeganNanos = scheduler.nanos();
     call = calls.get();
     round.apply(call).onComplete(this::next);
   }
@@ -145,6 +157,10 @@ public final class RoutineLoop implements ClientRoutine {
     }
     clusterBackoff.reset();
     if (outcome.cause() instanceof WorkFailure failure && !failure.isCancellation()) {
+      long roundMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - roundBeganNanos);
+      if (!keepsBackoff && roundMillis > workBackoff.millisMax()) {
+        workBackoff.reset();
+      }
       long now = scheduler.wallMillis();
       long backoffEnd = now + workBackoff.nextMillis(scheduler.random());
       long retry = failure.retryMillis(backoffEnd);

@@ -161,6 +161,38 @@ class ScopesTest {
     }
   }
 
+  /** Fails at once six times, which exhausts the backoff, and from then on after 40 s. */
+  private Future<Void> failSoonAndThenLate(Scope scope) {
+    scopes.add(scope);
+    return scopes.size() <= 6 ? bug() : cluster.delay(40_000).compose(none -> bug());
+  }
+
+  private long millisBetweenTheSeventhRunAndTheEighth() {
+    cluster.until("the seventh run", () -> scopes.size() == 7);
+    return cluster.millisUntil("the eighth run", () -> scopes.size() == 8) - 40_000;
+  }
+
+  @Test
+  void aLongRunEndsALeadersBackoff() {
+    client.election("e").whileLeading(ME, this::failSoonAndThenLate);
+
+    assertThat(millisBetweenTheSeventhRunAndTheEighth()).isBetween(500L, 1_200L);
+  }
+
+  @Test
+  void aLongRunEndsAPartitionsBackoff() {
+    client.partitions("p", 1).whileOwning(this::failSoonAndThenLate);
+
+    assertThat(millisBetweenTheSeventhRunAndTheEighth()).isBetween(500L, 1_200L);
+  }
+
+  @Test
+  void aJobThatFailsAfterALongRunKeepsItsBackoff() {
+    client.job("j", YEAR).schedule(this::failSoonAndThenLate);
+
+    assertThat(millisBetweenTheSeventhRunAndTheEighth()).isBetween(16_000L, 32_200L);
+  }
+
   @Test
   void closingWaitsForTheWorkBeforeItResigns() {
     Promise<Void> stopped = Promise.promise();
