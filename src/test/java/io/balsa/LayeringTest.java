@@ -351,7 +351,7 @@ class LayeringTest {
                   "client.job.JobKeys",
                   "client.lock.Holders",
                   "client.recipe.RecipeKeys")),
-          entry("client.partition", List.of("client", "client.recipe.RecipeKeys")),
+          entry("client.partition", List.of("client", "client.recipe.RecipeKeys", "data.Sha256")),
           entry("client.scope", client("core", "link", "lock", "watch", "job", "partition")),
           entry(
               "client.spi",

@@ -4,6 +4,7 @@ import io.balsa.client.Change;
 import io.balsa.client.Condition;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Partitions;
+import io.balsa.data.Sha256;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Holds a reader's copy of the presences and the plan of the partitions with one name.
@@ -22,7 +24,9 @@ import java.util.regex.Pattern;
 public final class PartitionGroup {
   private static final Pattern PRESENCE = Pattern.compile("([1-9][0-9]{0,3})/.+");
 
-  private record Presence(PartitionPlan.Instance instance, KeyValue key) {}
+  // The weight is a hash of the key, which contains the name, so each name favours other instances.
+  // Instances that hashed differently would replace each other's plans for ever.
+  private record Presence(PartitionPlan.Instance instance, KeyValue key, long weight) {}
 
   private final PartitionKeys keys;
   private final Map<String, Presence> presences = new HashMap<>(); // By the instance's ID.
@@ -56,7 +60,8 @@ public final class PartitionGroup {
     if (change.isDelete() || item.leaseId() == null || count < 1 || count > Partitions.COUNT_MAX) {
       presences.remove(id);
     } else {
-      presences.put(id, new Presence(new PartitionPlan.Instance(id, count), item));
+      long weight = Sha256.prefix(item.keyText());
+      presences.put(id, new Presence(new PartitionPlan.Instance(id, count), item, weight));
     }
   }
 
@@ -67,7 +72,32 @@ public final class PartitionGroup {
 
   /** Returns the plan that suits the present instances. */
   public PartitionPlan nextPlan() {
-    return plan.next(oldestFirst());
+    return plan.next(oldestFirst(), id -> presences.get(id).weight());
+  }
+
+  /**
+   * Returns the stored plan if it is balanced, and otherwise the next plan. Instances of 0.11.0
+   * know no weights, and keep any balanced plan.
+   */
+  PartitionPlan expectedPlan() {
+    return plan.equals(plan.next(oldestFirst(), id -> 0)) ? plan : nextPlan();
+  }
+
+  /**
+   * Returns presences that can take over a present instance's share, or none if it has to stay.
+   * They have its count, and are enough to keep that count in effect.
+   */
+  public List<KeyValue> successorsOf(String instance) {
+    Map<Integer, List<KeyValue>> others =
+        oldestFirst().stream()
+            .filter(other -> !other.id().equals(instance))
+            .collect(
+                Collectors.groupingBy(
+                    PartitionPlan.Instance::count,
+                    Collectors.mapping(other -> presence(other.id()), Collectors.toList())));
+    List<KeyValue> peers = others.remove(presences.get(instance).instance().count());
+    int needed = others.values().stream().mapToInt(List::size).max().orElse(1);
+    return peers == null || peers.size() < needed ? List.of() : peers.subList(0, needed);
   }
 
   /** Returns whether the plan's key holds this plan. */

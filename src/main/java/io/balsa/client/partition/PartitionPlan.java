@@ -9,6 +9,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Assigns each partition to an instance. It is stored as JSON, such as {@code
@@ -30,10 +33,13 @@ public record PartitionPlan(int count, Map<String, BitSet> shares) {
   }
 
   /**
-   * Returns the plan for these instances, the oldest first. Its shares differ by at most one, and
-   * it moves as few partitions as that allows.
+   * Returns the plan for these instances, the oldest first. Its shares differ by at most one, and a
+   * join or a leave moves only that instance's share.
+   *
+   * @param weight ranks the instances, by their IDs, for the partitions that do not divide evenly.
+   *     If all weights are equal, a balanced plan stays as it is
    */
-  PartitionPlan next(List<Instance> instances) {
+  PartitionPlan next(List<Instance> instances, ToLongFunction<String> weight) {
     Map<Integer, List<String>> byCount = new LinkedHashMap<>();
     for (Instance instance : instances) {
       byCount.computeIfAbsent(instance.count(), first -> new ArrayList<>()).add(instance.id());
@@ -46,34 +52,53 @@ public record PartitionPlan(int count, Map<String, BitSet> shares) {
       }
     }
     PartitionPlan before = chosen == count ? this : new PartitionPlan(chosen, Map.of());
-    return before.balancedOver(byCount.getOrDefault(chosen, List.of()));
+    return before.balancedOver(byCount.getOrDefault(chosen, List.of()), weight);
   }
 
-  private PartitionPlan balancedOver(List<String> instances) {
-    // If the partitions do not divide evenly, the instances that have the most keep the extra ones.
-    List<String> byShare = new ArrayList<>(instances);
-    byShare.sort(Comparator.comparingInt(id -> -shareOf(id).cardinality()));
-    List<String> workers = byShare.subList(0, Math.min(count, byShare.size()));
-
+  private PartitionPlan balancedOver(List<String> instances, ToLongFunction<String> weight) {
+    Map<String, Integer> quotas = quotas(instances, weight);
     BitSet free = new BitSet();
     free.set(0, count);
     Map<String, BitSet> next = new LinkedHashMap<>();
-    for (int i = 0; i < workers.size(); i++) {
-      BitSet kept = new BitSet();
-      BitSet present = shareOf(workers.get(i));
-      present.and(free);
-      take(present, quota(i, workers.size()), kept, free);
-      next.put(workers.get(i), kept);
-    }
-    for (int i = 0; i < workers.size(); i++) {
-      BitSet share = next.get(workers.get(i));
-      take(free, quota(i, workers.size()) - share.cardinality(), share, free);
-    }
+    quotas.forEach(
+        (id, quota) -> {
+          BitSet kept = new BitSet();
+          BitSet present = shareOf(id);
+          present.and(free);
+          take(present, quota, kept, free);
+          next.put(id, kept);
+        });
+    next.forEach((id, share) -> take(free, quotas.get(id) - share.cardinality(), share, free));
     return new PartitionPlan(count, next);
   }
 
-  private int quota(int position, int workers) {
-    return count / workers + (position < count % workers ? 1 : 0);
+  /**
+   * Returns the size of each share that is not empty. The heaviest instances get the remainder, one
+   * partition each (rendezvous hashing). An instance whose share would have to grow for that comes
+   * last, so that nothing moves between two working instances, whoever has written this plan.
+   */
+  private Map<String, Integer> quotas(List<String> instances, ToLongFunction<String> weight) {
+    if (instances.isEmpty()) {
+      return Map.of();
+    }
+    int even = count / instances.size();
+    Set<String> withExtra =
+        instances.stream()
+            .sorted(
+                Comparator.comparing((String id) -> sizeOf(id) == 0 || sizeOf(id) > even)
+                    .thenComparingLong(weight)
+                    .thenComparingInt(this::sizeOf)
+                    .reversed())
+            .limit(count % instances.size())
+            .collect(Collectors.toSet());
+    Map<String, Integer> quotas = new LinkedHashMap<>();
+    instances.forEach(id -> quotas.put(id, withExtra.contains(id) ? even + 1 : even));
+    quotas.values().removeIf(quota -> quota == 0);
+    return quotas;
+  }
+
+  private int sizeOf(String instance) {
+    return shares.containsKey(instance) ? shares.get(instance).cardinality() : 0;
   }
 
   /** Adds the lowest of the offered partitions to a share, so that they are no longer free. */

@@ -5,7 +5,8 @@
  *
  * <ul>
  *   <li>{@code group/COUNT/ID} is an instance's <em>presence</em>: it wants a share of COUNT
- *       partitions. The key is a read lock, so it goes with the instance's lease.
+ *       partitions. The key is a read lock, so it goes with the instance's lease. An instance whose
+ *       work keeps failing deletes it for a while.
  *   <li>{@code group/plan} assigns each partition to an instance. Any instance may replace it.
  *   <li>The keys below {@code owner/COUNT/PARTITION/} are the queue of that partition's lock.
  * </ul>
