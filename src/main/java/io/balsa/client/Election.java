@@ -41,7 +41,7 @@ public interface Election {
    * The work is called on the caller's context, and must stop after its current step when its
    * {@link Scope} is cancelled. When its future completes, the candidate resigns, and campaigns
    * again a second later; it does so too after any outage. If the work throws or fails, that is
-   * logged, and the delay grows to 32 s.
+   * logged, and the delay grows to 32 s. A run that lasts longer than that resets the delay.
    *
    * @param options the wait time is ignored
    * @throws RefusedException of the kind {@code invalid} if the TTL is invalid

@@ -14,7 +14,11 @@ import java.util.function.Function;
  * leave only the leaver's.
  *
  * <p>If the instances disagree on the count, as in a rollout, only those with the most common count
- * work, and the others stand by. Work with one count ends before work with another count begins.
+ * work, and the others stand by. Work with one count ends before work with another count begins,
+ * and the later work has larger fencing tokens.
+ *
+ * <p>An instance whose partitions all keep failing leaves them to the other instances for up to 32
+ * s, and then tries again. The last instance keeps its partitions.
  */
 @VertxGen
 public interface Partitions {
@@ -30,13 +34,14 @@ public interface Partitions {
    * Takes a share of the partitions until the result is closed, and runs the work for each
    * partition of that share. The work is called on the caller's context, and must stop after its
    * current step when its scope is cancelled. Work that ends is repeated a second later. If it
-   * throws or fails, that is logged, and the delay grows to 32 s. After an outage, the routine
-   * resumes by itself.
+   * throws or fails, that is logged, and the delay grows to 32 s. A run that lasts longer than that
+   * resets the delay. After an outage, the routine resumes by itself.
    *
    * <p>Each instance of a verticle that calls this method gets a share of its own.
    *
    * @param options the TTL is how long the partitions of a crashed instance stay idle, and the
-   *     holder is the name that {@code balsa partition list} shows. The wait time is ignored
+   *     holder is the name that {@code balsa partition list} shows. By default, that name tells the
+   *     clients of one process apart. The wait time is ignored
    * @throws RefusedException of the kind {@code invalid} if the TTL is invalid, or {@code conflict}
    *     if the caller already works the partitions with this name
    */

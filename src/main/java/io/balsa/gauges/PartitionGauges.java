@@ -8,24 +8,32 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
-/** Defines the gauge that reports the partitions that an instance should work and does not. */
+/**
+ * Defines the gauges of the partitions that an instance works, and of those that it should work and
+ * does not.
+ */
 public final class PartitionGauges implements GaugeSampler.Source {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
+  private final Supplier<Map<String, Integer>> owned;
   private final Supplier<Map<String, OptionalInt>> unworked;
 
-  private PartitionGauges(Supplier<Map<String, OptionalInt>> unworked) {
+  private PartitionGauges(
+      Supplier<Map<String, Integer>> owned, Supplier<Map<String, OptionalInt>> unworked) {
+    this.owned = owned;
     this.unworked = unworked;
   }
 
   /**
    * Creates a sampler of the gauges.
    *
+   * @param owned returns the number for each name
    * @param unworked returns the number for each name, which is empty while it is unknown
    */
-  public static GaugeSampler sampler(Supplier<Map<String, OptionalInt>> unworked) {
+  public static GaugeSampler sampler(
+      Supplier<Map<String, Integer>> owned, Supplier<Map<String, OptionalInt>> unworked) {
     return new GaugeSampler(
-        "balsa-partition-metrics", new PartitionGauges(unworked), System::nanoTime);
+        "balsa-partition-metrics", new PartitionGauges(owned, unworked), System::nanoTime);
   }
 
   @Override
@@ -36,6 +44,16 @@ public final class PartitionGauges implements GaugeSampler.Source {
   @Override
   public GaugeSampler.Sample read() {
     Map<GaugeDefinition, Double> values = new LinkedHashMap<>();
+    owned
+        .get()
+        .forEach(
+            (name, count) ->
+                values.put(
+                    new GaugeDefinition(
+                        "balsa.partitions.owned",
+                        "Partitions that this instance works",
+                        Map.of("name", name)),
+                    count.doubleValue()));
     unworked
         .get()
         .forEach(

@@ -520,10 +520,19 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
+   * Returns how many partitions this store works, for each name that it {@linkplain
+   * Partitions#whileOwning has a routine for}. A partition counts while its work runs, and during
+   * the pause after the work has returned normally. This method sends no request.
+   */
+  public Map<String, Integer> ownedPartitions() {
+    return client.calls().routines().ownedPartitions();
+  }
+
+  /**
    * Returns how many partitions this store should work and does not, for each name that it
-   * {@linkplain Partitions#whileOwning has a routine for}. For example, the work may wait for its
-   * next attempt, or for a former owner that has not stopped. The number is empty while the store
-   * does not know its share, as in an outage. This method sends no request.
+   * {@linkplain Partitions#whileOwning has a routine for}. For example, failed work may wait for
+   * its next attempt, or for a former owner that has not stopped. The number is empty while the
+   * store does not know its share, as in an outage. This method sends no request.
    */
   public Map<String, OptionalInt> unworkedPartitions() {
     return client.calls().routines().unworkedPartitions();

@@ -31,7 +31,7 @@ public class Election {
    * The work must stop when its thread is interrupted or its scope is {@linkplain Scope#isCancelled
    * cancelled}. When it ends, the candidate resigns, and campaigns again a second later; it does so
    * too after any outage. If the work throws before it is cancelled, that is logged, and the delay
-   * grows to 32 s. This method does not block.
+   * grows to 32 s. A run that lasts longer than that resets the delay. This method does not block.
    *
    * @param value what observers see while this candidate leads, such as its address
    */

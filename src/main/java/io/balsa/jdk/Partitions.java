@@ -15,7 +15,11 @@ import java.util.Objects;
  * leave only the leaver's.
  *
  * <p>If the instances disagree on the count, as in a rollout, only those with the most common count
- * work, and the others stand by. Work with one count ends before work with another count begins.
+ * work, and the others stand by. Work with one count ends before work with another count begins,
+ * and the later work has larger fencing tokens.
+ *
+ * <p>An instance whose partitions all keep failing leaves them to the other instances for up to 32
+ * s, and then tries again. The last instance keeps its partitions.
  */
 public class Partitions {
   private final Loop loop;
@@ -35,7 +39,8 @@ public class Partitions {
    * partition of that share, on a thread of its own. The work must stop when its thread is
    * interrupted or its scope is {@linkplain Scope#isCancelled cancelled}. Work that ends is
    * repeated a second later. If it throws before it is cancelled, that is logged, and the delay
-   * grows to 32 s. After an outage, the routine resumes by itself. This method does not block.
+   * grows to 32 s. A run that lasts longer than that resets the delay. After an outage, the routine
+   * resumes by itself. This method does not block.
    *
    * @throws io.balsa.client.RefusedException of the kind {@code conflict} if this store, or in
    *     Spring this application context, already works the partitions with this name

@@ -39,7 +39,9 @@ final class ClientGauges {
         List.of(
             StatusGauges.sampler(this::readStatus, isMember),
             JobGauges.sampler(this::listJobs, System::nanoTime),
-            PartitionGauges.sampler(client.calls().routines()::unworkedPartitions));
+            PartitionGauges.sampler(
+                client.calls().routines()::ownedPartitions,
+                client.calls().routines()::unworkedPartitions));
   }
 
   /** Adds the gauges to the registry, and starts the sampling if necessary. */

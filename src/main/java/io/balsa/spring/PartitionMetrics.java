@@ -11,7 +11,7 @@ final class PartitionMetrics implements MeterBinder, AutoCloseable {
   private final GaugeSampler sampler;
 
   PartitionMetrics(BalsaStore balsa) {
-    sampler = PartitionGauges.sampler(balsa::unworkedPartitions);
+    sampler = PartitionGauges.sampler(balsa::ownedPartitions, balsa::unworkedPartitions);
   }
 
   @Override

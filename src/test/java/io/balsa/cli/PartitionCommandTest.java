@@ -33,6 +33,20 @@ class PartitionCommandTest {
   }
 
   @Test
+  void twoClientsInOneProcessAreTwoOwners() {
+    List<BalsaClient> clients =
+        List.of(work(null, 2, PartitionScope::cancelled), work(null, 2, PartitionScope::cancelled));
+
+    String row = "a%2Fb +\\d +\\d+ +";
+    String client = "(.*pid \\d+ client \\w+)";
+    until(
+        () ->
+            lists("NAME.*\n" + row + client + " +\\1\n" + row + "(?! |\\1)" + client + " +\\2\n"));
+
+    clients.forEach(each -> await(each.close()));
+  }
+
+  @Test
   void listsOwnersUnworkedPartitionsAndInstancesThatStandBy() {
     BalsaClient first =
         work(

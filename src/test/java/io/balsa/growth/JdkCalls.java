@@ -280,6 +280,7 @@ final class JdkCalls {
     try (Routine routine =
         store.partitions("feed", 1, LONG).whileOwning(own -> stay(own, owning))) {
       use(done(owning).partition(), store.unworkedPartitions(), store.partitions("feed", 1));
+      use(store.ownedPartitions());
     }
     SharedValue<Long> value = store.value("value", Long.class, 0L);
     use(value.get(), value.update(old -> old + 1));

@@ -46,6 +46,7 @@ class PartitionsTest {
     try (BalsaStore other = BalsaStore.connect(Stores.url(balsa))) {
       other.partitions("feed", 4).whileOwning(Scope::awaitCancellation);
       until(() -> workers.size() == 2);
+      until(() -> balsa.ownedPartitions().equals(Map.of("feed", 2)));
     }
     until(() -> workers.size() == 4);
 
@@ -53,6 +54,7 @@ class PartitionsTest {
     assertThat(workers).isEmpty();
     assertThat(balsa.list("balsa/partitions/feed/owner/")).isEmpty();
     assertThat(balsa.unworkedPartitions()).isEmpty();
+    assertThat(balsa.ownedPartitions()).isEmpty();
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,6 +108,29 @@ class BalsaMetricsTest {
       until("the next sample", () -> value("balsa.keys") == keys + 1);
     }
     assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  void aClientThatWorksPartitionsHasTheirGauges() {
+    BalsaClient client = httpClient(member.vertx());
+    CountDownLatch unworked = new CountDownLatch(3);
+    client
+        .partitions("feed", 3)
+        .whileOwning(
+            scope -> {
+              unworked.countDown();
+              return scope.cancelled();
+            });
+    until("all partitions are worked", () -> unworked.getCount() == 0);
+
+    try (BalsaMetrics metrics = BalsaMetrics.of(client)) {
+      metrics.bindTo(registry);
+
+      until("a sample", () -> value("balsa.partitions.owned", "name", "feed") == 3);
+      until("a sample", () -> value("balsa.partitions.unworked", "name", "feed") == 0);
+    } finally {
+      await(client.close());
+    }
   }
 
   @ParameterizedTest

@@ -34,6 +34,11 @@ public final class Backoff {
     return new Backoff(1_000, 5);
   }
 
+  /** Returns how long a failing instance leaves its partitions to the others: 4 to 32 s. */
+  public static Backoff ofWithdrawals() {
+    return new Backoff(8_000, 2);
+  }
+
   /** Returns the backoff for retrying after a conflict with another writer: up to 64 ms. */
   public static Backoff ofConflicts() {
     return new Backoff(1, 6);

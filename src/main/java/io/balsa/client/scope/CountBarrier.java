@@ -24,13 +24,15 @@ final class CountBarrier {
   private static final long POLL_MILLIS = 250;
 
   private final Channel channel;
+  private final PartitionPacer pacer;
   private final Txn countLocks;
   // A read serves only the owners that had their locks before it was sent.
   private List<Promise<Void>> waiting = new ArrayList<>();
   private boolean isReading;
 
-  CountBarrier(Channel channel, PartitionKeys keys, int count) {
+  CountBarrier(Channel channel, PartitionPacer pacer, PartitionKeys keys, int count) {
     this.channel = channel;
+    this.pacer = pacer;
     this.countLocks =
         new Txn()
             .then(Operation.getPrefix(keys.owners(), 1))
@@ -63,7 +65,7 @@ final class CountBarrier {
       owners.forEach(owner -> owner.tryFail(counts.cause()));
     } else if (counts.result().results().get(0).count()
         == counts.result().results().get(1).count()) {
-      owners.forEach(Promise::tryComplete);
+      owners.forEach(owner -> pacer.admit().onSuccess(owner::tryComplete));
     } else {
       waiting.addAll(owners);
       channel.scheduler().after(POLL_MILLIS, this::read);

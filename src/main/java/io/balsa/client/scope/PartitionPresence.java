@@ -1,6 +1,8 @@
 package io.balsa.client.scope;
 
 import io.balsa.client.BalsaLock;
+import io.balsa.client.Condition;
+import io.balsa.client.KeyValue;
 import io.balsa.client.MirrorStream;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
@@ -17,6 +19,7 @@ import io.balsa.client.partition.PartitionPlan;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,11 +50,12 @@ final class PartitionPresence {
   private final PartitionGroup group;
   private final String id;
   private final Backoff backoff = Backoff.ofWork();
-  private final Promise<Void> over = Promise.promise();
+  private final Promise<Boolean> over = Promise.promise();
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private int timerRank = NO_TIMER; // The rank for which the timer was set.
   private boolean isWriting;
   private boolean isStandby;
+  private boolean isWithdrawing;
 
   /**
    * Prepares to follow the plan.
@@ -73,21 +77,55 @@ final class PartitionPresence {
     this.id = group.idOf(presence.key());
   }
 
-  /** Follows the plan until {@code stop} completes. Fails if the presence is lost before that. */
-  Future<Void> until(Future<?> stop) {
+  /**
+   * Follows the plan until {@code stop} completes, or the instance has withdrawn. The result is
+   * true in the latter case. Fails if the presence is lost before that.
+   */
+  Future<Boolean> until(Future<?> stop) {
     MirrorStream mirror =
         partitions.watches().pollingMirror(WatchOptions.ofPrefix(partitions.keys().group()));
     mirror
         .exceptionHandler(failure -> scheduler.run(() -> over.tryFail(failure)))
         .handler(event -> scheduler.run(() -> changed(event)));
-    stop.onComplete(none -> over.tryComplete());
-    presence.ended().onComplete(none -> over.tryComplete(), over::tryFail);
+    stop.onComplete(none -> over.tryComplete(false));
+    presence.ended().onComplete(none -> over.tryComplete(false), this::lost);
     return over.future()
         .andThen(
             none -> {
               timer.cancel();
               mirror.close();
               unworked.loseTrack();
+            });
+  }
+
+  private void lost(Throwable why) {
+    if (isWithdrawing) { // The lock can notice the deletion before the response arrives.
+      over.tryComplete(true);
+    } else {
+      over.tryFail(why);
+    }
+  }
+
+  /**
+   * Deletes the presence if other instances can take over its share. The transaction checks that
+   * they are still present, so that of several instances that fail together, one stays.
+   */
+  void withdraw() {
+    List<KeyValue> successors = isPresent() && !isWithdrawing ? group.successorsOf(id) : List.of();
+    if (successors.isEmpty()) {
+      return;
+    }
+    isWithdrawing = true;
+    Txn txn = new Txn().then(Operation.delete(presence.key()));
+    successors.forEach(successor -> txn.when(Condition.exists(successor.keyText())));
+    channel
+        .sendPlain(LinkCalls.txn(txn).as(Effect.LEASE))
+        .onComplete(
+            done -> {
+              isWithdrawing = false;
+              if (done.succeeded() && done.result().succeeded()) {
+                over.tryComplete(true);
+              }
             });
   }
 

@@ -4,7 +4,9 @@ import io.balsa.client.LockOptions;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lock.HeldLock;
+import io.balsa.client.partition.PartitionRanges;
 import io.balsa.data.HolderLimit;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.BitSet;
@@ -13,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Works one instance's share of the partitions. One {@link RoutineLoop} keeps the instance's {@link
@@ -20,25 +24,34 @@ import java.util.stream.Stream;
  * takes that partition's lock and runs the work.
  *
  * <p>The loops end independently. A stopping instance therefore gives up its share at once, and
- * work that ignores its cancellation keeps only its own partition.
+ * work that ignores its cancellation keeps only its own partition. If {@link PartitionFailures}
+ * finds the instance broken, it withdraws its presence for a while.
  *
  * <p>The methods of {@link ClientRoutine} may be called from any thread. All other state is
  * confined to the client's scheduler.
  */
 final class PartitionRoutine implements ClientRoutine {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionRoutine.class);
+
   private final QueuePartitions partitions;
   private final LockOptions options;
   private final Function<? super OwnedScope, ? extends Future<?>> work;
   private final ClientContext clientContext;
   private final Scheduler caller;
+  private final PartitionPacer pacer;
   private final CountBarrier barrier;
+  private final PartitionFailures failures;
   private final UnworkedPartitions unworked;
   // A loop stays here until its work has ended, so that two runs of a partition never overlap.
   private final Map<Integer, RoutineLoop> loops = new ConcurrentSkipListMap<>();
   private final Promise<Void> stopRequested = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private volatile RoutineLoop presenceLoop;
+  private Future<String> holder; // The value of this instance's keys.
+  private PartitionPresence presence; // The latest; null before the first.
   private BitSet share = new BitSet();
+  // The partitions that have entered or left the share, and wait for the pacer.
+  private final BitSet moving = new BitSet();
 
   /** Creates the routine. Must be called by the application, on whose context the work runs. */
   PartitionRoutine(
@@ -50,8 +63,11 @@ final class PartitionRoutine implements ClientRoutine {
     this.work = work;
     this.clientContext = partitions.watches().channel().context();
     this.caller = clientContext.schedulerOfCaller();
+    this.pacer = new PartitionPacer(clientContext.scheduler());
+    this.failures = new PartitionFailures(clientContext.scheduler());
     this.barrier =
-        new CountBarrier(partitions.watches().channel(), partitions.keys(), partitions.count());
+        new CountBarrier(
+            partitions.watches().channel(), pacer, partitions.keys(), partitions.count());
     this.unworked = new UnworkedPartitions(clientContext.scheduler(), partitions.name());
   }
 
@@ -69,7 +85,9 @@ final class PartitionRoutine implements ClientRoutine {
 
   private void attach(RoutineLoop loop) {
     presenceLoop = loop;
-    Runnable forget = partitions.scopes().report(unworked);
+    holder =
+        options.getHolder() == null ? defaultHolder() : Future.succeededFuture(options.getHolder());
+    Runnable forget = partitions.scopes().namedRoutines().report(unworked);
     loop.onStop(
         () -> {
           forget.run();
@@ -81,6 +99,14 @@ final class PartitionRoutine implements ClientRoutine {
     loop.ended().onComplete(none -> endIfIdle());
   }
 
+  private Future<String> defaultHolder() {
+    Scheduler scheduler = clientContext.scheduler();
+    NamedRoutines routines = partitions.scopes().namedRoutines();
+    String label =
+        routines.claimLabel(partitions.name(), scheduler.random(), stopRequested.future());
+    return scheduler.processName().map(process -> process + " " + label);
+  }
+
   private boolean isEnding() {
     return stopRequested.future().isComplete() || presenceLoop.isEnding();
   }
@@ -90,32 +116,57 @@ final class PartitionRoutine implements ClientRoutine {
   private Future<Long> attend(Acquisition call) {
     return lock(partitions.keys().presences(partitions.count()), HolderLimit.READERS, call)
         .compose(
-            presence ->
-                new PartitionPresence(partitions, presence, unworked, this::follow)
-                    .until(call.cancelled())
-                    .andThen(none -> follow(new BitSet()))
-                    .eventually(presence::unlock))
-        .map(RoutineLoop.PAUSE_MILLIS);
+            held -> {
+              failures.joined();
+              presence = new PartitionPresence(partitions, held, unworked, this::follow);
+              return presence
+                  .until(call.cancelled())
+                  .map(hasWithdrawn -> hasWithdrawn ? beginAbsence() : RoutineLoop.PAUSE_MILLIS)
+                  .andThen(none -> follow(new BitSet()))
+                  .eventually(held::unlock);
+            });
+  }
+
+  private long beginAbsence() {
+    long millis = failures.nextAbsenceMillis();
+    LOG.warn(
+        "all partitions of this instance keep failing; leaving them to the other instances for {} ms {}",
+        millis,
+        logName());
+    return millis;
   }
 
   private Future<HeldLock> lock(String prefix, int holders, Acquisition call) {
-    return partitions.locks().lock(() -> prefix, holders, options, call.cancelled());
+    return holder
+        .map(options::setHolder)
+        .compose(named -> partitions.locks().lock(() -> prefix, holders, named, call.cancelled()));
   }
 
   private void follow(BitSet next) {
-    if (isEnding()) {
+    if (isEnding() || next.equals(share)) {
       return;
     }
+    LOG.info(
+        "this instance's share has changed {} count={} share=[{}] instance=\"{}\"",
+        logName(),
+        partitions.count(),
+        PartitionRanges.format(next),
+        holder.result());
     BitSet changed = share;
     changed.xor(next);
+    changed.andNot(moving);
+    moving.or(changed);
     share = next;
-    for (int partition : changed.stream().toArray()) {
-      RoutineLoop loop = loops.get(partition);
-      if (loop == null) {
-        startIfAssigned(partition);
-      } else {
-        loop.stop(); // If the partition has come back, the end of this loop starts another.
-      }
+    changed.stream().forEach(partition -> pacer.admit().onSuccess(none -> move(partition)));
+  }
+
+  private void move(int partition) {
+    moving.clear(partition);
+    RoutineLoop loop = loops.get(partition);
+    if (loop == null) {
+      startIfAssigned(partition);
+    } else if (!share.get(partition)) {
+      loop.stop(); // If the partition comes back, the end of this loop starts another.
     }
   }
 
@@ -136,6 +187,7 @@ final class PartitionRoutine implements ClientRoutine {
         .onComplete(
             none -> {
               loops.remove(partition);
+              unworked.ended(partition);
               startIfAssigned(partition);
               endIfIdle();
             });
@@ -152,10 +204,25 @@ final class PartitionRoutine implements ClientRoutine {
   }
 
   private Future<?> run(OwnedScope scope) {
+    long beganNanos = clientContext.scheduler().nanos();
     unworked.began(scope.partition());
     return scope
         .run(caller, () -> work.apply(scope).mapEmpty())
-        .andThen(none -> unworked.ended(scope.partition()));
+        .andThen(outcome -> afterRun(scope.partition(), beganNanos, outcome));
+  }
+
+  private void afterRun(int partition, long beganNanos, AsyncResult<?> outcome) {
+    failures.ended(beganNanos, outcome.succeeded());
+    if (outcome.succeeded()) {
+      unworked.returned(partition);
+      return;
+    }
+    unworked.ended(partition);
+    if (outcome.cause() instanceof WorkFailure failure
+        && !failure.isCancellation()
+        && failures.isBrokenAfter(partition, share)) {
+      presence.withdraw();
+    }
   }
 
   // ---- The end
@@ -204,7 +271,11 @@ final class PartitionRoutine implements ClientRoutine {
         () -> {
           List<RoutineLoop> all =
               Stream.concat(Stream.of(presenceLoop), loops.values().stream()).toList();
-          return Future.join(all.stream().map(stop).toList()).mapEmpty();
+          return Future.join(
+                  all.stream()
+                      .map(loop -> pacer.admit().compose(none -> stop.apply(loop)))
+                      .toList())
+              .mapEmpty();
         });
   }
 }

@@ -217,9 +217,8 @@ public final class Scopes {
     return calls.routines().claim(this, prefix, group, refusal);
   }
 
-  /** Reports a routine's unworked partitions until the returned action runs. */
-  Runnable report(UnworkedPartitions unworked) {
-    return calls.routines().report(unworked);
+  NamedRoutines namedRoutines() {
+    return calls.routines();
   }
 
   /** Implements {@link io.balsa.client.BalsaClient#job}. */

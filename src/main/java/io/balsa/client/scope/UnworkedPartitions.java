@@ -3,29 +3,37 @@ package io.balsa.client.scope;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.partition.PartitionRanges;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the partitions that an instance should work and does not, and warns if that lasts. Each
- * partition is in one instance's share, so exactly one instance reports it.
+ * partition is in one instance's share, so exactly one instance reports it. A partition counts as
+ * worked while its work runs, and during the pause after a normal return.
  *
- * <p>This class is confined to the client's scheduler, except for {@link #name} and {@link #count}.
+ * <p>This class is confined to the client's scheduler, except for {@link #name}, {@link #count} and
+ * {@link #ownedCount}.
  */
 final class UnworkedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(UnworkedPartitions.class);
   private static final long WARNING_MILLIS = 30_000;
+  // The pause after a normal return, and some time to get the lock again.
+  private static final long PAUSE_MILLIS_MAX = RoutineLoop.PAUSE_MILLIS + 4_000;
 
   private final Scheduler scheduler;
   private final String name;
-  private final BitSet running = new BitSet();
+  private final BitSet worked = new BitSet();
+  private final Map<Integer, Scheduler.Pending> pauses = new HashMap<>(); // By partition.
   private BitSet share; // Null while it is unknown.
   private BitSet suspects = new BitSet(); // Unworked ever since the timer was set.
   private final BitSet reported = new BitSet();
   private Scheduler.Pending timer; // Null unless it is set.
   private boolean isClosed;
   private volatile OptionalInt count = OptionalInt.empty();
+  private volatile int ownedCount;
 
   UnworkedPartitions(Scheduler scheduler, String name) {
     this.scheduler = scheduler;
@@ -41,6 +49,11 @@ final class UnworkedPartitions {
     return count;
   }
 
+  /** Returns how many partitions the instance works, in its share or not. */
+  int ownedCount() {
+    return ownedCount;
+  }
+
   /** Notes which partitions the instance should work. */
   void expect(BitSet partitions) {
     share = partitions;
@@ -53,12 +66,25 @@ final class UnworkedPartitions {
   }
 
   void began(int partition) {
-    running.set(partition);
-    update();
+    setWorked(partition, true);
+  }
+
+  /** Notes that the work has returned normally, and so should soon begin again. */
+  void returned(int partition) {
+    pauses.put(partition, scheduler.after(PAUSE_MILLIS_MAX, () -> ended(partition)));
   }
 
   void ended(int partition) {
-    running.clear(partition);
+    setWorked(partition, false);
+  }
+
+  private void setWorked(int partition, boolean isWorked) {
+    Scheduler.Pending pause = pauses.remove(partition);
+    if (pause != null) {
+      pause.cancel();
+    }
+    worked.set(partition, isWorked);
+    ownedCount = worked.cardinality();
     update();
   }
 
@@ -69,7 +95,7 @@ final class UnworkedPartitions {
 
   private void update() {
     BitSet unworked = share == null || isClosed ? new BitSet() : (BitSet) share.clone();
-    unworked.andNot(running);
+    unworked.andNot(worked);
     count = share == null ? OptionalInt.empty() : OptionalInt.of(unworked.cardinality());
     suspects.and(unworked);
     reported.and(unworked);

@@ -4,10 +4,14 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.PutOptions;
+import io.balsa.client.Scope;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -15,9 +19,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +102,55 @@ class LocksResourceTest {
                              {"partitions": "7", "owner": "web-1", "assignee": "web-1"}],
                   "standby": [{"instance": "web-2", "count": 8}]}]
                 """));
+  }
+
+  @Test
+  void twoClientsInOneProcessAreTwoOwners() {
+    BalsaClientOptions options = new BalsaClientOptions().setEndpoints(List.of(member.url()));
+    List<BalsaClient> clients =
+        Stream.generate(() -> BalsaClient.create(member.vertx(), options)).limit(2).toList();
+
+    clients.forEach(client -> client.partitions("feed", 2).whileOwning(Scope::cancelled));
+
+    until("two owners", () -> shares("owner").filter(Objects::nonNull).distinct().count() == 2);
+    assertThat(shares("owner")).allMatch(owner -> owner.matches(".*pid \\d+ client [0-9a-f]{6}"));
+    clients.forEach(client -> await(client.close()));
+  }
+
+  @Test
+  void verticlesThatShareAClientAreDifferentOwners() {
+    Deployable worker =
+        context ->
+            Future.succeededFuture(
+                member.client().partitions("feed", 2).whileOwning(Scope::cancelled));
+
+    String first = await(member.vertx().deployVerticle(worker));
+    String second = await(member.vertx().deployVerticle(worker));
+
+    until("two owners", () -> shares("owner").filter(Objects::nonNull).distinct().count() == 2);
+    List<String> owners = shares("owner").sorted().toList();
+    assertThat(owners.getLast()).isEqualTo(owners.getFirst() + " #2");
+    await(Future.all(member.vertx().undeploy(first), member.vertx().undeploy(second)));
+  }
+
+  /** The SHA-256 of b's key begins with a larger signed number than that of a's key. */
+  @Test
+  void theAssigneeOfARemainderFollowsAFixedHashUnlessABalancedPlanIsStored() {
+    PutOptions leased = new PutOptions().setLeaseId(Http.grantLease(member.url()));
+    String group = "balsa/partitions/feed/group/";
+    await(member.client().put(group + "1/a", "web-1", leased));
+    await(member.client().put(group + "1/b", "web-2", leased));
+    assertThat(shares("assignee")).containsExactly("web-2");
+
+    put(group + "plan", "{\"count\":1,\"shares\":{\"1/a\":\"0\"}}");
+
+    assertThat(shares("assignee")).containsExactly("web-1");
+  }
+
+  private static Stream<String> shares(String field) {
+    return get("/v1/partitions").getJsonArray("names").stream()
+        .flatMap(name -> ((JsonObject) name).getJsonArray("shares").stream())
+        .map(share -> ((JsonObject) share).getString(field));
   }
 
   @Test

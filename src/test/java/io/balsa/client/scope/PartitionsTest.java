@@ -10,6 +10,7 @@ import io.balsa.client.PartitionScope;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Routine;
+import io.balsa.client.WatchOptions;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.kit.LogLines;
@@ -19,7 +20,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,12 +32,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how instances share out partitions, in virtual time. */
 class PartitionsTest {
   private final ClientCluster cluster = new ClientCluster(Seed.of(PartitionsTest.class));
   private final LogLines log = LogLines.of(RoutineLoop.class.getPackage());
   private int starts;
+  private int presences;
+  private int presencesMin = Integer.MAX_VALUE; // After any deletion.
 
   private final class Instance {
     final FaultyLink link = cluster.faultyLink();
@@ -60,6 +68,10 @@ class PartitionsTest {
     OptionalInt unworked() {
       return InternalClient.of(client).calls().routines().unworkedPartitions().get("feed");
     }
+
+    int owned() {
+      return InternalClient.of(client).calls().routines().ownedPartitions().get("feed");
+    }
   }
 
   @AfterEach
@@ -72,6 +84,8 @@ class PartitionsTest {
     instance.untilItWorks(share);
     return instance;
   }
+
+  // ---- Stopping and failing
 
   @Test
   void aStoppingInstanceHandsOverEachPartitionWhenItsWorkHasEnded() {
@@ -132,6 +146,298 @@ class PartitionsTest {
     assertThat(log.count("WARN", "work failed", "partitions=feed partition=1"))
         .isEqualTo(tokens.size());
   }
+
+  // ---- Broken instances
+
+  private Instance started(int count, Function<PartitionScope, Future<Void>> work) {
+    Instance instance = new Instance();
+    instance.work = work;
+    return instance.start(count);
+  }
+
+  private static Future<Void> fail(PartitionScope scope) {
+    return Future.failedFuture("partition " + scope.partition() + " has no database");
+  }
+
+  private static Future<Void> poll(PartitionScope unused) {
+    return Future.succeededFuture();
+  }
+
+  /** Returns how long each withdrawal so far was meant to last. */
+  private List<Long> absences() {
+    return log.find("WARN", "keep failing", "partitions=feed").stream()
+        .map(line -> Long.parseLong(line.replaceAll("\\D", "")))
+        .toList();
+  }
+
+  private void countPresences(int count) {
+    WatchOptions keys = WatchOptions.ofPrefix("balsa/partitions/feed/group/" + count + "/");
+    cluster
+        .await(cluster.client().watch(keys))
+        .handler(
+            event ->
+                event
+                    .changes()
+                    .forEach(
+                        change -> {
+                          presences += change.isDelete() ? -1 : 1;
+                          if (change.isDelete()) {
+                            presencesMin = Math.min(presencesMin, presences);
+                          }
+                        }));
+  }
+
+  @Test
+  @Tag("extended")
+  void brokenInstancesLeaveTheirPartitionsToAHealthyOneUntilTheyAreMended() {
+    List<Instance> broken =
+        List.of(started(6, PartitionsTest::fail), started(6, PartitionsTest::fail));
+    Instance healthy = working(6, 2);
+
+    assertThat(healthy.untilItWorks(6)).isBetween(3_000L, 40_000L);
+    cluster.advance(60_000);
+    int fullSeconds = 0;
+    for (int second = 0; second < 200; second++) {
+      cluster.advance(1_000);
+      fullSeconds += healthy.owned() == 6 ? 1 : 0;
+    }
+
+    assertThat(fullSeconds).isGreaterThan(120);
+    assertThat(absences().getFirst()).isBetween(4_000L, 8_000L);
+    assertThat(absences().getLast()).isBetween(16_000L, 32_000L);
+    assertThat(log.find("WARN", "could not start")).isEmpty();
+    broken.forEach(each -> each.work = PartitionScope::cancelled);
+    cluster.advance(33_000);
+    assertThat(broken).allMatch(each -> each.worked.size() == 2);
+  }
+
+  @Test
+  @Tag("extended")
+  void aLongPresenceResetsTheLengthOfTheAbsence() {
+    working(2, 2);
+    Instance flaky = started(2, PartitionsTest::fail);
+    cluster.until("three withdrawals", () -> absences().size() == 3);
+
+    Future<Void> relapse = cluster.delay(640_000);
+    flaky.work = scope -> relapse.compose(none -> fail(scope));
+    cluster.advance(640_000);
+    cluster.until("another withdrawal", () -> absences().size() == 4);
+
+    assertThat(absences().get(2)).isGreaterThanOrEqualTo(16_000);
+    assertThat(absences().get(3)).isLessThanOrEqualTo(8_000);
+  }
+
+  @Test
+  void workThatFailsOnlyAfterATimeoutCountsAsBroken() {
+    Instance healthy = working(4, 4);
+    started(
+            4,
+            scope ->
+                Future.any(cluster.delay(60_000), scope.cancelled()).compose(none -> fail(scope)))
+        .untilItWorks(2);
+
+    assertThat(healthy.untilItWorks(4)).isLessThan(250_000);
+  }
+
+  @Test
+  @Tag("extended")
+  void rareFailuresOfAllPartitionsAddUpToNothing() {
+    working(2, 2);
+    started(2, scope -> cluster.delay(200_000).compose(none -> fail(scope)));
+
+    cluster.until("the first failure", () -> log.count("WARN", "work failed") == 1);
+    cluster.advance(4 * 202_000);
+
+    assertThat(log.count("WARN", "work failed")).isEqualTo(5);
+    assertThat(absences()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("extended")
+  void aPoisonedPartitionAmongHealthyOnesMovesNothing(boolean polls) {
+    Function<PartitionScope, Future<Void>> healthy =
+        polls ? PartitionsTest::poll : PartitionScope::cancelled;
+    for (int i = 0; i < 2; i++) {
+      started(4, scope -> scope.partition() == 0 ? fail(scope) : healthy.apply(scope));
+    }
+
+    cluster.advance(200_000);
+
+    assertThat(log.count("WARN", "work failed")).isGreaterThan(8);
+    assertThat(absences()).isEmpty();
+  }
+
+  @Test
+  @Tag("extended")
+  void aPoisonedPartitionThatIsAWholeShareMovesWithAGrowingPause() {
+    for (int i = 0; i < 2; i++) {
+      started(2, scope -> scope.partition() == 0 ? fail(scope) : poll(scope));
+    }
+
+    for (int withdrawals : List.of(1, 2, 3, 4, 5)) {
+      cluster.until("withdrawal " + withdrawals, () -> log.count("WARN all") == withdrawals);
+    }
+
+    assertThat(absences().getFirst()).isLessThanOrEqualTo(8_000);
+    assertThat(absences()).anyMatch(millis -> millis >= 16_000);
+  }
+
+  @Test
+  void anInstanceStaysIfItIsTheLastOrIfItsLeavingWouldChangeTheCount() {
+    started(2, PartitionsTest::fail);
+    cluster.advance(100_000);
+    started(2, PartitionScope::cancelled).untilItWorks(2);
+    assertThat(absences()).hasSize(1);
+
+    cluster.until("it is back", () -> log.count("INFO", "share=[1]") == 2);
+    List<Instance> standby = List.of(new Instance().start(3), new Instance().start(3));
+    cluster.advance(100_000);
+
+    assertThat(absences()).hasSize(1);
+    assertThat(log.find("INFO", "count=3")).isEmpty();
+    assertThat(standby).allMatch(each -> each.owned() == 0);
+  }
+
+  @Test
+  void oneOfSeveralInstancesThatFailAtTheSameMomentStays() {
+    countPresences(3);
+    List<Promise<Void>> runs = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      started(
+          3,
+          scope -> {
+            runs.add(Promise.promise());
+            return runs.getLast().future();
+          });
+    }
+
+    for (int round = 0; round < 4; round++) {
+      cluster.until("all are at work", () -> runs.size() == 3);
+      runs.forEach(run -> run.fail("no database"));
+      runs.clear();
+    }
+    cluster.advance(1_000);
+
+    assertThat(absences()).isNotEmpty();
+    assertThat(presencesMin).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 12})
+  @Tag("extended")
+  void anOutageOfAllInstancesCausesLittleTrafficAndEndsWithinTheLongestBackoff(int instances) {
+    countPresences(24);
+    List<Instance> all =
+        IntStream.range(0, instances).mapToObj(i -> started(24, PartitionsTest::fail)).toList();
+    cluster.advance(60_000);
+    int startsBefore = starts;
+    long entriesBefore = cluster.logEntries();
+
+    cluster.advance(100_000);
+
+    // Work that polls would begin 2,400 times in these 100 s, with two log entries each.
+    assertThat(starts - startsBefore).as("attempts").isLessThan(3_000);
+    assertThat(cluster.logEntries() - entriesBefore).isLessThan(7_000);
+    assertThat(presencesMin).isPositive();
+    all.forEach(each -> each.work = PartitionScope::cancelled);
+    assertThat(
+            cluster.millisUntil(
+                "all partitions",
+                () -> all.stream().mapToInt(each -> each.worked.size()).sum() == 24))
+        .isLessThan(32_500);
+    cluster.advance(33_000);
+    assertThat(all).allMatch(each -> each.worked.size() == 24 / instances);
+  }
+
+  // ---- Spreading and moving
+
+  @Test
+  void namesWithOnePartitionAreSpreadAndAJoinMovesOnlyTheNewcomersShare() {
+    int[] loads = new int[3];
+    for (int instance : List.of(0, 1, 2)) {
+      BalsaClient client = cluster.client();
+      int startsBefore = starts;
+      for (int name = 0; name < 60; name++) {
+        client
+            .partitions("topic-" + name, 1)
+            .whileOwning(
+                scope -> {
+                  starts++;
+                  loads[instance]++;
+                  return scope.cancelled().andThen(none -> loads[instance]--);
+                });
+      }
+      cluster.advance(3_000);
+      assertThat(starts - startsBefore).isEqualTo(loads[instance]);
+    }
+
+    assertThat(Arrays.stream(loads).sum()).isEqualTo(60);
+    assertThat(Arrays.stream(loads)).allMatch(load -> load >= 4 && load <= 40);
+  }
+
+  @Test
+  void aLargeHandOverStartsAndCancelsOnlyAFewRunsAtATime() {
+    Map<String, Integer> steps = new HashMap<>(); // By instance and millisecond.
+    Promise<Void> stubborn = Promise.promise();
+    Function<String, Function<PartitionScope, Future<Void>>> work =
+        name ->
+            scope -> {
+              Runnable note = () -> steps.merge(name + cluster.millis(), 1, Integer::sum);
+              note.run();
+              return scope
+                  .cancelled()
+                  .andThen(none -> note.run())
+                  .compose(none -> stubborn.future());
+            };
+    started(256, work.apply("first")).untilItWorks(256);
+    Instance second = started(256, work.apply("second"));
+    cluster.advance(2_000);
+
+    stubborn.complete();
+    second.untilItWorks(128);
+    cluster.await(second.routine.close());
+
+    assertThat(steps.values().stream().mapToInt(Integer::intValue).sum())
+        .isGreaterThanOrEqualTo(640);
+    assertThat(steps.values()).allMatch(inOneMillisecond -> inOneMillisecond <= 32);
+  }
+
+  // ---- What an operator sees
+
+  @Test
+  void thePauseAfterANormalReturnCountsAsWorkedUnlessNoRunFollows() {
+    Instance poller = started(4, PartitionsTest::poll);
+    cluster.until("all partitions are polled", () -> poller.owned() == 4);
+
+    cluster.until(
+        "ten more polls of each",
+        () -> {
+          assertThat(poller.unworked()).hasValue(0);
+          assertThat(poller.owned()).isEqualTo(4);
+          return starts >= 44;
+        });
+
+    poller.link.allWrites(FaultyLink.Fault.NOT_SENT);
+    cluster.advance(6_500);
+    assertThat(poller.unworked()).hasValue(4);
+    assertThat(poller.owned()).isZero();
+  }
+
+  @Test
+  void eachChangeOfAShareIsLoggedOnceAndTheOwnedPartitionsAddUp() {
+    Instance first = started(6, PartitionsTest::poll);
+    cluster.advance(1_500);
+    Instance second = working(6, 3);
+
+    assertThat(first.owned() + second.owned()).isEqualTo(6);
+    cluster.advance(20_000);
+    assertThat(log.find("INFO", "share has changed partitions=feed count=6"))
+        .map(line -> line.replaceAll(".* (share=.*) instance=\"simulated client \\w{6}\"", "$1"))
+        .containsExactlyInAnyOrder("share=[0-5]", "share=[0-2]", "share=[3-5]");
+  }
+
+  // ---- Counts, plans and limits
 
   @Test
   void anotherCountBeginsOnlyWhenMostInstancesHaveItAndAllFormerWorkHasEnded() {
