@@ -7,15 +7,19 @@ import io.balsa.client.Routine;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.mvcc.command.KeyRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -25,10 +29,13 @@ import java.util.stream.IntStream;
  *
  * <p>First the instances join, stop, crash, pause and are cut off, and are rolled out with other
  * counts, while the members suffer faults. Every fourth seed has only graceful changes, and every
- * third restores a backup. Each start of work is checked against the work that still runs.
+ * third restores a backup. Each start of work is checked against the work that still runs. Besides
+ * the name whose count changes, there are up to four names with a few partitions each. Some
+ * instances always fail, and some partitions are poisoned.
  *
  * <p>Then the faults end. All partitions must be worked again, in balanced shares. Single joins and
- * leaves follow, each of which may move only that instance's share.
+ * leaves follow, each of which may move only that instance's share. Last comes one lasting failure
+ * of the work: a broken instance, a poisoned partition, or an outage of all instances' database.
  */
 final class PartitionWorld {
   private static final long TTL_SECONDS = 5;
@@ -37,12 +44,19 @@ final class PartitionWorld {
   // The longest backoff of failed work, a stubborn run, and the expiry of a lease.
   private static final long RECOVERY_MILLIS_MAX = 90_000;
   private static final long GRACEFUL_MILLIS_MAX = 2_000;
+  // The longest backoff on a slow clock, and a move.
+  private static final long RESUME_MILLIS_MAX = 33_000 + GRACEFUL_MILLIS_MAX;
+  private static final String FEED = "feed";
+
+  private record Slot(String name, int partition) {}
 
   private enum Disturbance {
     JOIN,
     CLOSE_ROUTINE,
     CLOSE_CLIENT,
     UNDEPLOY,
+    BREAK_INSTANCE,
+    POISON,
     ROLL_OUT,
     CRASH,
     PAUSE,
@@ -63,7 +77,10 @@ final class PartitionWorld {
   private final List<Instance> instances = new ArrayList<>(); // Those that want a share.
   private final List<ClientLink> links = new ArrayList<>();
   private final List<Run> running = new ArrayList<>();
-  private final Map<Integer, Long> lastTokens = new HashMap<>(); // By partition.
+  private final Map<Slot, Long> lastTokens = new HashMap<>();
+  private final Map<Integer, Long> lastFeedTokens = new TreeMap<>(); // By count.
+  private final Map<String, Integer> topics = new TreeMap<>(); // The other names' counts.
+  private final Set<Slot> poisoned = new HashSet<>();
   private Simulation cluster;
   private ClientOperator operator;
   private int newestCount;
@@ -84,6 +101,9 @@ final class PartitionWorld {
     this.verdict = new Verdict(timeline);
     this.updaters = new ValueUpdaters(verdict);
     this.newestCount = drawCount();
+    for (int i = random.nextInt(5); i > 0; i--) {
+      topics.put("topic-" + i, 1 + random.nextInt(3));
+    }
   }
 
   private void use(Simulation next) {
@@ -95,6 +115,12 @@ final class PartitionWorld {
 
   private int drawCount() {
     return 1 + random.nextInt(12);
+  }
+
+  private Map<String, Integer> counts(int feedCount) {
+    Map<String, Integer> counts = new TreeMap<>(topics);
+    counts.put(FEED, feedCount);
+    return counts;
   }
 
   /** Returns how often work has begun. */
@@ -117,12 +143,18 @@ final class PartitionWorld {
       restore();
     }
     isDisturbed = false;
+    mend();
     while (instances.stream().anyMatch(instance -> instance.count != newestCount)) {
       rollOutOne();
     }
     awaitLastingRest();
     for (int i = 0; i < 6; i++) {
       changeOneInstance();
+    }
+    switch (random.nextInt(3)) {
+      case 0 -> outlastBrokenInstance();
+      case 1 -> outlastPoison();
+      default -> outlastOutage();
     }
     int updates = updates();
     await(
@@ -159,13 +191,23 @@ final class PartitionWorld {
 
   // ---- At rest
 
+  private List<Run> liveRuns(String name) {
+    return running.stream()
+        .filter(run -> run.slot.name().equals(name) && instances.contains(run.instance))
+        .toList();
+  }
+
   private boolean isAtRest() {
-    List<Run> live = running.stream().filter(run -> instances.contains(run.instance)).toList();
+    return counts(newestCount).entrySet().stream()
+        .allMatch(name -> isAtRest(liveRuns(name.getKey()), name.getValue()));
+  }
+
+  private boolean isAtRest(List<Run> live, int count) {
     IntSummaryStatistics shares =
         instances.stream()
             .mapToInt(each -> (int) live.stream().filter(run -> run.instance == each).count())
             .summaryStatistics();
-    return live.size() == newestCount
+    return live.size() == count
         && live.stream().allMatch(run -> run.hasLock() && !run.isCancelled)
         && shares.getMax() - shares.getMin() <= 1;
   }
@@ -200,6 +242,96 @@ final class PartitionWorld {
         running);
   }
 
+  // ---- Work that keeps failing
+
+  private void pass(long millis) {
+    timeline.runUntil(timeline.now() + millis * Timeline.MILLIS);
+  }
+
+  private void breakInstance(Instance instance) {
+    instance.isBroken = true;
+    failDoomedRuns();
+  }
+
+  private void poison(Slot slot) {
+    poisoned.add(slot);
+    failDoomedRuns();
+  }
+
+  private void failDoomedRuns() {
+    running.stream().filter(Run::isDoomed).forEach(run -> run.failAfter(random.nextInt(100)));
+  }
+
+  private void mend() {
+    instances.forEach(instance -> instance.isBroken = false);
+    poisoned.clear();
+  }
+
+  private boolean isWorked(String name) {
+    return liveRuns(name).stream().filter(run -> !run.isDoomed()).count()
+        == counts(newestCount).get(name);
+  }
+
+  private void outlastBrokenInstance() {
+    breakInstance(join());
+    pass(45_000);
+    Map<String, Integer> idleSeconds = new TreeMap<>();
+    for (int second = 0; second < 90; second++) {
+      pass(1_000);
+      counts(newestCount).keySet().stream()
+          .filter(name -> !isWorked(name))
+          .forEach(name -> idleSeconds.merge(name, 1, Integer::sum));
+    }
+    Violation.unless(
+        idleSeconds.values().stream().allMatch(seconds -> seconds < 36),
+        "seconds of 90 with unworked partitions beside a broken instance: %s",
+        idleSeconds);
+    mend();
+    await(RESUME_MILLIS_MAX, "the mended instance has its share", this::isAtRest);
+  }
+
+  private void outlastPoison() {
+    Run victim = running.get(random.nextInt(running.size()));
+    String name = victim.slot.name();
+    boolean isWholeShare =
+        liveRuns(name).stream().filter(run -> run.instance == victim.instance).count() == 1;
+    List<Run> bystanders =
+        running.stream()
+            .filter(run -> run != victim && !(isWholeShare && run.slot.name().equals(name)))
+            .toList();
+    poison(victim.slot);
+    pass(60_000);
+    Violation.unless(
+        running.containsAll(bystanders), "the poison of %s has moved others: %s", victim, running);
+    mend();
+    await(RESUME_MILLIS_MAX, "the partition is worked again", this::isAtRest);
+  }
+
+  private void outlastOutage() {
+    Map<String, Integer> counts = counts(newestCount);
+    long runsBefore = runs;
+    instances.forEach(this::breakInstance);
+    for (int step = 0; step < 360; step++) {
+      pass(250);
+      counts.forEach(
+          (name, count) -> {
+            Bytes presences = Bytes.utf8("balsa/partitions/" + name + "/group/" + count + "/");
+            Violation.unless(
+                !cluster.oracle.current(KeyRange.prefix(presences)).isEmpty(),
+                "the last instance has left %s",
+                name);
+          });
+    }
+    int partitions = counts.values().stream().mapToInt(Integer::intValue).sum();
+    Violation.unless(
+        runs - runsBefore < 135L * partitions, // About one a second for each partition.
+        "%d attempts on %d partitions in 90 s",
+        runs - runsBefore,
+        partitions);
+    mend();
+    await(RESUME_MILLIS_MAX, "the work resumes", this::isAtRest);
+  }
+
   // ---- Faults
 
   private Instance anyInstance() {
@@ -216,7 +348,8 @@ final class PartitionWorld {
     instances.remove(instance);
     instance.scheduler.later(() -> updaters.stop(instance.name));
     switch (how) {
-      case CLOSE_ROUTINE -> instance.scheduler.later(() -> instance.routine.close());
+      case CLOSE_ROUTINE ->
+          instance.scheduler.later(() -> instance.routines.forEach(Routine::close));
       case CLOSE_CLIENT -> instance.scheduler.later(() -> instance.client.close());
       case UNDEPLOY -> instance.scheduler.later(() -> instance.verticle.undeploy());
       default -> {
@@ -256,6 +389,8 @@ final class PartitionWorld {
           join();
         }
       }
+      case BREAK_INSTANCE -> breakInstance(victim);
+      case POISON -> running.stream().findFirst().ifPresent(run -> poison(run.slot));
       case ROLL_OUT -> {
         newestCount = random.nextBoolean() ? drawCount() : newestCount;
         rollOutOne();
@@ -281,7 +416,8 @@ final class PartitionWorld {
     final SimVerticle verticle = new SimVerticle(scheduler);
     final ClientLink link;
     final BalsaClient client;
-    Routine routine;
+    List<Routine> routines;
+    boolean isBroken; // Whether all its work fails.
 
     Instance(String name, int count) {
       this.name = name;
@@ -290,15 +426,19 @@ final class PartitionWorld {
       this.client = InternalClient.over(scheduler, link);
       link.connectTo(cluster);
       links.add(link);
-      scheduler.later(() -> routine = verticle.call(this::start));
+      scheduler.later(() -> routines = verticle.call(this::start));
       scheduler.later(() -> updaters.start(name, client, scheduler));
     }
 
-    private Routine start() {
+    private List<Routine> start() {
       LockOptions options = new LockOptions().setTtlSeconds(TTL_SECONDS);
-      return client
-          .partitions("feed", count)
-          .whileOwning(options, scope -> new Run(this, scope).begin());
+      return counts(count).entrySet().stream()
+          .map(
+              each ->
+                  client
+                      .partitions(each.getKey(), each.getValue())
+                      .whileOwning(options, scope -> new Run(this, each.getKey(), scope).begin()))
+          .toList();
     }
   }
 
@@ -306,18 +446,28 @@ final class PartitionWorld {
   private final class Run {
     final Instance instance;
     final PartitionScope scope;
+    final Slot slot;
     final String lockKey;
     final Promise<Void> ended = Promise.promise();
     boolean isCancelled;
 
-    Run(Instance instance, PartitionScope scope) {
+    Run(Instance instance, String name, PartitionScope scope) {
       this.instance = instance;
       this.scope = scope;
+      this.slot = new Slot(name, scope.partition());
       this.lockKey = scope.held().key().toString();
     }
 
     boolean hasLock() {
       return cluster.oracle.itemAt(Bytes.utf8(lockKey), cluster.oracle.revision()) != null;
+    }
+
+    boolean isDoomed() {
+      return instance.isBroken || poisoned.contains(slot);
+    }
+
+    void failAfter(long millis) {
+      instance.scheduler.after(millis, () -> end(new IllegalStateException("failed")));
     }
 
     Future<Void> begin() {
@@ -327,23 +477,39 @@ final class PartitionWorld {
       runs++;
       running.add(this);
       scope.cancelled().onComplete(none -> stop());
-      if (isDisturbed && random.nextInt(10) == 0) {
-        instance.scheduler.after(
-            random.nextInt(2_000), () -> end(new IllegalStateException("failed")));
+      if (isDoomed()) {
+        failAfter(random.nextInt(100));
+      } else if (isDisturbed && random.nextInt(10) == 0) {
+        failAfter(random.nextInt(2_000));
       }
       return ended.future();
     }
 
     private void checkSoleOwner() {
+      boolean isFeed = slot.name().equals(FEED);
       for (Run other : running) {
         boolean competes =
-            other.scope.partition() == scope.partition() || other.instance.count != instance.count;
+            other.slot.equals(slot)
+                || (isFeed
+                    && other.slot.name().equals(FEED)
+                    && other.instance.count != instance.count);
         verdict.require(
             !competes || !(isGraceful || other.hasLock()), "%s begins beside %s", this, other);
       }
-      Long last = lastTokens.put(scope.partition(), scope.fencingToken());
+      Long last = lastTokens.put(slot, scope.fencingToken());
       verdict.require(
           last == null || last < scope.fencingToken(), "%s follows token %d", this, last);
+      if (isFeed) {
+        lastFeedTokens.forEach(
+            (count, token) ->
+                verdict.require(
+                    count == instance.count || token < scope.fencingToken(),
+                    "%s follows token %d of the count %d",
+                    this,
+                    token,
+                    count));
+        lastFeedTokens.merge(instance.count, scope.fencingToken(), Math::max);
+      }
     }
 
     private void stop() {
@@ -360,8 +526,13 @@ final class PartitionWorld {
 
     @Override
     public String toString() {
-      return "%s on %d of %d with token %d"
-          .formatted(instance.name, scope.partition(), instance.count, scope.fencingToken());
+      return "%s on %s %d of %d with token %d"
+          .formatted(
+              instance.name,
+              slot.name(),
+              slot.partition(),
+              counts(instance.count).get(slot.name()),
+              scope.fencingToken());
     }
   }
 }
