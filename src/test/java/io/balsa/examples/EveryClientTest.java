@@ -106,19 +106,22 @@ class EveryClientTest {
   void aSoleInstanceWorksAllPartitionsUntilItsRoutineIsClosed(Way way) throws Exception {
     Set<Integer> worked = ConcurrentHashMap.newKeySet();
     var routine =
-        new LiveConfiguration(twin(way))
-            .work(
-                partition ->
-                    twin(way)
-                        .rxGet("feed")
-                        .ignoreElement()
-                        .doOnComplete(() -> worked.add(partition)));
+        OutboxRelay.start(
+            io.vertx.rxjava3.core.Vertx.newInstance(vertx),
+            twin(way),
+            24,
+            (partition, count, token) ->
+                twin(way)
+                    .rxGet("outbox")
+                    .ignoreElement()
+                    .doOnComplete(() -> worked.add(partition))
+                    .toSingleDefault(1));
 
     until("all partitions are worked", () -> worked.size() == 24);
     await(routine.getDelegate().close());
 
     RangeOptions owners =
-        new RangeOptions().setPrefix(Buffer.buffer("balsa/partitions/feed/owner/"));
+        new RangeOptions().setPrefix(Buffer.buffer("balsa/partitions/outbox/owner/"));
     assertThat(await(CLIENTS.get(way).range(owners)).items()).isEmpty();
   }
 

@@ -16,12 +16,13 @@ final class FeedInstance {
   public static void main(String[] urls) throws InterruptedException {
     BalsaStore balsa = BalsaStore.connect(new ClientSettings().endpoints(urls));
     Runtime.getRuntime().addShutdownHook(new Thread(balsa::close));
-    FeedProcessor.start(balsa, FeedInstance::process);
+    FeedProcessor.start(balsa, FeedProcessorTest.PARTITIONS, FeedInstance::process);
     NEVER.await();
   }
 
   /** Stands for a long poll of the feed, and prints what it has processed. */
-  private static long process(int partition, long offset, long token) throws InterruptedException {
+  private static long process(int partition, int count, long offset, long token)
+      throws InterruptedException {
     System.out.println("batch " + partition + " " + offset + " " + token);
     var _ = NEVER.await(BATCH_MILLIS, TimeUnit.MILLISECONDS);
     return offset + 1;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("slow")
 class FeedProcessorTest {
-  private static final int PARTITIONS = 24;
+  static final int PARTITIONS = 24;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private record Batch(Instance instance, int partition, long offset, long token) {}
