@@ -77,7 +77,9 @@ class LayeringTest {
           entry("Balsa", List.of("client", "data.Libraries", "member.LogProviderCheck")),
           entry("BalsaVerticle", List.of("bus.Steps", "client.spi.VertxCloseHook")),
           entry("BalsaOptions", List.of("config", "machine", "names", "net.TlsSource")),
-          entry("machine", List.of("data", "names.Typos", "mvcc.command.MachineKeys")),
+          entry(
+              "machine",
+              List.of("data", "names.Quantities", "names.Typos", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
           entry(
               "junit5",

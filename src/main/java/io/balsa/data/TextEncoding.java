@@ -1,11 +1,33 @@
 package io.balsa.data;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 
 /** Tells whether a text file, such as a YAML, secret or PEM file, is in UTF-8 or UTF-16. */
 public final class TextEncoding {
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
   private TextEncoding() {}
+
+  /**
+   * Returns the text without its byte-order mark.
+   *
+   * @throws IllegalArgumentException if it is malformed; the message is the broken rule
+   */
+  public static String decode(byte[] content) {
+    ByteBuffer in = ByteBuffer.wrap(content);
+    CharBuffer out = CharBuffer.allocate(content.length);
+    if (of(content).newDecoder().decode(in, out, true).isError()) {
+      long line = 1 + IntStream.range(0, in.position()).filter(i -> content[i] == '\n').count();
+      throw new IllegalArgumentException(
+          "must be in UTF-8 or UTF-16, but line " + line + " is not");
+    }
+    String text = out.flip().toString();
+    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+  }
 
   /**
    * Detects the encoding from the first character, which must be a byte-order mark or ASCII (YAML

@@ -1,5 +1,6 @@
 package io.balsa.machine;
 
+import java.util.List;
 import java.util.Objects;
 
 /** Converts commands, results and values to bytes. Called from several threads at once. */
@@ -44,13 +45,18 @@ public interface Codec {
 
   /**
    * Returns a JSON codec for a value that people edit, such as settings. It decodes like {@link
-   * #json}, with two differences:
+   * #json}, with these differences:
    *
    * <ul>
-   *   <li>A missing component takes the value that it has in the defaults. That includes the
-   *       components of nested records, but not those of records in lists, maps or optionals.
+   *   <li>A missing component takes the value that it has in the defaults, at any depth. A record
+   *       in a map takes them from the defaults' entry with the same key. The elements of lists and
+   *       sets have no defaults, and an entry that a map lacks stays absent.
+   *   <li>A null stays null, but a primitive component takes its default instead.
    *   <li>An unknown component whose name resembles that of a missing one is refused as misspelt,
-   *       such as {@code pauseMilis} for {@code pauseMillis}.
+   *       such as {@code pauseMilis} for {@code pauseMillis}, unless it is {@link Removed}.
+   *   <li>A duration may also have units, as in {@code "5s"} or {@code "1m30s"}. It is always
+   *       encoded in ISO 8601, as in {@code "PT5S"}.
+   *   <li>Malformed UTF-8 or UTF-16 is refused.
    * </ul>
    */
   static Codec jsonWithDefaults(Object defaults) {
@@ -100,6 +106,18 @@ public interface Codec {
    */
   default <T> T decodeCommand(byte[] bytes, Class<T> type) {
     return decode(bytes, type);
+  }
+
+  /**
+   * Describes the parts of a value that {@link #decode} accepts, but that may be mistakes. The
+   * default finds none. {@link #jsonWithDefaults} reports the first ten of these: an unknown
+   * component, a null whose default is not null, and a missing component without a default.
+   *
+   * @throws IllegalArgumentException if the codec finds that the bytes are not a value of this
+   *     class
+   */
+  default List<String> warnings(byte[] bytes, Class<?> type) {
+    return List.of();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.balsa.machine;
 import io.balsa.data.Checks;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -63,6 +64,11 @@ final class JsonCodec implements Codec {
   @Override
   public byte[] encodeValue(Object value) {
     return JsonEncoder.encode(topLevel(value), /* isStrict= */ true);
+  }
+
+  @Override
+  public List<String> warnings(byte[] bytes, Class<?> type) {
+    return defaults == null ? List.of() : JsonDecoder.warnings(bytes, type, defaults);
   }
 
   @Override

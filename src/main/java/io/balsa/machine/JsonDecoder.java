@@ -2,18 +2,24 @@ package io.balsa.machine;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.data.TextEncoding;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The input of one decoding. It creates only the classes that the type names or permits. */
 final class JsonDecoder {
   private static final int QUOTED_CHARS_MAX = 60;
+  private static final int WARNINGS_MAX = 10;
   private static final Pattern UNSET =
       Pattern.compile("null|false|\"\"|\\[]|\\{}|-?0(\\.0+)?([eE].*)?");
   // Jackson's messages advise settings, which no sender of a command can change.
@@ -41,15 +47,21 @@ final class JsonDecoder {
   final RecordTracker tracker;
   final boolean isEdited; // Whether the codec has defaults.
   Object defaults; // The default of the value that is being read; null if it has none.
+  private final List<String> warnings; // Null unless they are wanted.
   private int depth;
 
   private JsonDecoder(
-      JsonParser parser, boolean isCommand, RecordTracker tracker, Object defaults) {
+      JsonParser parser,
+      boolean isCommand,
+      RecordTracker tracker,
+      Object defaults,
+      List<String> warnings) {
     this.parser = parser;
     this.isCommand = isCommand;
     this.tracker = tracker;
     this.isEdited = defaults != null;
     this.defaults = defaults;
+    this.warnings = warnings;
   }
 
   /**
@@ -59,12 +71,25 @@ final class JsonDecoder {
    */
   static Object decode(
       byte[] bytes, Class<?> type, boolean isCommand, RecordTracker tracker, Object defaults) {
+    return decode(bytes, type, isCommand, tracker, defaults, null);
+  }
+
+  private static Object decode(
+      byte[] bytes,
+      Class<?> type,
+      boolean isCommand,
+      RecordTracker tracker,
+      Object defaults,
+      List<String> warnings) {
+    if (defaults != null) {
+      checkEncoding(bytes);
+    }
     try (JsonParser parser = FACTORY.createParser(bytes)) {
       if (parser.nextToken() == null) {
         throw new IllegalArgumentException("JSON: empty, expected " + type.getSimpleName());
       }
       Object value =
-          new JsonDecoder(parser, isCommand, tracker, defaults).value(JsonTypes.of(type));
+          new JsonDecoder(parser, isCommand, tracker, defaults, warnings).value(JsonTypes.of(type));
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("JSON: text after the end of the value");
       }
@@ -76,21 +101,49 @@ final class JsonDecoder {
     }
   }
 
+  /** See {@link Codec#warnings}. */
+  static List<String> warnings(byte[] bytes, Class<?> type, Object defaults) {
+    List<String> warnings = new ArrayList<>();
+    decode(bytes, type, /* isCommand= */ false, RecordTracker.NONE, defaults, warnings);
+    return warnings;
+  }
+
+  /** Jackson replaces malformed bytes with U+FFFD, which the next update would store. */
+  private static void checkEncoding(byte[] bytes) {
+    try {
+      TextEncoding.decode(bytes);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("JSON: the text " + e.getMessage(), e);
+    }
+  }
+
   private static String reason(JsonProcessingException e) {
-    return JACKSON_SWITCHES.matcher(String.valueOf(e.getOriginalMessage())).replaceAll("");
+    JsonLocation at = e.getLocation();
+    return JACKSON_SWITCHES.matcher(String.valueOf(e.getOriginalMessage())).replaceAll("")
+        + (at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr());
   }
 
   /**
    * Reads the component or element that begins with the current token.
    *
    * @param step its name or index; see {@link RecordTracker#enter}
+   * @param ownDefault its default; null if it has none
    */
-  Object nested(JsonType type, Object step) throws IOException {
+  Object nested(JsonType type, Object step, Object ownDefault) throws IOException {
     if (++depth > JsonCodec.DEPTH_MAX) {
       throw new IllegalArgumentException("JSON: nested deeper than " + JsonCodec.DEPTH_MAX);
     }
     tracker.enter(step);
-    Object value = value(type);
+    defaults = ownDefault;
+    boolean dropsDefault =
+        parser.currentToken() == JsonToken.VALUE_NULL
+            && ownDefault != null
+            && !(ownDefault instanceof Optional);
+    if (dropsDefault) {
+      warn("found null, but the default is not null: omit the component to get its default");
+    }
+    // Another version of the record may have stored a null where this one has a primitive.
+    Object value = dropsDefault && type.isPrimitive() ? ownDefault : value(type);
     tracker.leave();
     depth--;
     return value;
@@ -113,6 +166,9 @@ final class JsonDecoder {
     boolean isSet = !UNSET.matcher(json).matches();
     if (isCommand && isSet) {
       throw found(name, known.expected());
+    }
+    if (isSet) {
+      warn("ignoring a component that this code does not know");
     }
     if (!removed.contains(name)) {
       tracker.unknownComponent(name, json, isSet);
@@ -146,19 +202,43 @@ final class JsonDecoder {
     }
   }
 
+  void expectToken(JsonToken token, String expected) throws IOException {
+    if (parser.currentToken() != token) {
+      throw wrongKind(expected);
+    }
+  }
+
+  /** Refuses the kind of the current token. For example, {@code "5"} is not a number. */
+  IllegalArgumentException wrongKind(String expected) throws IOException {
+    String kind = parser.currentToken() == JsonToken.VALUE_STRING ? "the string " : "";
+    return refusal("found " + kind + quoted(parser.getText()) + ", expected " + expected);
+  }
+
   IllegalArgumentException wrong(String expected) throws IOException {
     return found(parser.getText(), expected);
   }
 
   IllegalArgumentException found(String text, String expected) {
-    String quoted =
-        text.length() > QUOTED_CHARS_MAX ? text.substring(0, QUOTED_CHARS_MAX) + "..." : text;
-    return refusal("found '" + quoted + "', expected " + expected);
+    return refusal("found " + quoted(text) + ", expected " + expected);
+  }
+
+  private static String quoted(String text) {
+    boolean isLong = text.length() > QUOTED_CHARS_MAX;
+    return "'" + (isLong ? text.substring(0, QUOTED_CHARS_MAX) + "..." : text) + "'";
   }
 
   IllegalArgumentException refusal(String reason) {
+    return new IllegalArgumentException(place() + reason);
+  }
+
+  void warn(String reason) {
+    if (warnings != null && warnings.size() < WARNINGS_MAX) {
+      warnings.add(place() + reason);
+    }
+  }
+
+  private String place() {
     String path = parser.getParsingContext().pathAsPointer().toString();
-    return new IllegalArgumentException(
-        (path.isEmpty() ? "JSON: " : "JSON at " + path + ": ") + reason);
+    return path.isEmpty() ? "JSON: " : "JSON at " + path + ": ";
   }
 }

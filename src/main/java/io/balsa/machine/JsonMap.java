@@ -61,7 +61,8 @@ final class JsonMap extends JsonType {
 
   @Override
   Object read(JsonDecoder in) throws IOException {
-    in.expect(in.parser.currentToken() == JsonToken.START_OBJECT, "an object");
+    in.expectToken(JsonToken.START_OBJECT, "an object");
+    Map<?, ?> defaults = in.defaults instanceof Map<?, ?> entries ? entries : Map.of();
     Map<Object, Object> map = factory.get();
     while (in.parser.nextToken() == JsonToken.FIELD_NAME) {
       if (!(keys instanceof JsonScalar scalar)) {
@@ -70,7 +71,7 @@ final class JsonMap extends JsonType {
       String name = in.parser.getText();
       Object key = scalar.parse(in);
       in.parser.nextToken();
-      Object value = in.nested(values, name);
+      Object value = in.nested(values, name, defaults.get(key));
       in.expect(value != null || !(map instanceof ConcurrentMap<?, ?>), "a value");
       map.put(key, value);
     }

@@ -1,7 +1,10 @@
 package io.balsa.machine;
 
+import static java.util.Map.entry;
+
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.NumberOutput;
+import io.balsa.names.Quantities;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
@@ -48,6 +51,19 @@ final class JsonScalar extends JsonType {
       Token token, String expected, Function<String, ?> parser, Function<Object, String> printer) {}
 
   private static final Map<Class<?>, Format> FORMATS = new HashMap<>();
+  private static final Map<Class<?>, String> ADVICE =
+      Map.ofEntries(
+          entry(Integer.class, ", a whole number of 32 bits"),
+          entry(Long.class, ", a whole number of 64 bits"),
+          entry(Duration.class, ", such as PT5S"),
+          entry(Period.class, ", such as P1M"),
+          entry(Instant.class, ", such as 2030-01-02T03:04:05Z"),
+          entry(LocalDate.class, ", such as 2030-01-02"),
+          entry(LocalTime.class, ", such as 03:04"),
+          entry(LocalDateTime.class, ", such as 2030-01-02T03:04"),
+          entry(OffsetDateTime.class, ", such as 2030-01-02T03:04+01:00"),
+          entry(ZonedDateTime.class, ", such as 2030-01-02T03:04+01:00[Europe/Paris]"),
+          entry(ZoneId.class, ", such as Europe/Paris"));
 
   static {
     number(Long.class, Long::valueOf);
@@ -118,13 +134,17 @@ final class JsonScalar extends JsonType {
   @Override
   Object read(JsonDecoder in) throws IOException {
     JsonToken token = in.parser.currentToken();
-    in.expect(
+    boolean isOfKind =
         switch (format.token()) {
           case NUMBER -> token.isNumeric();
           case BOOLEAN -> token.isBoolean();
           case STRING -> token == JsonToken.VALUE_STRING;
-        },
-        expected);
+        };
+    if (!isOfKind) {
+      String quotes = token == JsonToken.VALUE_STRING ? ", without quotes" : "";
+      throw in.wrongKind(
+          advice(in) + (format.token() == Token.STRING ? ", in double quotes" : quotes));
+    }
     return parse(in);
   }
 
@@ -134,8 +154,21 @@ final class JsonScalar extends JsonType {
     if (value == null && in.isCommand) {
       value = respelled(in).map(this::parseOrNull).orElse(null);
     }
-    in.expect(value != null && isFinite(value) && isWithinScale(value), expected);
+    if (value == null && takesUnits(in)) {
+      value = Quantities.duration(in.parser.getText()).orElse(null);
+    }
+    if (value == null || !isFinite(value) || !isWithinScale(value)) {
+      throw in.wrong(advice(in));
+    }
     return value;
+  }
+
+  private boolean takesUnits(JsonDecoder in) {
+    return in.isEdited && raw == Duration.class;
+  }
+
+  private String advice(JsonDecoder in) {
+    return expected + ADVICE.getOrDefault(raw, "") + (takesUnits(in) ? " or 5s" : "");
   }
 
   private Optional<String> respelled(JsonDecoder in) throws IOException {
@@ -159,6 +192,11 @@ final class JsonScalar extends JsonType {
   Object readNull(JsonDecoder in) throws IOException {
     in.expect(zero == null, expected);
     return null;
+  }
+
+  @Override
+  boolean isPrimitive() {
+    return zero != null;
   }
 
   @Override

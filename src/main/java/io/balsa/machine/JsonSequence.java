@@ -76,10 +76,11 @@ final class JsonSequence extends JsonType {
 
   @Override
   Object read(JsonDecoder in) throws IOException {
-    in.expect(in.parser.currentToken() == JsonToken.START_ARRAY, "an array");
+    in.expectToken(JsonToken.START_ARRAY, "an array");
     Collection<Object> elements = factory.get();
     for (int i = 0; in.parser.nextToken() != JsonToken.END_ARRAY; i++) {
-      Object each = in.nested(element, i);
+      // An index does not identify an element, so an element has no default.
+      Object each = in.nested(element, i, null);
       try {
         if (!elements.add(each)) {
           in.tracker.duplicateElement();

@@ -27,6 +27,10 @@ abstract class JsonType {
     return null;
   }
 
+  boolean isPrimitive() {
+    return false;
+  }
+
   /** Returns the default for a missing record component, so that later code can add components. */
   Object missing() {
     return null;
@@ -50,6 +54,7 @@ abstract class JsonType {
 
     @Override
     Object read(JsonDecoder in) throws IOException {
+      in.defaults = in.defaults instanceof Optional<?> optional ? optional.orElse(null) : null;
       return Optional.of(content.read(in));
     }
 

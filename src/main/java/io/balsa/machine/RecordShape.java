@@ -2,6 +2,7 @@ package io.balsa.machine;
 
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.data.Checks;
+import io.balsa.data.Text;
 import io.balsa.names.Typos;
 import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
@@ -135,7 +136,7 @@ final class RecordShape extends JsonType {
   }
 
   private Object readComponents(JsonDecoder in) throws IOException {
-    in.expect(in.parser.currentToken() == JsonToken.START_OBJECT, "an object");
+    in.expectToken(JsonToken.START_OBJECT, "an object");
     Object[] values = new Object[types.length];
     Arrays.fill(values, ABSENT);
     Object defaults = raw.isInstance(in.defaults) ? in.defaults : null;
@@ -151,22 +152,23 @@ final class RecordShape extends JsonType {
       } else {
         in.expect(values[index] == ABSENT, "only one of the component's two names");
         in.parser.nextToken();
-        in.defaults = defaults == null ? null : component(defaults, index);
-        values[index] = in.nested(types[index], components[index].label());
+        Object ownDefault = defaults == null ? null : component(defaults, index);
+        values[index] = in.nested(types[index], components[index].label(), ownDefault);
       }
     }
     if (in.isEdited) {
-      refuseMisspelt(in, unknown, values);
+      checkEdited(in, unknown, values, defaults != null);
     }
     if (defaults != null) {
       Arrays.setAll(values, i -> values[i] == ABSENT ? component(defaults, i) : values[i]);
     }
-    Object record = create(values);
+    Object record = create(in, values);
     in.tracker.endReading(record);
     return record;
   }
 
-  private void refuseMisspelt(JsonDecoder in, List<String> unknown, Object[] found) {
+  private void checkEdited(
+      JsonDecoder in, List<String> unknown, Object[] found, boolean hasDefaults) {
     List<String> missing =
         IntStream.range(0, found.length)
             .filter(i -> found[i] == ABSENT)
@@ -175,12 +177,21 @@ final class RecordShape extends JsonType {
     for (String name : unknown) {
       Optional<String> meant = Typos.nearest(name, missing);
       if (meant.isPresent()) {
-        throw in.found(name, "'" + meant.get() + "'");
+        throw in.found(
+            name,
+            Text.format(
+                "'%s': correct the name, or if older code had that component, annotate %s with @Removed",
+                meant.get(), raw.getSimpleName()));
       }
+    }
+    if (!unknown.isEmpty() && !missing.isEmpty() && missing.size() == found.length) {
+      in.warn("found only unknown components, expected some of " + missing);
+    } else if (!hasDefaults && !hasKotlinDefaults && !missing.isEmpty()) {
+      in.warn("the missing " + missing + " have no defaults, so they are null, 0, false or empty");
     }
   }
 
-  private Object create(Object[] found) {
+  private Object create(JsonDecoder in, Object[] found) {
     Object[] values = new Object[found.length];
     Arrays.setAll(values, i -> found[i] == ABSENT ? types[i].missing() : found[i]);
     Object[] arguments =
@@ -188,6 +199,9 @@ final class RecordShape extends JsonType {
     try {
       return constructor == null ? singleton.get(null) : constructor.newInstance(arguments);
     } catch (ReflectiveOperationException e) {
+      if (in.isEdited && e.getCause() instanceof IllegalArgumentException check) {
+        throw in.refusal(raw.getSimpleName() + " rejects the value: " + check.getMessage());
+      }
       IllegalArgumentException refusal = refusal(e, raw.getSimpleName());
       boolean rejectsNull =
           e.getCause() instanceof NullPointerException && Arrays.asList(values).contains(null);

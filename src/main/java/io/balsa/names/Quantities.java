@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,23 +46,33 @@ public final class Quantities {
    * ignored.
    */
   public static long durationMillis(String duration) {
-    String text = duration.toLowerCase(Locale.ROOT).replaceFirst("^\\+", "");
     try {
-      return text.contains("p") ? Duration.parse(text).toMillis() : sumOfParts(text);
-    } catch (DateTimeParseException | ArithmeticException e) {
+      return duration(duration).map(Duration::toMillis).orElse(-1L);
+    } catch (ArithmeticException tooLong) {
       return -1;
     }
   }
 
-  private static long sumOfParts(String text) {
+  /** Parses a duration like {@link #durationMillis}, to the nanosecond. Empty if it is invalid. */
+  public static Optional<Duration> duration(String duration) {
+    String text = duration.toLowerCase(Locale.ROOT).replaceFirst("^\\+", "");
+    try {
+      return text.contains("p") ? Optional.of(Duration.parse(text)) : sumOfParts(text);
+    } catch (DateTimeParseException | ArithmeticException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Duration> sumOfParts(String text) {
     BigDecimal millis = BigDecimal.ZERO;
     for (String each : text.split("(?<=[a-z])(?=[0-9])", -1)) {
       Matcher part = DURATION_PART.matcher(each);
       if (!part.matches()) {
-        return -1;
+        return Optional.empty();
       }
       millis = millis.add(new BigDecimal(part.group(1)).multiply(UNIT_MILLIS.get(part.group(2))));
     }
-    return millis.toBigInteger().longValueExact();
+    long nanos = millis.remainder(BigDecimal.ONE).movePointRight(6).longValue();
+    return Optional.of(Duration.ofMillis(millis.toBigInteger().longValueExact()).plusNanos(nanos));
   }
 }

@@ -137,7 +137,7 @@ class JsonCodecTest {
           """
           {"nmber":1}                          | at /nmber: found 'nmber', expected one of [text, number
           {"number":1.5}                       | at /number: found '1.5', expected long
-          {"number":"1"}                       | found '1', expected long
+          {"number":"1"}                       | found the string '1', expected long
           {"number":null}                      | found 'null', expected long
           {"number":9223372036854775808}       | expected long
           {"single":1e99}                      | expected float
