@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /**
  * A typed value that the instances of an application share, such as their settings. It is an
- * ordinary key with JSON, which an operator can edit with {@code balsa put}.
+ * ordinary key with JSON, which an operator can edit with {@code balsa put --merge}.
  *
  * <p>A missing key or component takes its default. The stored value is <em>bad</em> if it is not
  * JSON of the value's type, if the type's constructor rejects it, or if it has a misspelt
@@ -23,7 +23,7 @@ public interface SharedValue<T> {
   /**
    * Replaces the value by the function's result, and returns that result. A success means that the
    * change was applied exactly once. Updates that compete take turns, so each client makes
-   * progress.
+   * progress. A client combines its waiting updates into one write, so an observer may skip states.
    *
    * <p>The function runs on the caller's context. It may run more than once, so it must have no
    * side effects. If it throws, nothing is written, and the future fails with that exception.

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * A typed value that the instances of an application share, such as their settings. It is an
- * ordinary key with JSON, which an operator can edit with {@code balsa put}.
+ * ordinary key with JSON, which an operator can edit with {@code balsa put --merge}.
  *
  * <p>A missing key or component takes its default. The stored value is <em>bad</em> if it is not
  * JSON of the value's type, if the type's constructor rejects it, or if it has a misspelt
@@ -41,7 +41,8 @@ public class SharedValue<T> {
   /**
    * Replaces the value by the function's result, and returns that result. A normal return means
    * that the change was applied exactly once. Updates that compete take turns, so each client makes
-   * progress. The update keeps the stored components that this code does not know.
+   * progress. A client combines its waiting updates into one write, so an observer may skip states.
+   * The update keeps the stored components that this code does not know.
    *
    * <p>The function runs on one of Balsa's threads. It may run more than once, so it must have no
    * side effects. If it throws, nothing is written, and this method throws that exception.

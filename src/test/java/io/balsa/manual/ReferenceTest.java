@@ -61,6 +61,7 @@ class ReferenceTest {
             constant("data.Names", "CHARACTERS_MAX"),
             constant("client.Partitions", "COUNT_MAX"),
             constant("data.HolderLimit", "PERMITS_MAX"),
+            constant("client.recipe.Batcher", "WAITING_MAX"),
             constant(machine, "LOOKUPS"),
             constant(machine, "READ_KEYS"),
             constant(machine, "READ_BYTES"),

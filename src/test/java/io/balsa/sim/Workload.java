@@ -21,7 +21,9 @@ enum Workload {
   /** Large puts in a session, limited by the link's bandwidth. */
   SESSIONS(10_000),
   COMMANDS(60_000),
-  QUERIES(7_000);
+  QUERIES(7_000),
+  /** Updates of a typed value, which are combined like additions. */
+  UPDATES(60_000);
 
   static final long RUN_MILLIS = 50;
   static final long NARROW_BYTES_PER_SECOND = 256 << 10;
@@ -42,7 +44,7 @@ enum Workload {
 
   /** Whether every call must succeed, even at ten times its {@link #capacity}. */
   boolean isElastic() {
-    return this == ADDITIONS || this == READERS;
+    return this == ADDITIONS || this == READERS || this == UPDATES;
   }
 
   /**
@@ -55,7 +57,7 @@ enum Workload {
   double capacity(long roundTripMillis, int links) {
     long handOverMillis = roundTripMillis + COMMIT_MILLIS;
     return switch (this) {
-      case ADDITIONS, READERS -> 1_000.0 / Math.max(50, handOverMillis);
+      case ADDITIONS, READERS, UPDATES -> 1_000.0 / Math.max(50, handOverMillis);
       case LOCK_WAITERS -> 1_000.0 / (LOCK_MILLIS + handOverMillis);
       case PERMITS -> PERMIT_COUNT * 1_000.0 / (SHARE_MILLIS + handOverMillis);
       case SESSIONS -> links * NARROW_BYTES_PER_SECOND / (VALUE_BYTES * 4 / 3.0 + 200);
@@ -94,6 +96,11 @@ enum Workload {
       case SESSIONS -> client.put("balsa/large", Buffer.buffer(new byte[VALUE_BYTES]));
       case COMMANDS -> client.machine(BusyMachine.TYPE).submit(new BusyMachine.Work(id));
       case QUERIES -> client.machine(BusyMachine.TYPE).query(new BusyMachine.Work(id));
+      // At one value the bystander would wait for each busy client's turn of three round trips.
+      case UPDATES ->
+          client
+              .value(isBystander ? "balsa/rare" : "balsa/busy", Long.class, 0L)
+              .update(old -> old + 1);
     };
   }
 
@@ -115,7 +122,7 @@ enum Workload {
               WAIT_MILLIS);
       case READERS ->
           hold(cluster, internal.lockRequest("catalog", true, options).hold(now), WAIT_MILLIS);
-      case ADDITIONS, SESSIONS, COMMANDS, QUERIES -> null;
+      case ADDITIONS, SESSIONS, COMMANDS, QUERIES, UPDATES -> null;
     };
   }
 

@@ -248,7 +248,11 @@ public final class ClientErrors {
   }
 
   public static RefusedException lockTimeout(long waitMillis) {
-    return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, "not acquired within " + waitMillis + " ms");
+    return lockTimeout("not acquired within " + waitMillis + " ms");
+  }
+
+  public static RefusedException lockTimeout(String detail) {
+    return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, detail);
   }
 
   public static RefusedException lockBusy() {

@@ -4,9 +4,7 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
-import io.balsa.client.core.Scheduler;
 import io.balsa.data.Decimals;
-import io.balsa.data.ServiceTime;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,67 +15,37 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Adds to one number for all callers of a client. Additions that arrive during a write are combined
- * in the next one, unless the {@link ServiceTime} refuses them. Confined to the client's scheduler.
+ * Adds to one number for all callers of a client.
  *
  * <p>The members apply the sum, so clients never race. If the sum overflows, a compare-and-set
  * finds the additions of the batch that must be refused.
  */
-final class AdditionBatcher {
-  /** The most additions that wait for the current write. */
-  static final int WAITING_MAX = 10_000;
-
-  private record Addition(long delta, long sinceNanos, Deadline deadline, Promise<Long> promise) {}
+final class AdditionBatcher extends Batcher<AdditionBatcher.Addition> {
+  record Addition(long delta, long sinceNanos, Deadline deadline, Promise<Long> promise)
+      implements Batcher.Call {
+    @Override
+    public RefusedException tooLate() {
+      return ClientErrors.queuedTooLong();
+    }
+  }
 
   private final NumberKey number;
-  private final Scheduler scheduler;
-  private final Runnable idle;
-  private final ServiceTime writes = new ServiceTime();
-  private final Deque<Addition> waiting = new ArrayDeque<>();
-  private boolean isWriting;
 
-  /**
-   * Without additions.
-   *
-   * @param idle called after the last addition; this object must not be used again
-   */
   AdditionBatcher(NumberKey number, Runnable idle) {
+    super(number.key(), number.channel().scheduler(), idle);
     this.number = number;
-    this.scheduler = number.channel().scheduler();
-    this.idle = idle;
   }
 
   /** Adds; returns the number after this addition. */
   Future<Long> add(long delta, Deadline deadline) {
-    if (waiting.size() >= WAITING_MAX) {
-      return Future.failedFuture(
-          ClientErrors.tooMany(number.key() + ": " + WAITING_MAX + " additions wait"));
-    }
     Addition addition = new Addition(delta, scheduler.nanos(), deadline, Promise.promise());
-    waiting.add(addition);
-    if (!isWriting) {
-      isWriting = true;
-      writeNext();
-    }
+    add(addition);
     return addition.promise().future();
   }
 
-  private void writeNext() {
-    List<Addition> late = new ArrayList<>();
-    while (!waiting.isEmpty() && !hasTime(waiting.element())) {
-      late.add(waiting.remove());
-    }
-    if (waiting.isEmpty()) {
-      idle.run();
-    } else {
-      new Batch().write();
-    }
-    late.forEach(addition -> addition.promise().fail(ClientErrors.queuedTooLong()));
-  }
-
-  private boolean hasTime(Addition addition) {
-    return writes.allows(
-        addition.deadline().remainingNanos(), scheduler.nanos() - addition.sinceNanos());
+  @Override
+  void write() {
+    new Batch().write();
   }
 
   /**

@@ -74,7 +74,7 @@ public final class RecipeKeys {
   }
 
   /** The prefix of the lock that orders the updates of the typed value in a key. */
-  static String value(String key) {
+  public static String value(String key) {
     return OwnKeys.PREFIX + "value/" + mapped("value", key) + "/";
   }
 

@@ -4,9 +4,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.SharedValue;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Scheduler;
-import io.balsa.client.lease.CommandSession;
 import io.balsa.client.link.LinkCalls;
-import io.balsa.client.lock.Locks;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -17,15 +15,15 @@ import java.util.function.Function;
 
 /** Implements {@link SharedValue} for one key. This class is thread-safe. */
 public final class TypedValue<T> implements SharedValue<T> {
-  private final ValueUpdate.Parts parts;
+  private final ValueUpdates updates;
   private final Watches watches;
   private final ClientContext clientContext;
   private final ValueFormat<T> format;
 
   /** Throws a {@code RefusedException} if the key is empty, or the type is not supported. */
-  public TypedValue(
-      Watches watches, Locks locks, CommandSession session, String key, Class<T> type, T defaults) {
-    this.parts = new ValueUpdate.Parts(watches.channel(), locks, session, RecipeKeys.value(key));
+  public TypedValue(Watches watches, ValueUpdates updates, String key, Class<T> type, T defaults) {
+    RecipeKeys.value(key); // Refuses an empty key.
+    this.updates = updates;
     this.watches = watches;
     this.clientContext = watches.channel().context();
     this.format = new ValueFormat<>(key, type, defaults);
@@ -50,12 +48,17 @@ public final class TypedValue<T> implements SharedValue<T> {
   /** Works like {@link #update(Function)}, but runs the function with the given executor. */
   public Future<T> update(Function<T, T> change, Executor executor) {
     Objects.requireNonNull(change, "change");
-    return clientContext.call(() -> new ValueUpdate<>(parts, format, change, executor).start());
+    return clientContext.call(
+        () -> {
+          ValueUpdate<T> update = new ValueUpdate<>(updates, format, change, executor);
+          updates.of(format.key()).add(update);
+          return update.promise().future();
+        });
   }
 
   /** Returns the longest time that an update takes: its wait for its turn, and its write. */
   public long updateMillis() {
-    return 2 * parts.session().timeoutMillis();
+    return 2 * updates.session.timeoutMillis();
   }
 
   @Override

@@ -43,22 +43,21 @@ final class ValueFormat<T> {
         CONFLICT, ErrorKinds.BAD_VALUE, "the value of " + key + " " + problem + ": " + reason);
   }
 
-  private byte[] bytesOf(KeyValue stored) {
-    return stored == null ? defaults : stored.value().getBytes();
+  private static Buffer jsonOf(KeyValue stored) {
+    return stored == null ? null : stored.value();
+  }
+
+  private byte[] bytesOf(Buffer json) {
+    return json == null ? defaults : json.getBytes();
   }
 
   T decode(KeyValue stored) {
-    return new Edit(stored).before;
+    return new Edit(jsonOf(stored)).before;
   }
 
-  /** Describes a component of a good value that this code does not know, if there is any. */
-  Optional<String> unknownComponent(KeyValue stored) {
-    try {
-      codec.decodeCommand(bytesOf(stored), type);
-      return Optional.empty();
-    } catch (IllegalArgumentException e) {
-      return Optional.of(e.getMessage());
-    }
+  /** Describes the parts of a good value that may be mistakes, if there are any. */
+  Optional<String> warning(KeyValue stored) {
+    return codec.warnings(bytesOf(jsonOf(stored)), type).stream().reduce((a, b) -> a + "; " + b);
   }
 
   /** One change of the value, which carries the unknown components over to the new value. */
@@ -66,9 +65,9 @@ final class ValueFormat<T> {
     private final Codec.ValueConverter converter = codec.newValueConverter();
     private final T before;
 
-    Edit(KeyValue stored) {
+    Edit(Buffer json) {
       try {
-        before = converter.decode(key, bytesOf(stored), type);
+        before = converter.decode(key, bytesOf(json), type);
       } catch (IllegalArgumentException e) {
         throw badValue("cannot be read", e.getMessage());
       }

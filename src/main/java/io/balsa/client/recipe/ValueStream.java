@@ -22,7 +22,7 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   // These fields are confined to the scheduler.
   private boolean hasValue;
   private boolean isBad;
-  private String unknownComponent; // What was logged last; null if the value has none.
+  private String lastWarning; // Null if the value has none.
 
   ValueStream(Watches watches, ValueFormat<T> format) {
     super(watches.channel().context().schedulerOfCaller());
@@ -80,19 +80,19 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
     }
     isBad = false;
     hasValue = true;
-    logUnknown(format.unknownComponent(stored).orElse(null));
+    logWarning(format.warning(stored).orElse(null));
     clear();
     add(value);
   }
 
-  private void logUnknown(String component) {
-    if (component != null && !component.equals(unknownComponent)) {
+  private void logWarning(String warning) {
+    if (warning != null && !warning.equals(lastWarning)) {
       LOG.warn(
-          "ignoring a component of a value that this code does not know key=\"{}\" reason=\"{}\"",
+          "using a value that may have a mistake key=\"{}\" reason=\"{}\"",
           ForeignText.of(format.key()),
-          ForeignText.of(component));
+          ForeignText.of(warning));
     }
-    unknownComponent = component;
+    lastWarning = warning;
   }
 
   private void fail(Throwable failure) {

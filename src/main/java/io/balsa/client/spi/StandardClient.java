@@ -56,6 +56,7 @@ import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.recipe.RenewalStream;
 import io.balsa.client.recipe.TypedMachine;
 import io.balsa.client.recipe.TypedValue;
+import io.balsa.client.recipe.ValueUpdates;
 import io.balsa.client.scope.HoldRequest;
 import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.scope.QueueElection;
@@ -102,6 +103,7 @@ final class StandardClient implements InternalClient {
   private final ScheduledJobs scheduledJobs;
   private final Scopes scopes;
   private final Numbers numbers;
+  private final ValueUpdates valueUpdates;
   private final Supplier<Future<Void>> release; // Called last by close.
 
   // Used on the scheduler only.
@@ -125,6 +127,7 @@ final class StandardClient implements InternalClient {
     this.scheduledJobs = scheduledJobs;
     this.scopes = new Scopes(watches, locks, calls, scheduledJobs);
     this.numbers = new Numbers(watches);
+    this.valueUpdates = new ValueUpdates(channel, locks, commands);
     this.release = release;
   }
 
@@ -428,7 +431,7 @@ final class StandardClient implements InternalClient {
 
   @Override
   public <T> TypedValue<T> value(String key, Class<T> type, T defaults) {
-    return new TypedValue<>(watches, locks, commands, key, type, defaults);
+    return new TypedValue<>(watches, valueUpdates, key, type, defaults);
   }
 
   @Override

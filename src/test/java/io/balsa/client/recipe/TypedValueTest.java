@@ -142,6 +142,22 @@ class TypedValueTest {
   }
 
   @Test
+  void aNullThatAnUpdateHasStoredIsObservedWithOneWarning() {
+    List<Settings> seen = new ArrayList<>();
+    try (LogLines log = LogLines.of(ValueStream.class.getPackage())) {
+      cluster.await(settings.update(old -> new Settings(5, null, old.more())));
+      settings.observe().handler(seen::add);
+      cluster.advance(100);
+      cluster.await(settings.update(Settings::slower));
+      cluster.advance(100);
+
+      assertThat(seen)
+          .containsExactly(new Settings(5, null, List.of()), new Settings(6, null, List.of()));
+      assertThat(log.count("WARN", "/limits: found null")).isOne();
+    }
+  }
+
+  @Test
   void aFunctionThatFailsWritesNothing() {
     RuntimeException thrown = new IllegalStateException("no");
 
