@@ -40,6 +40,11 @@ final class PutCommand implements Callable<Integer> {
       description = "Read the raw value from this file, or from standard input with -.")
   private Path file;
 
+  @Option(
+      names = "--merge",
+      description = "Change only the named fields of a JSON value (RFC 7396). Keeps the lease.")
+  private boolean merge;
+
   @Option(names = "--if-missing", description = "Write only if the key does not exist.")
   private boolean ifMissing;
 
@@ -80,8 +85,13 @@ final class PutCommand implements Callable<Integer> {
       throw BadSettingException.of(
           "--if-revision", ifRevision.toString(), "cannot be combined with --if-missing");
     }
+    if (merge && (ifMissing || ifRevision != null)) {
+      throw new BadSettingException(
+          "--merge: cannot be combined with --if-missing or --if-revision");
+    }
     Outcomes.checkRevision(ifRevision);
     Buffer bytes = value(notation);
+    MergePatch patch = merge ? patch(bytes) : null;
     PutOptions how =
         new PutOptions()
             .setLeaseId(lease)
@@ -89,7 +99,10 @@ final class PutCommand implements Callable<Integer> {
             .setIfModRevision(ifRevision)
             .setIfExists(ifMissing ? false : null);
     try (Cluster cluster = options.open(spec)) {
-      PutResult put = cluster.write(() -> cluster.client().put(name, bytes, how));
+      PutResult put =
+          merge
+              ? new MergingPut(cluster, name, patch, how).run()
+              : cluster.write(() -> cluster.client().put(name, bytes, how));
       Outcomes.print(
           spec,
           json,
@@ -97,6 +110,14 @@ final class PutCommand implements Callable<Integer> {
           Text.format("revision %d, version %d", put.revision(), put.version()));
     }
     return BalsaCommand.OK;
+  }
+
+  private MergePatch patch(Buffer bytes) throws BadSettingException {
+    try {
+      return new MergePatch(bytes);
+    } catch (IllegalArgumentException e) {
+      throw new BadSettingException((file == null ? "VALUE: " : "--file: ") + e.getMessage());
+    }
   }
 
   private Buffer value(Notation notation) throws BadSettingException, CommandException {

@@ -4,11 +4,13 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.cli.Console;
 import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Scope;
 import io.balsa.jdk.SharedValue;
+import io.balsa.kit.Ports;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -28,7 +30,9 @@ class GuidesTest {
 
   @Test
   void typedSettingsFollowAnUpdateAndAnEdit() {
-    try (BalsaMember balsa = BalsaMember.startTemporary()) {
+    String url = Ports.freeUrl();
+    try (BalsaMember balsa =
+        BalsaMember.startTemporary(new MemberSettings().listenClientUrls(url))) {
       AtomicReference<Tuning> current = new AtomicReference<>();
 
       SharedValue<Tuning> tuning = balsa.value("tuning", Tuning.class, new Tuning(100, false));
@@ -36,8 +40,8 @@ class GuidesTest {
       tuning.update(old -> new Tuning(old.batchSize(), true));
 
       until(() -> current.get().equals(new Tuning(100, true)));
-      balsa.put("tuning", "{\"batchSize\": 500}");
-      until(() -> current.get().equals(new Tuning(500, false)));
+      Console.run("put", "--merge", "tuning", "{\"batchSize\": 500}", "--endpoints", url);
+      until(() -> current.get().equals(new Tuning(500, true)));
     }
   }
 
