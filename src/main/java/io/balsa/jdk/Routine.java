@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A routine starts at once, unless it belongs to a suspended {@link RoutineGroup}. In Spring
  * Boot, a routine that a {@code @Bean} method returns starts when the application context has
- * started.
+ * started, and keeps the JVM alive until it is closed.
  */
 public class Routine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Routine.class);
@@ -34,6 +34,7 @@ public class Routine implements AutoCloseable {
   private final WorkThread thread;
   private final Function<WorkThread, ClientRoutine> start;
   private final Set<RoutineGroup> groups = new CopyOnWriteArraySet<>();
+  private final Runnable closeHook = this::markClosed;
   private volatile boolean isClosed;
   private volatile Runnable freeName = () -> {};
 
@@ -71,6 +72,9 @@ public class Routine implements AutoCloseable {
     } catch (BalsaException taken) {
       markClosed();
       throw Call.unchecked(taken, new Throwable());
+    }
+    if (!loop.isIdle()) {
+      loop.addCloseHook(closeHook);
     }
     requestStart();
   }
@@ -184,6 +188,7 @@ public class Routine implements AutoCloseable {
 
   private void markClosed() {
     isClosed = true;
+    loop.removeCloseHook(closeHook);
     freeName.run();
     loop.routines().remove(this);
     groups.forEach(group -> group.remove(this));

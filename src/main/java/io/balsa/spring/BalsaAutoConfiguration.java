@@ -190,11 +190,6 @@ public final class BalsaAutoConfiguration {
   }
 
   @Bean
-  KeepAliveCheck balsaKeepAliveCheck(ApplicationContext context, ContextRoutines routines) {
-    return new KeepAliveCheck(context, routines);
-  }
-
-  @Bean
   @ConditionalOnClass(name = AdaptersAutoConfiguration.ShedLock.PROVIDER)
   static ShedLockShutdown balsaShedLockShutdown(ConfigurableListableBeanFactory beans) {
     return new ShedLockShutdown(beans);

@@ -59,6 +59,7 @@ final class ContextRoutines
   private final RoutineGroup createdSinceStart = new RoutineGroup();
   private final Map<String, DelayedStart> delayed = new ConcurrentHashMap<>();
   private final ScheduledExecutorService delayTimer = DelayedStart.newTimer();
+  private final KeepAlive keepAlive;
   private volatile boolean hasStarted;
   private volatile boolean isStopped;
   private CompletionStage<Void> suspended; // Guarded by this. Null while the routines may run.
@@ -66,6 +67,7 @@ final class ContextRoutines
   ContextRoutines(ConfigurableApplicationContext context) {
     this.context = context;
     this.beans = context.getBeanFactory();
+    this.keepAlive = new KeepAlive(context);
     this.concurrentRuns = new BalsaProperties(context.getEnvironment()).concurrentJobRuns();
     if (beans.getParentBeanFactory() instanceof ListableBeanFactory parent) {
       for (BalsaStore store :
@@ -130,6 +132,10 @@ final class ContextRoutines
       concurrentRuns.ifPresent(store::limitConcurrentJobRuns);
     } else if (bean instanceof Routine routine && !AopUtils.isAopProxy(routine)) {
       all.add(routine);
+      keepAlive.add(routine);
+      if (hasStarted) {
+        keepAlive.start();
+      }
     }
   }
 
@@ -185,10 +191,6 @@ final class ContextRoutines
     return BeanCreation.current(beans).isPresent();
   }
 
-  boolean isEmpty() {
-    return all.routines().isEmpty();
-  }
-
   // ---- Starting and stopping
 
   /** Starts the routines, on the same event on which Spring starts {@code @Scheduled} methods. */
@@ -197,6 +199,7 @@ final class ContextRoutines
     if (event.getApplicationContext().equals(context)) {
       hasStarted = true;
       collectSingletons();
+      keepAlive.start();
       resume();
       releaseDelayed();
     }
@@ -261,7 +264,7 @@ final class ContextRoutines
    */
   @Override
   public boolean requiresDestruction(Object bean) {
-    return !hasStarted && !isEmpty();
+    return !hasStarted && !all.routines().isEmpty();
   }
 
   /**
@@ -292,6 +295,7 @@ final class ContextRoutines
     createdByBeans.clear();
     createdSinceStart.clear();
     releaseDelayed();
+    keepAlive.end();
     all.clear();
     BeanCreation.forgetFailed();
   }

@@ -62,7 +62,7 @@
  * server's graceful shutdown and after the tasks that Spring waits for.
  *
  * <p>A {@link io.balsa.jdk.Routine} bean starts when the context has started, or with a warning
- * after 30 s. All routines are cancelled when the context stops or begins to close, and their work
+ * after 30 s. It keeps the JVM alive until it is closed. All routines are cancelled when the context stops or begins to close, and their work
  * is awaited before other lifecycle beans stop.
  *
  * <p>A member stops on its own if it is removed from the cluster or its disk fails. The application

@@ -199,7 +199,6 @@ class BalsaAutoConfigurationTest {
                         "balsaEagerRoutines",
                         "balsaContextShutdown",
                         "balsaContextShutdownListener",
-                        "balsaKeepAliveCheck",
                         "balsaLivenessBreaker"));
   }
 

@@ -37,7 +37,7 @@ class ComparisonTest extends Cluster {
     }
     if (exitCode == 0) {
       assertThat(output)
-          .doesNotContain("keep-alive", "has not started", "has not stopped", "BeanPostProcessor");
+          .doesNotContain("has not started", "has not stopped", "BeanPostProcessor");
     } else {
       assertThat(output).contains("a bean is broken");
     }

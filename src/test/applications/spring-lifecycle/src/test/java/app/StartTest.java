@@ -10,10 +10,7 @@ import io.balsa.jdk.Watch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.context.annotation.Bean;
 
 class StartTest extends Cluster {
   private static final String EARLY = "context has not started within 30 s";
@@ -108,23 +105,5 @@ class StartTest extends Cluster {
         .close();
 
     Mockito.verify(routine).close();
-  }
-
-  @Test
-  void onlyAWorkerThatWouldExitIsWarned() throws Exception {
-    assertThat(launch(Worker.class, 0)).contains("WARN", "spring.main.keep-alive=true");
-    assertThat(launch(Worker.class, 0, "spring.profiles.active=worker")).doesNotContain("WARN");
-  }
-
-  @EnableAutoConfiguration
-  static class Worker {
-    @Bean
-    Routine job(BalsaStore balsa) {
-      return balsa.job("a", YEAR).schedule(run -> {});
-    }
-
-    public static void main(String[] arguments) {
-      SpringApplication.run(Worker.class).close();
-    }
   }
 }

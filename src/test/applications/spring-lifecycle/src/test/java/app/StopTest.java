@@ -228,7 +228,7 @@ class StopTest extends Cluster {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void workThatEndsItsApplicationIsNotAwaited(boolean closes) throws Exception {
-    assertThat(launch(Exiting.class, 7, "closes=" + closes, "spring.profiles.active=worker"))
+    assertThat(launch(Exiting.class, 7, "closes=" + closes))
         .doesNotContain("has not stopped");
   }
 
