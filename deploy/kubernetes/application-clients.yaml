@@ -56,7 +56,8 @@ spec:
               port: http
             periodSeconds: 2
             timeoutSeconds: 3
-            failureThreshold: 300
+            # No limit: the start may wait for a good value or a quorum, and a restart brings neither.
+            failureThreshold: 2147483647
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness

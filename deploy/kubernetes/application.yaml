@@ -128,6 +128,9 @@ spec:
               value: 64MiB
             - name: BALSA_MEMBER_HISTORY_BYTES
               value: 64MiB
+            # The member serves its metrics before the application has started.
+            - name: BALSA_MEMBER_LISTEN_METRICS_URLS
+              value: http://0.0.0.0:2381
             # The member may use a quarter of the heap.
             - name: JAVA_TOOL_OPTIONS
               value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
@@ -138,6 +141,8 @@ spec:
               containerPort: 8080
             - name: peer
               containerPort: 2380
+            - name: metrics
+              containerPort: 2381
           # Services keep routing to a terminating pod for a few seconds.
           lifecycle:
             preStop:
@@ -150,7 +155,8 @@ spec:
               port: http
             periodSeconds: 2
             timeoutSeconds: 3
-            failureThreshold: 300
+            # No limit: the start may wait for a good value or a quorum, and a restart brings neither.
+            failureThreshold: 2147483647
           # Fails when the member has ended by a failure, and never for a lost quorum.
           livenessProbe:
             httpGet:
@@ -206,7 +212,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: app
 ---
-# Only the instances may reach the peer port.
+# Only the instances may reach the peer port, and only Prometheus the member's metrics.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -221,6 +227,16 @@ spec:
     - ports:
         - port: http
           protocol: TCP
+    - ports:
+        - port: metrics
+          protocol: TCP
+      from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
     - from:
         - podSelector:
             matchLabels:

@@ -97,6 +97,8 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="timers-parked"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="bad-value"}
+        values: 0x80
       - series: balsa_proposals_pending{job="balsa",instance="n1"}
         values: 300x80
       - series: balsa_proposals_failed_total{job="balsa",instance="n1"}
@@ -249,6 +251,9 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaTimersParked
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaValueBad
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaProposalsPending
@@ -453,6 +458,8 @@ tests:
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n3",warning="timers-parked"}
         values: 0x3 1x1 0x5 1x60
+      - series: balsa_warning{job="balsa",instance="n2",warning="bad-value"}
+        values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="clocks-apart"}
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n3",warning="clocks-apart"}
@@ -616,6 +623,16 @@ tests:
             exp_annotations:
               summary: a state machine has timers that failed
               description: They wait to be retried or dropped. Diagnose the cluster for the steps.
+      - eval_time: 2m
+        alertname: BalsaValueBad
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BalsaValueBad
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n2, warning: bad-value}
+            exp_annotations:
+              summary: the application of n2 cannot read a typed value
+              description: No instance can start until the value is corrected. The member's status names the key.
       - eval_time: 2m
         alertname: BalsaClocksApart
         exp_alerts: []

@@ -358,6 +358,14 @@ groups:
         annotations:
           summary: a state machine has timers that failed
           description: They wait to be retried or dropped. Diagnose the cluster for the steps.
+      - alert: BalsaValueBad
+        expr: balsa_warning{warning="bad-value"} == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the application of {{ $labels.instance }} cannot read a typed value"
+          description: No instance can start until the value is corrected. The member's status names the key.
       - alert: BalsaProposalsPending
         expr: min_over_time(balsa_proposals_pending[2m]) > 1000
         labels:

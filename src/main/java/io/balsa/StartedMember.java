@@ -136,6 +136,8 @@ final class StartedMember implements Balsa, VertxCloseHook.Service {
               if (!VertxCloseHook.add(vertx, started)) {
                 throw Member.vertxClosed(config);
               }
+              client.firstQuorum().expect(member.firstLeader());
+              member.warnOfBadValues(client::badValues);
               member.ended().onComplete(how -> started.end(config.name(), how));
               return started;
             })

@@ -128,6 +128,7 @@ class LayeringTest {
                   "client.scope.ScopedCalls",
                   "client.scope.RoutineLoop",
                   "client.scope.Shutdown",
+                  "client.watch.FirstQuorum",
                   "client.spi",
                   "doctor",
                   "Balsa",

@@ -240,7 +240,9 @@ public interface BalsaClient {
    * the caller has none. See {@link WatchStream} for how it fails.
    *
    * <p>A watch without a start revision starts after every write that was acknowledged before this
-   * call, so opening it requires a quorum.
+   * call, so opening it requires a quorum. On an embedded member that has not had a quorum since
+   * its start, it waits for one. A {@code timeout} on the future, or {@code
+   * WatchOptions.setOutageMillis}, limits that wait.
    */
   Future<WatchStream> watch(WatchOptions options);
 

@@ -40,10 +40,10 @@ public interface SharedValue<T> {
    * Streams the current value, and then the latest value after each change. After a pause, only the
    * latest value is delivered.
    *
-   * <p>The stream starts when its handler is set, and outlasts outages. It fails as {@code
-   * bad-value} if the first value is bad. A later bad value is logged and skipped, so the reader
-   * keeps the last good value. The stream ends when the client is closed or the handler is set to
-   * null.
+   * <p>The stream starts when its handler is set, and outlasts outages. A bad value is logged and
+   * skipped, so the reader keeps the last good value, or waits for the first. Until that has
+   * arrived, a denied permission fails the stream. The stream ends when the client is closed or the
+   * handler is set to null.
    */
   ReadStream<T> observe();
 }

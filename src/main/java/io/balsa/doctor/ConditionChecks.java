@@ -133,6 +133,12 @@ final class ConditionChecks {
               names,
               "A machine runs one command and one query at a time: shorten them, send fewer, or split the machine");
       case "timers-parked" -> Optional.of(MachineChecks.parked(warning, tools));
+      case "bad-value" ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "Read the reason in the application's log, and write a good value to the key. Until then, running instances keep their last good value, and starting ones wait");
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));

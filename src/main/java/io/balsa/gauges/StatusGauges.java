@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -21,7 +22,7 @@ public final class StatusGauges implements GaugeSampler.Source {
   private final Duration interval;
   private final Map<GaugeDefinition, ToDoubleFunction<MemberStatus>> gauges = new LinkedHashMap<>();
 
-  private StatusGauges(Supplier<String> reader, boolean isMember) {
+  private StatusGauges(Supplier<String> reader, IntSupplier badValues, boolean isMember) {
     this.reader = reader;
     this.interval = isMember ? MEMBER_INTERVAL : CLIENT_INTERVAL;
     define(
@@ -66,16 +67,23 @@ public final class StatusGauges implements GaugeSampler.Source {
         "Failed attempts of the member to write a scheduled backup",
         status -> number(status, "backups", "failures"));
     define("balsa.warnings", "Problems that need an operator", status -> status.warnings().size());
+    define(
+        "balsa.values.bad",
+        "Typed values that this instance observes and cannot read",
+        _ -> badValues.getAsInt());
   }
 
   /**
    * Creates a sampler of the status gauges.
    *
    * @param reader returns the JSON document of {@code GET /v1/status}; it may block
+   * @param badValues returns how many of the typed values that the application observes are bad
    * @param isMember whether the status is always that of the member in this process
    */
-  public static GaugeSampler sampler(Supplier<String> reader, boolean isMember) {
-    return new GaugeSampler("balsa-metrics", new StatusGauges(reader, isMember), System::nanoTime);
+  public static GaugeSampler sampler(
+      Supplier<String> reader, IntSupplier badValues, boolean isMember) {
+    return new GaugeSampler(
+        "balsa-metrics", new StatusGauges(reader, badValues, isMember), System::nanoTime);
   }
 
   private void define(String name, String description, ToDoubleFunction<MemberStatus> value) {

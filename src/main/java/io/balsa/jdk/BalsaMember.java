@@ -102,9 +102,9 @@ public class BalsaMember extends BalsaStore {
     TemporaryStore store = new TemporaryStore();
     try {
       BalsaOptions options = settings.options(store);
-      Loop loop = Loop.ofMember(store::delete);
-      BalsaMember member = start(loop, options);
-      loop.skipWaitForHolders();
+      BalsaMember member = start(Loop.ofMember(store::delete), options);
+      member.client().firstQuorum().stopWaiting(); // A test should fail, and not hang.
+      member.client().calls().shutdown().skipWaitForHolders();
       return member;
     } catch (RuntimeException e) {
       store.delete();

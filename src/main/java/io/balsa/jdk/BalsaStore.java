@@ -12,6 +12,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.CallCancellation;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -136,6 +138,10 @@ public class BalsaStore implements AutoCloseable {
 
   Loop loop() {
     return loop;
+  }
+
+  InternalClient client() {
+    return client;
   }
 
   /** Adds this store's present and future routines to the group. */
@@ -358,7 +364,8 @@ public class BalsaStore implements AutoCloseable {
    * Watches a key or a prefix. The listener receives each revision that changes the watched keys,
    * in order and without gaps or duplicates, across failovers and outages. No change after this
    * method returns is missed. {@link Subscription#ended} fails with the kind {@code compacted} if
-   * changes are compacted before they are delivered.
+   * changes are compacted before they are delivered. On a member, this method waits for the
+   * {@linkplain Subscription first quorum}.
    */
   public Subscription watch(Watch watch, Consumer<Event> listener) {
     return subscribe(watch, listener).get();
@@ -372,22 +379,27 @@ public class BalsaStore implements AutoCloseable {
   private Call<Subscription> subscribe(Watch watch, Consumer<Event> listener) {
     WatchOptions options = watch.options();
     Objects.requireNonNull(listener, "listener");
-    return loop.open(
-            abandoned ->
-                client
-                    .watch(options)
-                    .map(
-                        // Declared, so that this class links without Vert.x and can report its
-                        // absence.
-                        (ReadStream<WatchEvent> stream) ->
-                            Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
-                    .map(Subscription::new),
-            Subscription::releaser)
-        .inTwoSteps()
-        .orIdle(Subscription::new);
+    Call<Subscription> call =
+        loop.subscriptions()
+            .open(
+                client,
+                abandoned ->
+                    CallCancellation.during(abandoned.mapEmpty(), () -> client.watch(options))
+                        .map(
+                            // Declared, so that this class links without Vert.x and can report its
+                            // absence.
+                            (ReadStream<WatchEvent> stream) ->
+                                Delivery.start(
+                                    loop, stream, event -> listener.accept(Event.of(event))))
+                        .map(Subscription::new))
+            .orIdle(Subscription::new);
+    return client.firstQuorum().isPending() ? call.endless() : call.inTwoSteps();
   }
 
-  /** Copies all keys with a prefix into memory, and keeps the copy up to date. */
+  /**
+   * Copies all keys with a prefix into memory, and keeps the copy up to date. On a member, this
+   * method waits for the {@linkplain Subscription first quorum}.
+   */
   public Mirror mirror(String prefix) {
     return Mirror.open(loop, client, prefix, event -> {}).get();
   }
@@ -408,6 +420,16 @@ public class BalsaStore implements AutoCloseable {
   /** Asynchronous variant of {@link #mirror(String, Consumer)}. */
   public CompletionStage<Mirror> mirrorAsync(String prefix, Consumer<Event> listener) {
     return Mirror.open(loop, client, prefix, listener).stage();
+  }
+
+  /**
+   * Returns whether a call of this store or its sessions is still opening a {@link Subscription},
+   * for example because it waits for a good value. A framework can hold back the application's work
+   * meanwhile. A call that ends while the JVM exits keeps counting, so that a shutdown hook can
+   * tell what the application was waiting for. This method sends no request.
+   */
+  public boolean isSubscribing() {
+    return !loop.subscriptions().isEmpty();
   }
 
   // ---- Leases and coordination
@@ -482,7 +504,15 @@ public class BalsaStore implements AutoCloseable {
    * @param defaults the value while the key is missing; it also supplies missing components
    */
   public <T> SharedValue<T> value(String key, Class<T> type, T defaults) {
-    return new SharedValue<>(loop, client.value(key, type, defaults));
+    return new SharedValue<>(loop, client, key, client.value(key, type, defaults));
+  }
+
+  /**
+   * Returns the keys of the typed values that this store or its sessions {@linkplain
+   * SharedValue#observe observe}, and whose stored value is bad. This method sends no request.
+   */
+  public Set<String> badValues() {
+    return client.badValues();
   }
 
   /** Returns the latch with this name, which is open until it is set. */

@@ -44,6 +44,7 @@ final class Loop {
   private final Runnable afterStop;
   private final CallbackThreads threads = new CallbackThreads();
   private final OpenRoutines routines = new OpenRoutines();
+  private final PendingSubscriptions subscriptions = new PendingSubscriptions(this);
   private final Map<String, TransactionalLock> keptLocks = new ConcurrentHashMap<>();
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
   private final AtomicReference<String> closeReason = new AtomicReference<>();
@@ -123,11 +124,6 @@ final class Loop {
     client = InternalClient.of(served);
   }
 
-  /** Implements {@link Shutdown#skipWaitForHolders} for the served client. */
-  void skipWaitForHolders() {
-    client.calls().shutdown().skipWaitForHolders();
-  }
-
   /** Sets what follows a lost task or event loop. It must {@link #close} this. */
   void onLoss(Consumer<Throwable> action) {
     onLoss = action;
@@ -199,6 +195,10 @@ final class Loop {
 
   OpenRoutines routines() {
     return routines;
+  }
+
+  PendingSubscriptions subscriptions() {
+    return subscriptions;
   }
 
   /** Returns the locks that open transactions keep, by their stored names. */

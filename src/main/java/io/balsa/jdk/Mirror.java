@@ -60,13 +60,15 @@ public class Mirror extends Subscription {
     // A mirror waits for the cluster without a deadline; this read has one.
     RangeOptions probe =
         new RangeOptions().setPrefix(options.getPrefix()).setLimit(1).setKeysOnly(true);
-    return loop.open(
+    return loop.subscriptions()
+        .open(
+            client,
             abandoned ->
                 client
-                    .range(probe)
+                    .firstQuorum()
+                    .read("a mirror of " + prefix, abandoned, () -> client.range(probe))
                     .compose(
-                        none -> load(loop, client.persistentMirror(options), listener, abandoned)),
-            Mirror::releaser)
+                        none -> load(loop, client.persistentMirror(options), listener, abandoned)))
         .endless()
         .orIdle(Mirror::new);
   }

@@ -2,6 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.recipe.TypedValue;
+import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
@@ -21,10 +22,14 @@ import java.util.function.UnaryOperator;
  */
 public class SharedValue<T> {
   private final Loop loop;
+  private final InternalClient client;
+  private final String key;
   private final TypedValue<T> value;
 
-  SharedValue(Loop loop, TypedValue<T> value) {
+  SharedValue(Loop loop, InternalClient client, String key, TypedValue<T> value) {
     this.loop = loop;
+    this.client = client;
+    this.key = key;
     this.value = value;
   }
 
@@ -77,10 +82,13 @@ public class SharedValue<T> {
 
   /**
    * Delivers the current value before this method returns, and then the latest value after each
-   * change. A later bad value is logged and skipped, so the listener keeps the last good value.
+   * change. A bad value is logged and skipped, so the listener keeps the last good value.
    *
-   * @throws io.balsa.client.RefusedException of the kind {@code bad-value} if the first value is
-   *     bad
+   * <p>If the current value is bad, this method waits until it is corrected. On a member, it also
+   * waits for the first quorum. {@link Subscription} says how to limit these waits.
+   *
+   * @throws io.balsa.client.RefusedException of the kind {@code permission-denied} if the user may
+   *     not read the key, or loses that permission during the wait
    */
   public Subscription observe(Consumer<T> listener) {
     return subscribe(listener).get();
@@ -94,9 +102,14 @@ public class SharedValue<T> {
   private Call<Subscription> subscribe(Consumer<T> listener) {
     Objects.requireNonNull(listener, "listener");
     // The stream waits for the cluster without a deadline; the read before it has one.
-    return loop.open(
-            abandoned -> value.get().compose(none -> deliverFirst(listener, abandoned)),
-            Subscription::releaser)
+    return loop.subscriptions()
+        .open(
+            client,
+            abandoned ->
+                client
+                    .firstQuorum()
+                    .read("an observer of " + key, abandoned, () -> client.get(key))
+                    .compose(none -> deliverFirst(listener, abandoned)))
         .endless()
         .orIdle(Subscription::new);
   }

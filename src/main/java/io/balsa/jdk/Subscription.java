@@ -9,6 +9,12 @@ import java.util.function.Supplier;
  * any outage of the cluster. The listener is called for one event at a time, in order, and may
  * block: a slow listener applies backpressure. An exception that it throws is logged, and the next
  * event is delivered.
+ *
+ * <p>Opening a subscription normally fails without a quorum. On a {@link BalsaMember} that is not
+ * temporary, it instead waits until the member has had a quorum once since its start. {@link
+ * SharedValue#observe} also waits for a good value. An interrupt, closing the store, and the JVM's
+ * exit end these waits with an exception. To limit them, call the asynchronous variant, and use
+ * {@code orTimeout} or a timed {@code get} on its stage.
  */
 public class Subscription implements AutoCloseable {
   private final Supplier<CompletionStage<Void>> ended;

@@ -26,6 +26,7 @@ import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.request.Reply;
 import io.balsa.internals.CloseHooks;
 import io.balsa.internals.Contexts;
+import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.storage.file.StorageException;
@@ -44,6 +45,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,6 +66,7 @@ public final class Member {
 
   // For a disk that hangs.
   private static final long ABANDON_MILLIS_MAX = 2_000;
+  private static final int WARNED_KEYS_MAX = 10;
 
   private final Vertx vertx;
   private final EventLoopPlacement eventLoopPlacement;
@@ -74,6 +77,7 @@ public final class Member {
   private final Promise<Void> started = Promise.promise(); // Succeeds after a failed start too.
   private final Promise<Void> aborted = Promise.promise(); // Fails if a start must not go on.
   private final Promise<Void> ended = Promise.promise();
+  private final Promise<Void> firstLeader = Promise.promise();
   private final ErrorTrap trap;
   private final AtomicBoolean isAbandoned = new AtomicBoolean();
   private volatile ListenAddresses listening;
@@ -84,6 +88,7 @@ public final class Member {
   private final ScheduledBackups backups;
   private volatile MemberRunner memberRunner; // Null until the certificates are read.
   private volatile ClientVerticles clients; // Null until the life has started.
+  private volatile Supplier<Set<String>> badValues = Set::of;
   private Future<Void> stopped;
 
   private Member(
@@ -243,7 +248,8 @@ public final class Member {
                       apiMemoryUsage,
                       startDiscovery(),
                       this::warnings,
-                      backups);
+                      backups,
+                      firstLeader);
               memberRunner =
                   config.managed().isPresent()
                       ? new ManagedMemberRunner(member, new Ending())
@@ -257,7 +263,7 @@ public final class Member {
   }
 
   private List<Reply.Warning> warnings() {
-    return Stream.of(tls.warnings(), backups.warnings(), settingsWarning())
+    return Stream.of(tls.warnings(), backups.warnings(), settingsWarning(), badValueWarnings())
         .flatMap(List::stream)
         .toList();
   }
@@ -267,6 +273,23 @@ public final class Member {
     return lines.isEmpty()
         ? List.of()
         : List.of(new Reply.Warning(Reply.Warning.SETTINGS, String.join("; and ", lines)));
+  }
+
+  /**
+   * Adds a warning for each key that the application observes as a typed value and cannot read.
+   * Unlike the application's own metrics, the member's are served before the application has
+   * started.
+   */
+  public void warnOfBadValues(Supplier<Set<String>> keys) {
+    badValues = keys;
+  }
+
+  private List<Reply.Warning> badValueWarnings() {
+    return badValues.get().stream()
+        .limit(WARNED_KEYS_MAX)
+        .map(key -> "the application cannot read the value of " + ForeignText.of(key))
+        .map(detail -> new Reply.Warning(Reply.Warning.BAD_VALUE, detail))
+        .toList();
   }
 
   /** Null if there is none. */
@@ -332,6 +355,11 @@ public final class Member {
    */
   public Future<Void> ended() {
     return ended.future();
+  }
+
+  /** Completes when the member first knows a leader, on any thread. */
+  public Future<Void> firstLeader() {
+    return firstLeader.future();
   }
 
   /** The event bus addresses of its verticles in this Vert.x. */

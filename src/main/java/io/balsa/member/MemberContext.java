@@ -16,6 +16,7 @@ import io.balsa.storage.Identity;
 import io.balsa.storage.file.LocalFileSystem;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
  *     member is alone
  * @param warnings supplies the status warnings of the components outside the replication engine;
  *     thread-safe
+ * @param firstLeader is completed when the member first knows a leader
  */
 record MemberContext(
     Vertx vertx,
@@ -45,7 +47,8 @@ record MemberContext(
     ApiMemoryUsage apiMemoryUsage,
     Discovery discovery,
     Supplier<List<Reply.Warning>> warnings,
-    ScheduledBackups backups) {
+    ScheduledBackups backups,
+    Promise<Void> firstLeader) {
   MemberOptions options(Identity identity) {
     return new MemberOptions(config, identity, apiMemoryUsage);
   }

@@ -70,6 +70,7 @@ final class MemberRuntime {
             events::dismissed,
             events::removed,
             events::failed);
+    verticles.firstLeader().onSuccess(member.firstLeader()::tryComplete);
   }
 
   /**

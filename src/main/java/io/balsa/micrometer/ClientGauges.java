@@ -37,7 +37,7 @@ final class ClientGauges {
     this.onClientClosed = onClientClosed;
     this.samplers =
         List.of(
-            StatusGauges.sampler(this::readStatus, isMember),
+            StatusGauges.sampler(this::readStatus, () -> client.badValues().size(), isMember),
             JobGauges.sampler(this::listJobs, System::nanoTime),
             PartitionGauges.sampler(
                 client.calls().routines()::ownedPartitions,

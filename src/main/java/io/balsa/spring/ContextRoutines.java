@@ -60,6 +60,7 @@ final class ContextRoutines
   private final Map<String, DelayedStart> delayed = new ConcurrentHashMap<>();
   private final ScheduledExecutorService delayTimer = DelayedStart.newTimer();
   private final KeepAlive keepAlive;
+  private final AbortedStartHook abortedStartHook;
   private volatile boolean hasStarted;
   private volatile boolean isStopped;
   private CompletionStage<Void> suspended; // Guarded by this. Null while the routines may run.
@@ -79,6 +80,7 @@ final class ContextRoutines
       }
     }
     collectSingletons();
+    this.abortedStartHook = new AbortedStartHook(ownedStores);
   }
 
   // ---- Collecting
@@ -200,6 +202,7 @@ final class ContextRoutines
       hasStarted = true;
       collectSingletons();
       keepAlive.start();
+      abortedStartHook.remove();
       resume();
       releaseDelayed();
     }
@@ -296,6 +299,7 @@ final class ContextRoutines
     createdSinceStart.clear();
     releaseDelayed();
     keepAlive.end();
+    abortedStartHook.remove();
     all.clear();
     BeanCreation.forgetFailed();
   }

@@ -4,6 +4,8 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +21,9 @@ import org.slf4j.LoggerFactory;
  * the event might reach no listener.
  *
  * <p>The application's startup code may itself wait for the routine. To avoid a deadlock, the
- * routine starts after 30 seconds at the latest. This class is thread-safe.
+ * routine starts after 30 seconds. The time in which a subscription waits does not count, because
+ * the routine would begin without the settings that the subscription delivers. This class is
+ * thread-safe.
  */
 final class DelayedStart {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedStart.class);
@@ -27,6 +31,7 @@ final class DelayedStart {
 
   private final String bean;
   private final BooleanSupplier isInBeanMethod;
+  private final Set<BalsaStore> stores = new CopyOnWriteArraySet<>();
   private final RoutineGroup created = new RoutineGroup();
   private final RoutineGroup returned = new RoutineGroup();
   private final ScheduledExecutorService timer;
@@ -55,6 +60,7 @@ final class DelayedStart {
   /** Holds back every routine that the method creates with this store, until the method returns. */
   synchronized void observe(BalsaStore store) {
     if (!isReleased) {
+      stores.add(store);
       created.addNew(
           store,
           () -> {
@@ -86,11 +92,26 @@ final class DelayedStart {
     }
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // The context ends the timer when it has started.
   private synchronized void startTimer() {
-    if (!isTimerStarted && !isReleased) {
+    if (!isTimerStarted) {
       isTimerStarted = true;
-      timer.schedule(this::releaseAtLimit, LIMIT_SECONDS, TimeUnit.SECONDS);
+      countDownLater(LIMIT_SECONDS);
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The context ends the timer when it has started.
+  private synchronized void countDownLater(long seconds) {
+    if (!isReleased) {
+      timer.schedule(() -> countDown(seconds), 1, TimeUnit.SECONDS);
+    }
+  }
+
+  private void countDown(long seconds) {
+    long left = stores.stream().anyMatch(BalsaStore::isSubscribing) ? seconds : seconds - 1;
+    if (left > 0) {
+      countDownLater(left);
+    } else {
+      releaseAtLimit();
     }
   }
 

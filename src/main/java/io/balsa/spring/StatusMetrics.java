@@ -12,7 +12,11 @@ final class StatusMetrics implements MeterBinder, AutoCloseable {
   private final GaugeSampler sampler;
 
   StatusMetrics(BalsaStore balsa) {
-    sampler = StatusGauges.sampler(() -> balsa.status().toString(), balsa instanceof BalsaMember);
+    sampler =
+        StatusGauges.sampler(
+            () -> balsa.status().toString(),
+            () -> balsa.badValues().size(),
+            balsa instanceof BalsaMember);
   }
 
   @Override

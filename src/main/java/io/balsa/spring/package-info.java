@@ -62,8 +62,10 @@
  * server's graceful shutdown and after the tasks that Spring waits for.
  *
  * <p>A {@link io.balsa.jdk.Routine} bean starts when the context has started, or with a warning
- * after 30 s. It keeps the JVM alive until it is closed. All routines are cancelled when the context stops or begins to close, and their work
- * is awaited before other lifecycle beans stop.
+ * after 30 s, not counting the time in which a {@link io.balsa.jdk.Subscription} waits for a good
+ * value or for the member's first quorum. It keeps the JVM alive until it is closed. All routines
+ * are cancelled when the context stops or begins to close, and their work is awaited before other
+ * lifecycle beans stop.
  *
  * <p>A member stops on its own if it is removed from the cluster or its disk fails. The application
  * keeps running, its health turns {@code DOWN} with the reason, and a {@link
@@ -73,7 +75,7 @@
  * begins to close. The application refuses traffic until the member has been ready once, and after
  * it has ended; a lost quorum in between is only a warning. A failure breaks liveness, and a
  * removal does not. The application starts while the member waits for its peers, so a call in a
- * constructor may fail: make it when it is needed.
+ * constructor may fail: make it when it is needed. Only a subscription waits for the first quorum.
  *
  * <p>AOT processing and a CDS training run ({@code -Dspring.context.exit=onRefresh}) start no
  * member. In a training run, beans can obtain locks and counters, and routines, subscriptions and

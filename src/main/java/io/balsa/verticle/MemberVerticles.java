@@ -186,6 +186,11 @@ public final class MemberVerticles {
             });
   }
 
+  /** Completes when the member first knows a leader, on any thread. */
+  public Future<Void> firstLeader() {
+    return bus.firstLeader();
+  }
+
   /** Completes when the member knows a leader, or after some time without one. */
   public Future<Void> awaitLeader(long millisMax) {
     return bus.firstLeader()

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -21,9 +22,11 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -127,6 +130,26 @@ class ApplicationManifestTest {
       assertThat(template(file).getSpec().getTerminationGracePeriodSeconds())
           .isGreaterThanOrEqualTo(5 + 30 + 30 + 30 + 5 + 1 + 15 + 10);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DEPLOYMENT, STATEFUL_SET})
+  void aPodThatWaitsToStartIsNotKilledAndServesItsMembersMetrics(String file) throws Exception {
+    Probe startup = container(file).getStartupProbe();
+    assertThat(Duration.ofSeconds(startup.getPeriodSeconds()))
+        .matches(period -> period.multipliedBy(startup.getFailureThreshold()).toDays() > 365);
+
+    MemberConfig config = config(container(file), Map.of());
+    assertThat(config.listenClientUrls()).extracting(Endpoint::host).containsOnly("127.0.0.1");
+    assertThat(config.listenMetricsUrls()).containsExactly(new Endpoint(false, "0.0.0.0", 2381));
+    assertThat(container(file).getPorts())
+        .anyMatch(port -> port.getName().equals("metrics") && port.getContainerPort() == 2381);
+    assertThat(read(file).only(NetworkPolicy.class).getSpec().getIngress())
+        .filteredOn(rule -> !rule.getPorts().isEmpty())
+        .filteredOn(rule -> rule.getPorts().getFirst().getPort().getStrVal().equals("metrics"))
+        .flatExtracting(NetworkPolicyIngressRule::getFrom)
+        .extracting(peer -> peer.getNamespaceSelector().getMatchLabels())
+        .containsExactly(Map.of("kubernetes.io/metadata.name", "monitoring"));
   }
 
   @Test

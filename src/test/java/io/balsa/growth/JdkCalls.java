@@ -286,6 +286,7 @@ final class JdkCalls {
     use(value.get(), value.update(old -> old + 1));
     done(value.getAsync(), value.updateAsync(old -> old + 1));
     value.observe(latest -> {}).close();
+    use(store.badValues(), store.isSubscribing());
     done(value.observeAsync(latest -> {})).close();
   }
 

@@ -70,14 +70,14 @@ class SharedValueTest {
   }
 
   @Test
-  void observeDeliversTheFirstValueBeforeItReturnsOrThrowsIfThatIsBad() {
+  void observeDeliversTheFirstValueBeforeItReturnsAndSkipsABadOne() {
     List<Stock> seen = new CopyOnWriteArrayList<>();
 
     stock.observe(seen::add);
 
     assertThat(seen).containsExactly(new Stock(0));
     balsa.put("stock", "{\"cuont\":3}");
-    assertThatThrownBy(() -> stock.observe(seen::add))
+    assertThatThrownBy(stock::get)
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("found 'cuont', expected 'count'");
     balsa.put("stock", "{\"count\":3}");

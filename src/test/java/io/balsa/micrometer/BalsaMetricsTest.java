@@ -72,6 +72,7 @@ class BalsaMetricsTest {
       assertThat(registry.getMeters().stream().map(meter -> meter.getId().getName()).distinct())
           .containsExactlyInAnyOrder(
               "balsa.warnings",
+              "balsa.values.bad",
               "balsa.failures.tolerated",
               "balsa.silent.members",
               "balsa.foreign.members",

@@ -6,6 +6,7 @@ import io.balsa.client.MirrorStream;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.watch.BadValues;
 import io.balsa.client.watch.LazyStream;
 import io.balsa.client.watch.Watches;
 import io.balsa.net.ForeignText;
@@ -13,12 +14,19 @@ import io.vertx.core.streams.ReadStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Streams the good states of a typed value. A slow reader gets only the newest. */
+/**
+ * Streams the good states of a typed value. A slow reader gets only the newest.
+ *
+ * <p>If the first state is bad, the stream waits. Delivering the defaults would start an instance
+ * with settings that nobody has chosen, and a failure would end its embedded member, which the
+ * operator needs to correct the value.
+ */
 final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   private static final Logger LOG = LoggerFactory.getLogger(ValueStream.class);
 
   private final ValueFormat<T> format;
   private final MirrorStream mirror;
+  private final BadValues badValues;
   // These fields are confined to the scheduler.
   private boolean hasValue;
   private boolean isBad;
@@ -27,7 +35,8 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   ValueStream(Watches watches, ValueFormat<T> format) {
     super(watches.channel().context().schedulerOfCaller());
     this.format = format;
-    this.mirror = watches.pollingMirror(WatchOptions.ofKey(format.key()));
+    this.mirror = watches.pollingMirror(WatchOptions.ofKey(format.key()), () -> hasValue);
+    this.badValues = watches.badValues();
   }
 
   @Override
@@ -43,19 +52,19 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   @Override
   protected void start() {
     mirror
-        .exceptionHandler(this::fail)
-        .endHandler(none -> end(null))
-        .handler(guarded(this::changed, this::fail));
+        .exceptionHandler(this::finish)
+        .endHandler(none -> finish(null))
+        .handler(guarded(this::changed, this::finish));
     mirror
         .synced()
         .onSuccess(
             guarded(
                 none -> {
-                  if (!hasValue && !isOver) {
+                  if (!hasValue && !isBad && !isOver) {
                     report(null);
                   }
                 },
-                this::fail));
+                this::finish));
   }
 
   private void changed(WatchEvent event) {
@@ -68,14 +77,17 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
     try {
       value = format.decode(stored);
     } catch (RefusedException bad) {
-      if (!hasValue) { // Otherwise an instance would start with settings that nobody has chosen.
-        throw bad;
-      }
       isBad = true;
-      LOG.warn("keeping the last good value reason=\"{}\"", ForeignText.of(bad.getMessage()));
+      badValues.add(this, format.key());
+      LOG.warn(
+          "{}; correct the key with balsa put, or restore its defaults with balsa del key=\"{}\" reason=\"{}\"",
+          hasValue ? "keeping the last good value" : "waiting for a good value",
+          ForeignText.of(format.key()),
+          ForeignText.of(bad.getMessage()));
       return;
     }
     if (isBad) {
+      badValues.remove(this);
       LOG.info("the value is good again key=\"{}\"", ForeignText.of(format.key()));
     }
     isBad = false;
@@ -95,20 +107,22 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
     lastWarning = warning;
   }
 
-  private void fail(Throwable failure) {
+  private void finish(Throwable failure) {
     isOver = true;
+    badValues.remove(this);
     end(failure);
     mirror.close();
   }
 
   @Override
   protected void abort(Throwable failure) {
-    fail(failure);
+    finish(failure);
   }
 
   @Override
   protected void stop() {
     detach();
     mirror.close();
+    scheduler.later(() -> badValues.remove(this)); // After a report that is under way.
   }
 }

@@ -29,12 +29,14 @@ import io.balsa.client.scope.PeriodicJob;
 import io.balsa.client.scope.QueueElection;
 import io.balsa.client.scope.QueuePartitions;
 import io.balsa.client.scope.ScopedCalls;
+import io.balsa.client.watch.FirstQuorum;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -148,6 +150,12 @@ public interface InternalClient extends BalsaClient {
 
   /** Works like {@link #mirror}, but outlasts refusals even with an exception handler. */
   MirrorStream persistentMirror(WatchOptions options);
+
+  /** Returns the wait of subscriptions for an embedded member's first quorum. */
+  FirstQuorum firstQuorum();
+
+  /** Returns the keys of the observed typed values that are bad, in order. */
+  Set<String> badValues();
 
   /**
    * Collects the status of all members, which needs no quorum. The future fails only if the members

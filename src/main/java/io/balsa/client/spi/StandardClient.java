@@ -64,6 +64,8 @@ import io.balsa.client.scope.QueuePartitions;
 import io.balsa.client.scope.ScheduledJobs;
 import io.balsa.client.scope.ScopedCalls;
 import io.balsa.client.scope.Scopes;
+import io.balsa.client.watch.BadValues;
+import io.balsa.client.watch.FirstQuorum;
 import io.balsa.client.watch.ItemStream;
 import io.balsa.client.watch.Watches;
 import io.balsa.data.HolderLimit;
@@ -98,6 +100,7 @@ final class StandardClient implements InternalClient {
   private final ExpiringKeys expiringKeys;
   private final CommandSession commands;
   private final Watches watches;
+  private final FirstQuorum firstQuorum;
   private final Locks locks;
   private final ScopedCalls calls;
   private final ScheduledJobs scheduledJobs;
@@ -114,6 +117,7 @@ final class StandardClient implements InternalClient {
       Channel channel,
       ScopedCalls calls,
       ScheduledJobs scheduledJobs,
+      BadValues badValues,
       Supplier<Future<Void>> release) {
     this.clientContext = channel.context();
     this.link = channel.link();
@@ -121,7 +125,8 @@ final class StandardClient implements InternalClient {
     this.leases = new Leases(clientContext, link);
     this.expiringKeys = new ExpiringKeys(channel);
     this.commands = new CommandSession(clientContext, link, leases, COMMAND_TTL_SECONDS);
-    this.watches = new Watches(channel);
+    this.watches = new Watches(channel, badValues);
+    this.firstQuorum = new FirstQuorum(watches);
     this.locks = new Locks(watches, leases);
     this.calls = calls;
     this.scheduledJobs = scheduledJobs;
@@ -138,6 +143,7 @@ final class StandardClient implements InternalClient {
             new Channel(context, link, link),
             new ScopedCalls(context),
             new ScheduledJobs(scheduler),
+            new BadValues(),
             release);
     // Leases and watches refer only to the context. Keep the client reachable while any of them
     // exists, so that its owner can still close it.
@@ -225,7 +231,7 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<WatchStream> watch(WatchOptions options) {
-    return watches.watch(options);
+    return firstQuorum.watch(options);
   }
 
   @Override
@@ -241,6 +247,16 @@ final class StandardClient implements InternalClient {
   @Override
   public MirrorStream persistentMirror(WatchOptions options) {
     return watches.persistentMirror(options);
+  }
+
+  @Override
+  public FirstQuorum firstQuorum() {
+    return firstQuorum;
+  }
+
+  @Override
+  public Set<String> badValues() {
+    return watches.badValues().keys();
   }
 
   // ---- Leases and sessions
@@ -301,7 +317,11 @@ final class StandardClient implements InternalClient {
     Session session = new Session(own, link, lease);
     StandardClient client =
         new StandardClient(
-            new Channel(own, link, session), calls.ofSession(own), scheduledJobs, session::end);
+            new Channel(own, link, session),
+            calls.ofSession(own),
+            scheduledJobs,
+            watches.badValues(),
+            session::end);
     sessions.add(client);
     lease.ended().onComplete(none -> sessions.remove(client));
     return client;
@@ -311,7 +331,11 @@ final class StandardClient implements InternalClient {
   public InternalClient inSessions(long ttlSeconds) {
     Sender writer = new CommandSession(clientContext, link, leases, ttlSeconds);
     return new StandardClient(
-        new Channel(clientContext, link, writer), calls, scheduledJobs, this::close);
+        new Channel(clientContext, link, writer),
+        calls,
+        scheduledJobs,
+        watches.badValues(),
+        this::close);
   }
 
   // ---- Recipes

@@ -21,6 +21,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads a range, then watches it, and reads it again when the watch has lost changes. Each step
@@ -33,7 +34,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   private final Channel channel;
   private final WatchOptions options;
-  private final boolean isPersistent;
+  private final BooleanSupplier isPersistent;
   private final boolean canPoll;
   private final boolean wasClientOpen;
   private final StreamRecovery recovery;
@@ -56,7 +57,8 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
    * @param isPersistent whether to outlast refusals even with an exception handler
    * @param canPoll whether to read the range again and again while no member has room for a watch
    */
-  RangeMirror(Watches watches, WatchOptions options, boolean isPersistent, boolean canPoll) {
+  RangeMirror(
+      Watches watches, WatchOptions options, BooleanSupplier isPersistent, boolean canPoll) {
     super(watches.channel().context().schedulerOfCaller());
     this.channel = watches.channel();
     this.options = options;
@@ -256,7 +258,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   private boolean outlastsRefusals() {
     return synced.future().succeeded()
         && !isReaderGone()
-        && (isPersistent
+        && (isPersistent.getAsBoolean()
             || (!hasExceptionHandler() && Outage.limitMillis(options) == Outage.ENDLESS));
   }
 

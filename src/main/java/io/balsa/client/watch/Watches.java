@@ -12,6 +12,7 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -20,18 +21,24 @@ import java.util.function.Consumer;
  */
 public final class Watches {
   private final Channel channel;
+  private final BadValues badValues;
   private final PollingFallback polling;
   // Maps each watch to the hook that ends it when its verticle is undeployed. The map is ordered to
   // keep the simulator deterministic.
   private final Map<ResumingWatch, Scheduler.Pending> open = new LinkedHashMap<>();
 
-  public Watches(Channel channel) {
+  public Watches(Channel channel, BadValues badValues) {
     this.channel = channel;
+    this.badValues = badValues;
     this.polling = new PollingFallback(this, channel.scheduler());
   }
 
   public Channel channel() {
     return channel;
+  }
+
+  public BadValues badValues() {
+    return badValues;
   }
 
   /** Implements {@link io.balsa.client.BalsaClient#watch}. */
@@ -151,7 +158,12 @@ public final class Watches {
    * watch.
    */
   public MirrorStream pollingMirror(WatchOptions options) {
-    return new RangeMirror(this, options, /* isPersistent= */ true, /* canPoll= */ true);
+    return pollingMirror(options, () -> true);
+  }
+
+  /** Creates a polling mirror that outlasts a refusal only if the condition holds at that time. */
+  public MirrorStream pollingMirror(WatchOptions options, BooleanSupplier isPersistent) {
+    return new RangeMirror(this, options, isPersistent, /* canPoll= */ true);
   }
 
   private MirrorStream mirror(WatchOptions options, boolean isPersistent) {
@@ -163,7 +175,8 @@ public final class Watches {
       throw ClientErrors.invalid(
           "suffix: given, expected none: a mirror holds all items of its prefix");
     }
-    return new RangeMirror(this, new WatchOptions(options), isPersistent, /* canPoll= */ false);
+    return new RangeMirror(
+        this, new WatchOptions(options), () -> isPersistent, /* canPoll= */ false);
   }
 
   /** Ends all watches, because the client is closed. */

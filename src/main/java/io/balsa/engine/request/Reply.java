@@ -878,6 +878,7 @@ public sealed interface Reply {
     public static final String MACHINE_CLOCK_AHEAD = "machine-clock-ahead";
     public static final String MACHINE_OVERLOADED = "machine-overloaded";
     public static final String TIMERS_PARKED = "timers-parked";
+    public static final String BAD_VALUE = "bad-value";
     public static final String WAITING = "waiting";
 
     /** All that there are. */
@@ -914,6 +915,7 @@ public sealed interface Reply {
             MACHINE_CLOCK_AHEAD,
             MACHINE_OVERLOADED,
             TIMERS_PARKED,
+            BAD_VALUE,
             WAITING);
 
     public Warning {

@@ -10,6 +10,7 @@ import io.balsa.client.core.ClientContext;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.lease.Leases;
 import io.balsa.client.link.Channel;
+import io.balsa.client.watch.BadValues;
 import io.balsa.client.watch.Watches;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
@@ -106,7 +107,7 @@ class RegistrationPollingTest {
   @Test
   void aDiscoveryRecordNoticesThatAnotherClientHasUnpublishedIt() {
     ClientContext context = new ClientContext(cluster.scheduler());
-    Watches watches = new Watches(new Channel(context, link, link));
+    Watches watches = new Watches(new Channel(context, link, link), new BadValues());
     Promise<Void> unpublished = Promise.promise();
     KeptKey key =
         KeptKey.ofRecord(

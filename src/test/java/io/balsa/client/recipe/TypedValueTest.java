@@ -117,7 +117,9 @@ class TypedValueTest {
     assertThat(kind(settings.update(old -> DEFAULTS))).isEqualTo("bad-value");
     assertThat(stored()).isEqualTo(bad);
     cluster.advance(1_000);
-    assertThat(seen).singleElement().asString().contains("the value of " + KEY + " cannot be read");
+    assertThat(seen).isEmpty();
+    assertThat(cluster.failure(settings.get()))
+        .hasMessageContaining("the value of " + KEY + " cannot be read");
   }
 
   @Test
