@@ -37,6 +37,7 @@ final class Call<T> {
   private final Function<Future<?>, Future<T>> work;
   private final Function<T, Runnable> releaser; // Null if the result needs no release.
   private long waitNanos; // Beyond the request timeout.
+  private Future<? extends Throwable> stop; // Null for none.
   private volatile long progressNanos;
   private volatile boolean hasProgressed;
   private Function<Loop, T> idleResult; // Null if an idle loop refuses the call.
@@ -72,6 +73,12 @@ final class Call<T> {
   void noteProgress() {
     progressNanos = System.nanoTime();
     hasProgressed = true;
+  }
+
+  /** Abandons the call when the future completes, and fails it with that result. */
+  Call<T> until(Future<? extends Throwable> reason) {
+    stop = reason;
+    return this;
   }
 
   /** Declares that the call has no deadline, before it is sent. */
@@ -227,6 +234,9 @@ final class Call<T> {
     if (loop.isClosed()) {
       fail.accept(loop.closedError());
       return outcome;
+    }
+    if (stop != null) {
+      stop.onSuccess(fail::accept);
     }
     Sent sent = new Sent(fail);
     loop.addCloseHook(sent);

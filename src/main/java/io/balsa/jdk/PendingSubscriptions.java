@@ -1,8 +1,8 @@
 package io.balsa.jdk;
 
-import io.balsa.client.scope.Shutdown;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.scope.Shutdown;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -10,8 +10,8 @@
  * work once, and a {@code RoutineLoop} repeats runs until it is closed. A {@code JobRoutine}
  * decides when to check a job, a {@code JobRunner} takes the job's lock, and a {@code JobExecution}
  * performs and records the run. A {@code PartitionRoutine} has one loop for each partition of an
- * instance's share, and gives that share up while all its work fails. {@link io.balsa.client.scope.ScopedCalls} makes a close or an undeployment wait
- * for the work, and {@link io.balsa.client.scope.Shutdown} defines the order and the deadline of a
- * shutdown.
+ * instance's share, and gives that share up while all its work fails. {@link
+ * io.balsa.client.scope.ScopedCalls} makes a close or an undeployment wait for the work, and {@link
+ * io.balsa.client.scope.Shutdown} defines the order and the deadline of a shutdown.
  */
 package io.balsa.client.scope;
