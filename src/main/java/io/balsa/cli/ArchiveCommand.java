@@ -97,7 +97,7 @@ final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** Of a leader, a follower and a command. A member alone would never call a peer. */
+  /** Of a leader, a follower and two commands. A member alone would never call a peer. */
   private static void listClasses(Path jar, Path classes, Path directory)
       throws IOException, CommandException, InterruptedException {
     List<String> urls = freeUrls(2 * MEMBERS.size());
@@ -116,7 +116,18 @@ final class ArchiveCommand implements Callable<Integer> {
               && load("watch", clients)
               // A range goes through etcd's JSON gateway, which loads hundreds of classes.
               && run("get", "key", "kez", "--endpoints", clients)
-              && get(jar, directory, clients);
+              && client(jar, directory, "get", "key", "--endpoints", clients)
+              && client(
+                  jar,
+                  directory,
+                  "lock",
+                  "run",
+                  "key",
+                  "--endpoints",
+                  clients,
+                  "--",
+                  JAVA,
+                  "-version");
       for (Process member : members) {
         member.toHandle().destroy(); // Process.destroy would close the log too.
       }
@@ -125,7 +136,7 @@ final class ArchiveCommand implements Callable<Integer> {
         isListed &= member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS);
       }
       List<Path> lists =
-          Stream.concat(MEMBERS.stream(), Stream.of("get"))
+          Stream.concat(MEMBERS.stream(), Stream.of("get", "lock"))
               .map(name -> list(directory, name))
               .toList();
       if (!isListed || !lists.stream().allMatch(Files::exists)) {
@@ -171,10 +182,10 @@ final class ArchiveCommand implements Callable<Integer> {
   }
 
   /** A member does not load the classes of the client. */
-  private static boolean get(Path jar, Path directory, String clients)
+  private static boolean client(Path jar, Path directory, String... arguments)
       throws IOException, InterruptedException {
     Process command =
-        listing(jar, list(directory, "get"), "get", "key", "--endpoints", clients)
+        listing(jar, list(directory, arguments[0]), arguments)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
@@ -197,6 +208,8 @@ final class ArchiveCommand implements Callable<Integer> {
         to,
         lines.stream()
             .filter(line -> !line.contains(" source: "))
+            // A line with an @ links classes, and the JVM leaves out a linked class of Java 5.
+            .filter(line -> !(line.startsWith("@") && line.contains("picocli/")))
             .map(line -> line.replaceFirst(" id: \\d+$", ""))
             .distinct()
             .toList());

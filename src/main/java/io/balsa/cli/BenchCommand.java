@@ -166,7 +166,7 @@ final class BenchCommand implements Callable<Integer> {
     } catch (CompletionException e) {
       throw new CommandException(ForeignText.of(e.getCause()));
     } finally {
-      vertx.close();
+      EventLoops.close(vertx);
     }
   }
 

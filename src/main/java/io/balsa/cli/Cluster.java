@@ -256,9 +256,8 @@ final class Cluster implements AutoCloseable {
     return SafeText.line(failure.getMessage()) + (needsUser ? LOGIN_HINT : "");
   }
 
-  /** Does not wait: the client owns nothing in the cluster, and the process ends next. */
   @Override
   public void close() {
-    vertx.close();
+    EventLoops.close(vertx);
   }
 }

@@ -62,7 +62,7 @@ final class MigrationCommands {
         EtcdStore to = store(vertx, "to", TO.read(spec))) {
       return work.run(from, to);
     } finally {
-      vertx.close();
+      EventLoops.close(vertx);
     }
   }
 
