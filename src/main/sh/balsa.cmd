@@ -13,7 +13,8 @@ if not exist "%java%" goto no_java
 
 :run
 rem Hazelcast and protobuf use sun.misc.Unsafe, about which Java warns from 24 on.
-"%java%" -Dsun.misc.unsafe.memory.access=allow -Dbalsa.launcher=balsa %JAVA_OPTS% -jar "%~dp0balsa.jar" %*
+rem The endlocal keeps this file's variable from the command of "balsa lock run".
+endlocal & "%java%" -Dsun.misc.unsafe.memory.access=allow -Dbalsa.launcher=balsa %JAVA_OPTS% -jar "%~dp0balsa.jar" %*
 exit /b %ERRORLEVEL%
 
 :no_jar

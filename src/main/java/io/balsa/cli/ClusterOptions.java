@@ -50,7 +50,8 @@ record ClusterOptions(
           "BALSA_CERT",
           "BALSA_KEY",
           "BALSA_USER",
-          LockedCommand.TOKEN_VARIABLE);
+          LockedCommand.TOKEN_VARIABLE,
+          ProcessTree.MARKER_VARIABLE);
 
   static final String SEEDS = "--seeds";
 

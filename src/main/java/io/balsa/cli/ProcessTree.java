@@ -1,35 +1,83 @@
 package io.balsa.cli;
 
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A child process and its descendants. A descendant that this class has seen stays in the tree
- * after its parent has ended, when the operating system no longer links the two. This class is
- * thread-safe.
+ * A child process and all processes that it has started, directly or not. Any thread may use it.
+ *
+ * <p>The operating system forgets where a process came from when its parent ends. Such an orphan
+ * stays in the tree if a search has seen it before. On Linux, a search also finds it later, by a
+ * marker in the environment that it has inherited.
  */
 final class ProcessTree {
-  private final Set<ProcessHandle> known = new LinkedHashSet<>();
+  /** Has one marker for each {@code balsa lock run} above a process. */
+  static final String MARKER_VARIABLE = "BALSA_LOCK_RUNS";
 
-  ProcessTree(Process child) {
+  private final String marker = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+  private final Process child;
+  // Parents come first, so that a shell does not start its next step when a signal ends its worker.
+  // No search holds this set's monitor, because a kill must not wait for one.
+  private final Set<ProcessHandle> known = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /** Starts the child process. */
+  ProcessTree(ProcessBuilder builder) throws IOException {
+    builder.environment().merge(MARKER_VARIABLE, marker, (outer, own) -> outer + " " + own);
+    child = builder.start();
     known.add(child.toHandle());
   }
 
-  /** Looks for new descendants, and returns the processes that still run, parents first. */
-  synchronized List<ProcessHandle> alive() {
-    known.removeIf(process -> !process.isAlive());
-    List.copyOf(known).forEach(process -> process.descendants().forEach(known::add));
+  Process child() {
+    return child;
+  }
+
+  /** Looks for new processes, and returns all that still run, parents first. */
+  List<ProcessHandle> search() {
+    List.copyOf(known).stream().filter(process -> !isRunning(process)).forEach(known::remove);
+    Optional<LinuxProcess> self = LinuxProcess.of(ProcessHandle.current().pid());
+    if (self.isPresent()) {
+      addMembers(self.get().younger());
+    } else {
+      roots(List.copyOf(known)).forEach(root -> root.descendants().forEach(known::add));
+    }
     return List.copyOf(known);
   }
 
-  /** Sends SIGTERM to all processes. */
-  void terminate() {
-    alive().forEach(ProcessHandle::destroy);
+  private void addMembers(List<LinuxProcess> candidates) {
+    Set<Long> pids = new HashSet<>();
+    List.copyOf(known).forEach(process -> pids.add(process.pid()));
+    for (LinuxProcess process : candidates) {
+      if (pids.contains(process.parentPid()) || process.environment().contains(marker)) {
+        pids.add(process.pid());
+        ProcessHandle.of(process.pid()).ifPresent(known::add);
+      }
+    }
   }
 
-  /** Sends SIGKILL to all processes. */
+  /** Sends SIGKILL to the known processes at once, and then to those that a search finds. */
   void kill() {
-    alive().forEach(ProcessHandle::destroyForcibly);
+    List.copyOf(known).forEach(ProcessHandle::destroyForcibly);
+    search().forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /** Returns those of the processes whose parents are not among them. */
+  static List<ProcessHandle> roots(List<ProcessHandle> processes) {
+    Set<ProcessHandle> all = Set.copyOf(processes);
+    return processes.stream()
+        .filter(each -> each.parent().filter(all::contains).isEmpty())
+        .toList();
+  }
+
+  /** Java takes a zombie for alive, and nobody reaps an orphan if this JVM is process 1. */
+  static boolean isRunning(ProcessHandle process) {
+    return LinuxProcess.of(process.pid()).filter(LinuxProcess::isZombie).isEmpty()
+        && process.isAlive();
   }
 }

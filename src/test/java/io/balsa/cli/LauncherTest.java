@@ -87,6 +87,12 @@ class LauncherTest {
   }
 
   @Test
+  void passesOptionsWithCharactersOfTheShellUnchanged() {
+    assertThat(run("JAVA_OPTS=\"-Da='b'' -Dc=\\$(d);\\\\n%s\" balsa get \"it's\""))
+        .containsSequence("-Da='b''", "-Dc=$(d);\\n%s", "-jar", jar.toString(), "get", "it's");
+  }
+
+  @Test
   void takesTheJavaOfJavaHome() throws IOException {
     Files.delete(directory.resolve("bin/java"));
 

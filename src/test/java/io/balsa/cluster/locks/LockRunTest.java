@@ -2,6 +2,7 @@ package io.balsa.cluster.locks;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.cluster.BalsaJar;
 import io.balsa.cluster.Servers;
@@ -12,24 +13,33 @@ import io.balsa.jdk.Job;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
+import io.balsa.manual.Page;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs shell commands under {@code balsa lock run}, beside holders in Java. */
 @Tag("slow")
@@ -89,15 +99,8 @@ class LockRunTest {
     process.getOutputStream().flush();
   }
 
-  /** A process that has ended has no command line, even if nobody has collected its exit code. */
   private static boolean isRunning(String pid) {
-    try {
-      return Files.readAllBytes(Path.of("/proc", pid, "cmdline")).length > 0;
-    } catch (NoSuchFileException e) {
-      return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Launcher.isRunning(Long.parseLong(pid));
   }
 
   private int queued() {
@@ -211,5 +214,90 @@ class LockRunTest {
 
     url = Ports.freeUrl();
     assertThat(exitCode(run("a/b", "true"))).isEqualTo(69);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"unset LC_ALL", "export LC_ALL=", "export LC_ALL=C", "export LC_ALL=C.UTF-8"})
+  void theCommandGetsTheCallersEnvironmentWithTheTokenAndTheMarker(String locale) throws Exception {
+    Launcher launcher = new Launcher(servers.directory(), url);
+    String caller = "unset LANG LC_CTYPE; export latin=\"$(printf 'Ren\\351e')\"; " + locale + "; ";
+    ProcessBuilder shell =
+        launcher.shell(caller + "env -0 > plain; balsa lock run a/b -- env -0 > locked");
+    // Every word of the launcher may be one of its variables. Those in capitals are its input.
+    Pattern.compile("\\b[a-z_][a-z0-9_]*\\b")
+        .matcher(Files.readString(Path.of("src/main/sh/balsa")))
+        .results()
+        .forEach(word -> shell.environment().put(word.group(), "the caller's " + word.group()));
+
+    Subprocess.run(shell).ok();
+
+    List<String> locked = variables("locked");
+    assertThat(locked).containsAll(variables("plain")).contains("release=the caller's release");
+    assertThat(locked.stream().filter(Predicate.not(variables("plain")::contains)))
+        .map(entry -> entry.split("=", 2)[0])
+        .containsExactlyInAnyOrder("BALSA_FENCING_TOKEN", "BALSA_LOCK_RUNS");
+  }
+
+  /** Leaves out the variable in which bash names the program that it starts. */
+  private List<String> variables(String file) throws IOException {
+    String text = Files.readString(servers.directory().resolve(file), StandardCharsets.ISO_8859_1);
+    return Stream.of(text.split("\0")).filter(entry -> !entry.startsWith("_=/")).toList();
+  }
+
+  @Test
+  void theManualsLineForCronRunsAJobOnceEvenIfItFails() throws Exception {
+    Launcher launcher = new Launcher(servers.directory(), url);
+    List<String> steps =
+        Page.of("docs/commands.md").blocks().stream()
+            .filter(block -> block.text().contains("cron/report"))
+            .map(block -> block.steps().getFirst().command().replace("target/balsa", "balsa"))
+            .toList();
+    String cron = steps.get(0).replace("echo sending the report", "sh -c 'echo >> runs; exit 7'");
+    Path runs = servers.directory().resolve("runs");
+
+    List<CompletableFuture<Output>> machines =
+        Stream.generate(() -> new Subprocess(launcher.shell(cron)).output()).limit(3).toList();
+    assertThat(machines).map(run -> run.join().exitCode()).containsExactlyInAnyOrder(7, 4, 4);
+    assertThat(Subprocess.run(launcher.shell(cron)).exitCode()).as("a late machine").isEqualTo(4);
+    assertThat(Files.readAllLines(runs)).hasSize(1);
+
+    assertThat(Subprocess.run(launcher.shell(steps.get(1) + " && " + cron)).exitCode())
+        .isEqualTo(7);
+    assertThat(Files.readAllLines(runs)).hasSize(2);
+  }
+
+  /** A JVM with a running event loop always takes 300 ms, and a busy machine only sometimes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"lock run a/b -- true", "get --prefix a"})
+  void theJvmDoesNotSleepBeforeItExits(String command) throws Exception {
+    Launcher launcher = new Launcher(servers.directory(), url);
+    String script =
+        "JAVA_OPTS=-Xlog:vmoperation=debug:file=vm.log:timemillis:filecount=0 balsa "
+            + command
+            + " > /dev/null; ended=$(date +%s%3N);"
+            + " echo $((ended - $(grep -E 'begin.*(Exit|Halt)' vm.log | tr -d '[' | cut -d m -f 1)))";
+    Map<Boolean, Integer> exits = new HashMap<>(Map.of(true, 0, false, 0));
+
+    while (!exits.containsValue(4)) {
+      long millis = Long.parseLong(Subprocess.run(launcher.shell(script)).ok().strip());
+      exits.merge(millis < 300, 1, Integer::sum);
+    }
+
+    assertThat(exits.get(true)).as("fast exits before the fourth slow one").isEqualTo(4);
+  }
+
+  @Test
+  void theClassArchiveHasTheClassesOfLockRun() throws Exception {
+    assumeTrue(Files.exists(BalsaJar.jar().resolveSibling("balsa.jsa")), "a suite's archive");
+    Launcher launcher = new Launcher(servers.directory(), url);
+
+    String loaded =
+        Subprocess.run(launcher.shell("JAVA_OPTS=-Xlog:class+load balsa lock run a/b -- true"))
+            .ok();
+
+    assertThat(loaded)
+        .contains("io.balsa.cli.CommandSupervisor source: shared objects file")
+        .contains("picocli.CommandLine source: shared objects file");
   }
 }
