@@ -365,7 +365,7 @@ public class FencedLock implements Lock {
       boolean isScoped, Function<Hold, T> result) {
     try {
       return takeKept(isScoped).map(result).map(CompletableFuture::completedFuture);
-    } catch (LockLostException e) {
+    } catch (LockLostException | BalsaException e) {
       return Optional.of(CompletableFuture.failedFuture(e));
     }
   }
@@ -400,11 +400,12 @@ public class FencedLock implements Lock {
       throw new IllegalMonitorStateException(
           "lock '" + name() + "' cannot be reentered, because its work has closed the hold");
     }
-    holds.set(name, current.plus(1));
-    tenure.joinTransaction();
     if (isScoped) {
+      tenure.checkAdmitsWork();
       tenure.acquisition.beginWork();
     }
+    holds.set(name, current.plus(1));
+    tenure.joinTransaction();
     return true;
   }
 

@@ -43,14 +43,17 @@ final class LockContender extends Contender<Hold> {
   @Override
   Future<Hold> attempt(Future<?> giveUp) {
     TransactionalLock own = kept().filter(lock -> lock.isKeptBy(caller)).orElse(null);
-    if (own == null || own.state().loss() != null) {
+    if (own == null) {
       return super.attempt(giveUp);
+    }
+    if (own.state().reason() != null) {
+      return Future.failedFuture(own.reason());
     }
     Optional<Hold> again = own.takeAgainInTurn(name.isRead(), isScoped, site);
     if (again.isPresent()) {
       return Future.succeededFuture(again.get());
     }
-    return Future.any(own.nextTurn(), giveUp)
+    return Future.any(own.nextTurn(), own.acquisition.alarm(), giveUp)
         .compose(
             any ->
                 giveUp.isComplete()

@@ -83,6 +83,13 @@ class Tenure implements Loop.Timed {
     }
   }
 
+  /** Throws if the store is closing, and the work would not be part of a running one. */
+  final void checkAdmitsWork() {
+    if (!state().admitsWork()) {
+      throw Call.unchecked(reason(), new Throwable());
+    }
+  }
+
   final LockLostException lostError(String name) {
     return new LockLostException(name, acquisition.lock().fencingToken(), reason());
   }

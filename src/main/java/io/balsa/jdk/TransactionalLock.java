@@ -93,6 +93,9 @@ final class TransactionalLock extends Tenure {
       return Optional.empty();
     }
     checkNotLost(name);
+    if (isScoped) {
+      checkAdmitsWork();
+    }
     Optional<Hold> again = hasQueue ? Optional.empty() : takeAgain(isRead, isScoped, site);
     hasQueue = again.isEmpty();
     return again;

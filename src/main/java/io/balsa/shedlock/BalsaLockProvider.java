@@ -275,8 +275,12 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
 
     @Override
     protected void doUnlock() {
-      // The transaction from which the lock was taken back may outlast the current one.
-      if (!defer(keeper) && !defer(SpringTransaction.current().map(Keeper::new).orElse(null))) {
+      // This thread's suspended transaction, from which it took the lock back, ends last.
+      Keeper earlier = keeper;
+      Keeper outer =
+          earlier != null && earlier.thread().equals(Thread.currentThread()) ? earlier : null;
+      Keeper current = SpringTransaction.current().map(Keeper::new).orElse(null);
+      if (!defer(outer) && !defer(current) && !defer(earlier)) {
         release();
       }
     }

@@ -109,6 +109,22 @@ class CloseUnderHolderTest {
   }
 
   @Test
+  void aHolderThatWasToldBeginsNoFurtherWork() {
+    FencedLock lock = store.lock("n", TTL);
+    lock.lock();
+    CompletableFuture<?> closed = closeAside();
+    done(lock.lost());
+
+    assertThatThrownBy(() -> lock.run(hold -> store.put("late", "work")))
+        .hasMessage("the client is closed");
+
+    assertThat(member.get("late")).isEmpty();
+    assertThat(lock.holdCount()).isOne();
+    lock.unlock();
+    done(closed);
+  }
+
+  @Test
   void aCloseByTheHolderReleasesItsLockAtOnce() {
     FencedLock lock = store.lock("n", TTL);
     lock.lock();

@@ -419,6 +419,38 @@ class LockInTransactionTest {
     assertThat(ends).containsExactly("commit under the lock");
   }
 
+  @Test
+  void aClosingStoreRefusesTheFurtherWorkOfATransaction() {
+    BalsaStore closing = BalsaStore.connect(Stores.url(member));
+    FencedLock own = closing.lock("n");
+    CompletableFuture<CompletionStage<Void>> closed = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          own.run(hold -> {});
+          CompletableFuture<Hold> working = new CompletableFuture<>();
+          CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+          CompletionStage<Void> running =
+              own.callAsync(
+                  hold -> {
+                    working.complete(hold);
+                    return mayEnd;
+                  });
+          CompletionStage<Hold> queued = own.callAsync(CompletableFuture::completedFuture);
+          done(working);
+          closed.complete(done(Stores.run(closing::closeAsync).result()));
+
+          assertThat(Stores.failure(queued)).hasMessage("the client is closed");
+          mayEnd.complete(null);
+          done(running);
+          assertThatThrownBy(() -> own.run(hold -> ends.add("work")))
+              .isInstanceOf(RefusedException.class);
+        });
+
+    done(done(closed));
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
   /** Runs both kinds of deadlock together, because each takes 20 s. */
   @Test
   @Tag("extended")

@@ -18,6 +18,7 @@ public final class SimVerticle implements Scheduler {
   private final ClientScheduler process;
   private final Set<Supplier<Future<?>>> hooks = new LinkedHashSet<>();
   private boolean hasEnded;
+  private Future<?> blockingStep = Future.succeededFuture();
 
   SimVerticle(ClientScheduler process) {
     this.process = process;
@@ -89,6 +90,16 @@ public final class SimVerticle implements Scheduler {
   @Override
   public boolean belongsToVerticle() {
     return true;
+  }
+
+  /** Pretends that an {@code executeBlocking} step runs until the future completes. */
+  public void blockUntil(Future<?> stepEnded) {
+    blockingStep = stepEnded;
+  }
+
+  @Override
+  public Future<?> blockingStepsEnded() {
+    return blockingStep;
   }
 
   @Override

@@ -309,6 +309,14 @@ public final class Acquisition {
     return isNewlyOverdue;
   }
 
+  /**
+   * Returns whether a close must let the lease expire, instead of revoking it. The close itself is
+   * a loss to an overdue holder, which may nevertheless still be running.
+   */
+  boolean needsLease() {
+    return state.isAtWork() || (isOverdue && state.isInUse());
+  }
+
   /** Stops renewing the lease of a bare lock whose holder has outlasted a close. */
   void letExpire() {
     if (report(HoldState::outwaited).phase() == HoldState.Phase.EXPIRING) {

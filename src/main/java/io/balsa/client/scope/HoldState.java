@@ -113,13 +113,14 @@ public record HoldState(
   }
 
   /**
-   * The key or the lease is gone, or the lease is overdue. After the release, only a missing key
-   * shows that the holder had lost the lock; a lease that ends then has lasted long enough.
+   * The key or the lease is gone, or the lease is overdue. After the release, only a missing key or
+   * lease shows that the holder had lost the lock; a lease that runs out then has lasted long
+   * enough.
    */
   HoldState lost(BalsaException why) {
-    boolean isFoundByRelease =
-        phase == Phase.RELEASED && loss == null && why.kind().equals(ErrorKinds.LOCK_LOST);
-    return reliesOnLease() || isFoundByRelease
+    boolean isMissing =
+        why.kind().equals(ErrorKinds.LOCK_LOST) || why.kind().equals(ErrorKinds.LEASE_NOT_FOUND);
+    return reliesOnLease() || (isReleased() && loss == null && isMissing)
         ? withSignals(stop, cancellation, why, attention).stopped(Stop.LOST)
         : this;
   }
@@ -237,7 +238,17 @@ public record HoldState(
 
   /** Returns whether the end of the lease would be a loss. */
   public boolean reliesOnLease() {
-    return loss == null && (phase == Phase.GRANTED || phase == Phase.HELD || phase == Phase.KEPT);
+    return loss == null && (phase == Phase.GRANTED || isInUse());
+  }
+
+  /** Returns whether the holder or a transaction has not let go, even if the lock is lost. */
+  boolean isInUse() {
+    return phase == Phase.HELD || phase == Phase.KEPT;
+  }
+
+  /** Returns whether further work may begin. After a cancellation, only nested clean-up may. */
+  public boolean admitsWork() {
+    return cancellation == null || works > 0;
   }
 
   public boolean canBeKept() {

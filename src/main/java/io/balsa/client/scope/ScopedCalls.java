@@ -117,7 +117,7 @@ public final class ScopedCalls {
 
   /** Returns whether any work still relies on its lock. */
   public boolean isAtWork() {
-    return all().stream().anyMatch(call -> call.state().isAtWork());
+    return all().stream().anyMatch(Acquisition::needsLease);
   }
 
   /**

@@ -8,6 +8,8 @@ import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.Scope;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
 import io.balsa.sim.ClientCluster;
@@ -97,6 +99,24 @@ class BareLockTest {
 
     assertThat(log.find("WARN")).singleElement().asString().endsWith(kind.logged);
     assertThat(cluster.await(other.get("balsa/registered"))).isNull();
+    assertThat(cluster.millisUntil(successor)).isBetween(6_000L, 11_000L);
+  }
+
+  @Test
+  void aTransactionKeepsItsLockIfItsOverdueWorkEndsJustBeforeTheClose() {
+    InternalClient internal = InternalClient.of(client);
+    HoldRequest request = internal.lockRequest("n", /* isRead= */ false, new LockOptions());
+    Acquisition lock =
+        cluster.await(request.acquire(/* isScoped= */ true, Promise.promise().future()));
+    lock.joinTransaction();
+    Future<BalsaLock> successor = other.lock("n");
+    cluster.await(internal.drain());
+
+    lock.lose(ClientErrors.closed()); // The JDK API refuses calls from here on.
+    lock.letGo();
+    lock.endWork();
+    cluster.await(client.close());
+
     assertThat(cluster.millisUntil(successor)).isBetween(6_000L, 11_000L);
   }
 

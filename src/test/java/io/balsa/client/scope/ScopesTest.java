@@ -17,11 +17,13 @@ import io.balsa.client.faulty.FaultyLink;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Seed;
 import io.balsa.sim.ClientCluster;
+import io.balsa.sim.SimVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -118,6 +120,24 @@ class ScopesTest {
             });
 
     assertThat(cluster.await(result)).isEqualTo("done");
+  }
+
+  @Test
+  void workThatTimesOutKeepsItsLockForAStuckBlockingStepForThirtySeconds() {
+    SimVerticle verticle = cluster.verticle();
+    verticle.blockUntil(Promise.promise().future());
+    try (LogLines log = LogLines.of(HeldScope.class.getPackage())) {
+      Future<Void> call =
+          verticle.call(
+              () -> client.withLock("a", lock -> Future.failedFuture(new TimeoutException())));
+      cluster.advance(29_000);
+      assertThat(isFree("a")).isFalse();
+
+      assertThat(cluster.millisUntil(call.otherwiseEmpty())).isLessThan(1_500);
+
+      assertThat(isFree("a")).isTrue();
+      assertThat(log.count("WARN", "executeBlocking", "lock=a")).isOne();
+    }
   }
 
   // ---- While leading
