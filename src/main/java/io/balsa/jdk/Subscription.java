@@ -10,11 +10,11 @@ import java.util.function.Supplier;
  * block: a slow listener applies backpressure. An exception that it throws is logged, and the next
  * event is delivered.
  *
- * <p>Opening a subscription normally fails without a quorum. On a {@link BalsaMember} that is not
- * temporary, it instead waits until the member has had a quorum once since its start. {@link
- * SharedValue#observe} also waits for a good value. An interrupt, closing the store, and the JVM's
- * exit end these waits with an exception. To limit them, call the asynchronous variant, and use
- * {@code orTimeout} or a timed {@code get} on its stage.
+ * <p>Opening a watch, a mirror or a typed value's observer normally fails without a quorum. On a
+ * {@link BalsaMember} that is not temporary, it instead waits until the member has had a quorum
+ * once since its start. {@link SharedValue#observe} also waits for a good value. An interrupt,
+ * closing the store, and the JVM's exit end these waits with an exception. To limit them, call the
+ * asynchronous variant, and use {@code orTimeout} or a timed {@code get} on its stage.
  */
 public class Subscription implements AutoCloseable {
   private final Supplier<CompletionStage<Void>> ended;

@@ -78,8 +78,9 @@ public record PartitionPlan(int count, Map<String, BitSet> shares) {
    * last, so that nothing moves between two working instances, whoever has written this plan.
    */
   private Map<String, Integer> quotas(List<String> instances, ToLongFunction<String> weight) {
+    Map<String, Integer> quotas = new LinkedHashMap<>();
     if (instances.isEmpty()) {
-      return Map.of();
+      return quotas;
     }
     int even = count / instances.size();
     Set<String> withExtra =
@@ -91,7 +92,6 @@ public record PartitionPlan(int count, Map<String, BitSet> shares) {
                     .reversed())
             .limit(count % instances.size())
             .collect(Collectors.toSet());
-    Map<String, Integer> quotas = new LinkedHashMap<>();
     instances.forEach(id -> quotas.put(id, withExtra.contains(id) ? even + 1 : even));
     quotas.values().removeIf(quota -> quota == 0);
     return quotas;

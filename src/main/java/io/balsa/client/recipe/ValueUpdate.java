@@ -60,7 +60,8 @@ final class ValueUpdate<T> implements Batcher.Call {
 
   @Override
   public RefusedException tooLate() {
-    String problem = format.key() + " was not updated within " + deadline.limitMillis() + " ms: ";
+    long millis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - sinceNanos);
+    String problem = format.key() + " was not updated within " + millis + " ms: ";
     return isRunning
         ? ClientErrors.timeout(problem + "the function has not returned")
         : ClientErrors.lockTimeout(problem + "the update did not get its turn");
