@@ -133,7 +133,7 @@ public interface InternalClient extends BalsaClient {
   /** Returns the request behind {@code lock} or {@code readLock}. */
   HoldRequest lockRequest(String name, boolean isRead, LockOptions options);
 
-  /** Returns the request behind {@code permit}. */
+  /** Returns the request behind {@link #permit}. */
   HoldRequest permitRequest(String semaphore, int permits, LockOptions options);
 
   @Override

@@ -11,7 +11,6 @@ import java.util.BitSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Random;
-import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +20,6 @@ class PartitionPlanTest {
   private static final Instance B = new Instance("b", 6);
   private static final Instance X = new Instance("x", 8);
   private static final Instance Y = new Instance("y", 8);
-  private static final ToLongFunction<String> EQUAL = id -> 0;
 
   private final Random random = new Random(Seed.of(PartitionPlanTest.class));
   private long name; // Stands for the name of the partitions.
@@ -32,21 +30,21 @@ class PartitionPlanTest {
 
   @Test
   void aNewcomerGetsSomePartitionsOfEachInstance() {
-    PartitionPlan plan = PartitionPlan.NONE.next(List.of(A, B), EQUAL);
+    PartitionPlan plan = PartitionPlan.NONE.next(List.of(A, B), id -> 0);
 
-    assertThat(plan.next(List.of(A, B, new Instance("c", 6)), EQUAL).toJson().encode())
+    assertThat(plan.next(List.of(A, B, new Instance("c", 6)), id -> 0).toJson().encode())
         .isEqualTo("{\"count\":6,\"shares\":{\"a\":\"0-1\",\"b\":\"3-4\",\"c\":\"2,5\"}}");
   }
 
   @Test
   void theMostCommonCountAppliesAndATieKeepsThePresentOne() {
-    PartitionPlan tie = PartitionPlan.NONE.next(List.of(A, X), EQUAL);
-    PartitionPlan switched = tie.next(List.of(A, X, Y), EQUAL);
+    PartitionPlan tie = PartitionPlan.NONE.next(List.of(A, X), id -> 0);
+    PartitionPlan switched = tie.next(List.of(A, X, Y), id -> 0);
 
     assertThat(tie.toJson().encode()).isEqualTo("{\"count\":6,\"shares\":{\"a\":\"0-5\"}}");
     assertThat(switched.toJson().encode())
         .isEqualTo("{\"count\":8,\"shares\":{\"x\":\"0-3\",\"y\":\"4-7\"}}");
-    assertThat(switched.next(List.of(A, X, Y, B), EQUAL)).isEqualTo(switched);
+    assertThat(switched.next(List.of(A, X, Y, B), id -> 0)).isEqualTo(switched);
   }
 
   @Test
@@ -116,7 +114,7 @@ class PartitionPlanTest {
           assertThat(ReleasedPlanner.next(read, present)).isEqualTo(written);
           assertThat(read.next(present, this::weight)).isEqualTo(written);
         }
-        assertThat(theirs.next(present, EQUAL)).isEqualTo(theirs);
+        assertThat(theirs.next(present, id -> 0)).isEqualTo(theirs);
         assertOnlyIdleInstancesGain(theirs, answer);
         plan = List.of(ours, theirs, answer).get(random.nextInt(3));
       }
@@ -147,7 +145,7 @@ class PartitionPlanTest {
 
   @Test
   void aPlanThatSomebodyHasEditedIsIgnoredOrMended() {
-    String stored = PartitionPlan.NONE.next(List.of(A, B), EQUAL).toJson().encode();
+    String stored = PartitionPlan.NONE.next(List.of(A, B), id -> 0).toJson().encode();
     String symbols = "0123456789-,\"ab";
     for (int i = 0; i < 2_000; i++) {
       StringBuilder edited = new StringBuilder(stored);
@@ -157,7 +155,7 @@ class PartitionPlanTest {
       PartitionPlan plan = PartitionPlan.parse(Buffer.buffer(edited.toString()));
 
       if (plan != null) {
-        assertBalanced(plan.next(List.of(A, B), EQUAL), List.of(A, B));
+        assertBalanced(plan.next(List.of(A, B), id -> 0), List.of(A, B));
       }
     }
   }
