@@ -126,7 +126,7 @@ class Contender<T extends Hold> {
       checkAfter(
           limitMillis - (own.isEmpty() ? 0 : loop.scheduler().random().nextLong(JITTER_MILLIS)));
       return attempt(giveUp.future())
-          .onComplete((hold, failure) -> timer.cancel())
+          .andThen(outcome -> timer.cancel())
           .recover(
               failure -> {
                 RefusedException why = giveUp.future().result();

@@ -96,7 +96,7 @@ public final class FirstQuorum {
                   outcome -> {
                     if (isWaiting(outcome.cause(), abandoned) && !hasWarned.getAndSet(true)) {
                       LOG.warn(
-                          "waiting for this member's first quorum; start the other members, or run balsa doctor subscription=\"{}\" reason=\"{}\"",
+                          "waiting for this member's first quorum; start the other members, or diagnose the cluster subscription=\"{}\" reason=\"{}\"",
                           ForeignText.of(subscription),
                           outcome.cause().getMessage());
                     }
