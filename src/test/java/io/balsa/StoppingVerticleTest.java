@@ -7,6 +7,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.Leadership;
 import io.balsa.client.RefusedException;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -238,6 +240,30 @@ class StoppingVerticleTest {
     await(forStop.unlock());
     await(closed, PROMPTLY);
     await(Future.all(served, working, flushed.future()));
+  }
+
+  @Test
+  void aVerticleThatStopsGetsNoLeadershipAndAStoppedOneNoLock() {
+    BalsaClient embedded = startMember();
+    Leadership leader = await(embedded.election("e").campaign(Buffer.buffer("leader")));
+    BalsaLock holder = await(embedded.lock("l"));
+    List<Future<?>> waits = new CopyOnWriteArrayList<>();
+    Supplier<Future<?>> onStart =
+        () -> {
+          waits.add(embedded.election("e").campaign(Buffer.buffer("standby")));
+          waits.add(embedded.lock("l"));
+          return done();
+        };
+    String id = await(closing.deployVerticle(new Verticle(onStart, leader::resign)));
+
+    await(closing.undeploy(id));
+    await(holder.unlock());
+
+    await(Future.join(waits).otherwiseEmpty());
+    assertThat(waits)
+        .allSatisfy(wait -> assertThat(wait.cause()).hasMessageContaining("undeployed"));
+    await(await(embedded.election("e").campaign(Buffer.buffer("next"))).resign());
+    await(await(embedded.lock("l")).unlock());
   }
 
   private static Future<Void> done() {

@@ -107,8 +107,12 @@ public final class Acquisition {
   /** Withdraws the request when the future completes, unless the work has begun by then. */
   void withdrawOn(Future<?> callerHasGivenUp) {
     withdrawn = callerHasGivenUp;
-    callerHasGivenUp.onComplete(
-        none -> onScheduler(() -> cancel(now -> now.withdrawn(at(ClientErrors.withdrawn())))));
+    callerHasGivenUp.onComplete(none -> withdraw(ClientErrors.withdrawn()));
+  }
+
+  /** Ends the wait for the lock, unless the holder has received it by then. */
+  void withdraw(RefusedException why) {
+    onScheduler(() -> cancel(now -> now.withdrawn(at(why))));
   }
 
   /** Returns whether the caller has given up, even if the scheduler has not noticed that yet. */

@@ -104,11 +104,12 @@ public final class Scopes {
   <T> Future<T> acquire(
       HoldRequest request, HoldState initial, Future<?> stop, Function<Acquisition, T> toHandle) {
     CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
+    Scheduler caller = clientContext.scheduler().ofCaller();
     return clientContext.call(
         () -> {
           Acquisition call = calls.begin(request.logName(), initial);
           Scheduler.Pending hook =
-              verticle.onStopping(clientContext.scheduler(), () -> limitWait(call));
+              verticle.onStopping(clientContext.scheduler(), () -> endWait(request, call, caller));
           Promise<Void> over = Promise.promise();
           stop.onComplete((none, _) -> over.tryComplete());
           call.cancelled().onComplete((none, _) -> over.tryComplete());
@@ -184,6 +185,20 @@ public final class Scopes {
       limitWait(call);
       cancelIf(call, Shutdown.WORK_MILLIS, call.holder()::occupiesThread);
     }
+  }
+
+  /**
+   * Keeps a stopping verticle from getting a bare lock that it will never release. A lock may serve
+   * an open request until the verticle has stopped, but a candidacy serves none.
+   */
+  private void endWait(HoldRequest request, Acquisition call, Scheduler caller) {
+    Runnable withdraw = () -> call.withdraw(ClientErrors.undeployed());
+    if (request.kind().equals(QueueElection.KIND)) {
+      withdraw.run();
+      return;
+    }
+    limitWait(call);
+    caller.onEnd(() -> Future.succeededFuture().andThen(none -> withdraw.run()));
   }
 
   private void limitWait(Acquisition call) {
