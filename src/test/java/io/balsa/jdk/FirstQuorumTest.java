@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +84,28 @@ class FirstQuorumTest {
     assertThat(subscribe(store).stream().map(Stores::failure))
         .allMatch(
             failure -> failure instanceof RefusedException refused && refused.status() >= 500);
+  }
+
+  @Test
+  void aNewClustersFirstAdditionWaitsAsAPutDoes() {
+    String founders =
+        "n0=%s,n1=%s,n2=%s".formatted(peerUrls.get(0), peerUrls.get(1), Ports.freeUrl());
+    IntFunction<BalsaMember> founder =
+        index ->
+            BalsaMember.start(
+                Stores.settings(directory.resolve("n" + index))
+                    .name("n" + index)
+                    .listenPeerUrl(peerUrls.get(index))
+                    .set("initial-cluster", founders)
+                    .set("request-timeout", Duration.ofMinutes(1)));
+    try (BalsaMember first = founder.apply(0)) {
+      CompletionStage<Long> visits = first.counter("visits").incrementAsync();
+
+      try (BalsaMember second = founder.apply(1)) {
+        assertThat(Stores.done(visits)).isOne();
+        assertThat(second.counter("visits").get()).isOne();
+      }
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.Condition;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
@@ -8,6 +9,7 @@ import io.balsa.client.TxnResult;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Retry;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCalls;
@@ -56,7 +58,12 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
 
   /** Lets the members add, and gives the number before that. */
   Future<Long> add(long delta, Deadline deadline) {
-    return channel.send(LinkCalls.add(key, delta, stopsAtZero).until(deadline));
+    // A new cluster refuses additions until it has a version, and an embedded link never retries.
+    return Retry.until(
+        channel.scheduler(),
+        deadline,
+        refusal -> ClientErrors.is(refusal, ErrorKinds.NO_LEADER),
+        () -> channel.send(LinkCalls.add(key, delta, stopsAtZero).until(deadline)));
   }
 
   /** Sets the number if the key has this mod revision, and tells whether it had. */
