@@ -58,11 +58,11 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
 
   /** Lets the members add, and gives the number before that. */
   Future<Long> add(long delta, Deadline deadline) {
-    // A new cluster refuses additions until it has a version, and an embedded link never retries.
+    // A new cluster refuses additions until it has a version, although it lets other writes wait.
     return Retry.until(
         channel.scheduler(),
         deadline,
-        refusal -> ClientErrors.is(refusal, ErrorKinds.NO_LEADER),
+        refusal -> ClientErrors.is(refusal, ErrorKinds.NO_LEADER) && !channel.link().retries(),
         () -> channel.send(LinkCalls.add(key, delta, stopsAtZero).until(deadline)));
   }
 
