@@ -1,5 +1,6 @@
 package io.balsa.growth;
 
+import com.fasterxml.jackson.core.util.InternCache;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,6 +19,8 @@ record Census(String histogram, int threads) {
   private static final Pattern LINE = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +(\\S+)");
 
   static Census take() {
+    // Jackson remembers up to 280 field names, and a plan of partitions has new ones in each round.
+    InternCache.instance.clear();
     try {
       Object histogram =
           ManagementFactory.getPlatformMBeanServer()
