@@ -134,7 +134,7 @@ final class ValueWorld {
     }
 
     private void update() {
-      Kind kind = Kind.values()[Math.max(0, random.nextInt(5) - 2)];
+      Kind kind = List.of(Kind.values()).get(Math.max(0, random.nextInt(5) - 2));
       long millis =
           random.nextInt(40) > 0 ? 0 : random.nextInt(random.nextBoolean() ? 4_000 : 100_000);
       Executor executor = millis == 0 ? cluster.scheduler()::later : task -> after(millis, task);

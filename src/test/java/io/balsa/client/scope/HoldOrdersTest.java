@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * transactions. A model notes what has really happened, and each rule compares {@link HoldState}
  * with that model after every event.
  */
+@SuppressWarnings(
+    "StaticAssignmentOfThrowable") // States compare their losses, and never throw them.
 class HoldOrdersTest {
   private static final int NESTED_MAX = 2;
   private static final Cancellation CLOSED = new Cancellation(ClientErrors.closed(), 1);
@@ -86,7 +88,7 @@ class HoldOrdersTest {
   }
 
   /** What has really happened. */
-  private record Model(Set<Fact> facts, int works, int transactions) {
+  record Model(Set<Fact> facts, int works, int transactions) {
     boolean has(Fact fact) {
       return facts.contains(fact);
     }
