@@ -97,7 +97,10 @@ final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** Of a leader, a follower and two commands. A member alone would never call a peer. */
+  /**
+   * Lists the classes that a leader, a follower and two commands load. It starts two members,
+   * because a single member never calls a peer.
+   */
   private static void listClasses(Path jar, Path classes, Path directory)
       throws IOException, CommandException, InterruptedException {
     List<String> urls = freeUrls(2 * MEMBERS.size());

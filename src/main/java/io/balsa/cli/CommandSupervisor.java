@@ -109,7 +109,7 @@ final class CommandSupervisor {
       if (killed.isDone()) {
         tree.kill();
       }
-      // A process that starts from now on is a step of its parent's clean-up, until that one ends.
+      // A new child may be part of its parent's clean-up, so signal it only once it is an orphan.
       List<ProcessHandle> roots = ProcessTree.roots(left);
       terminate(roots);
       if (System.nanoTime() - reportNanos >= 0) {

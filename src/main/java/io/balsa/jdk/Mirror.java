@@ -57,19 +57,14 @@ public class Mirror extends Subscription {
       Loop loop, InternalClient client, String prefix, Consumer<Event> listener) {
     WatchOptions options = Watch.prefix(prefix).options();
     Objects.requireNonNull(listener, "listener");
-    // A mirror waits for the cluster without a deadline; this read has one.
     RangeOptions probe =
         new RangeOptions().setPrefix(options.getPrefix()).setLimit(1).setKeysOnly(true);
     return loop.subscriptions()
-        .open(
+        .openAfter(
             client,
-            abandoned ->
-                client
-                    .firstQuorum()
-                    .read("a mirror of " + prefix, abandoned, () -> client.range(probe))
-                    .compose(
-                        none -> load(loop, client.persistentMirror(options), listener, abandoned)))
-        .endless()
+            "a mirror of " + prefix,
+            () -> client.range(probe).mapEmpty(),
+            abandoned -> load(loop, client.persistentMirror(options), listener, abandoned))
         .orIdle(Mirror::new);
   }
 

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Counts the calls that are opening a {@link Subscription}, and ends them when the store closes or
@@ -40,6 +41,24 @@ final class PendingSubscriptions {
             },
             Subscription::releaser)
         .until(stop.future());
+  }
+
+  /**
+   * Opens a subscription whose stream would wait for the cluster without a deadline. A read comes
+   * first, which has a deadline once the member has had its first quorum.
+   *
+   * @param subscription what is being opened, for the log
+   */
+  <T extends Subscription> Call<T> openAfter(
+      InternalClient client,
+      String subscription,
+      Supplier<Future<Void>> read,
+      Function<Future<?>, Future<T>> work) {
+    return open(
+            client,
+            over ->
+                client.firstQuorum().read(subscription, over, read).compose(_ -> work.apply(over)))
+        .endless();
   }
 
   private void check(InternalClient client, Promise<Throwable> stop) {

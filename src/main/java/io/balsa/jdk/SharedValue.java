@@ -101,16 +101,12 @@ public class SharedValue<T> {
 
   private Call<Subscription> subscribe(Consumer<T> listener) {
     Objects.requireNonNull(listener, "listener");
-    // The stream waits for the cluster without a deadline; the read before it has one.
     return loop.subscriptions()
-        .open(
+        .openAfter(
             client,
-            abandoned ->
-                client
-                    .firstQuorum()
-                    .read("an observer of " + key, abandoned, () -> client.get(key))
-                    .compose(none -> deliverFirst(listener, abandoned)))
-        .endless()
+            "an observer of " + key,
+            () -> client.get(key).mapEmpty(),
+            abandoned -> deliverFirst(listener, abandoned))
         .orIdle(Subscription::new);
   }
 

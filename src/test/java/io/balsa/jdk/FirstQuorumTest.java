@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
-import io.balsa.client.BalsaException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
@@ -146,7 +145,7 @@ class FirstQuorumTest {
 
       untilClose = subscribe(first);
     }
-    assertThat(untilClose.stream().map(call -> ((BalsaException) Stores.failure(call)).kind()))
+    assertThat(untilClose.stream().map(call -> ((RefusedException) Stores.failure(call)).kind()))
         .containsOnly("client-closed");
   }
 

@@ -3,6 +3,7 @@ package io.balsa.client.scope;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.lock.HeldLock;
 import io.vertx.core.Future;
+import java.util.Locale;
 import java.util.function.Function;
 
 /**
@@ -12,11 +13,18 @@ import java.util.function.Function;
  * <p>Each method has a future {@code stop}. When that completes, the request stops waiting, and
  * fails as {@code lock-timeout}. If it is already complete, the request takes only a free lock.
  *
- * @param kind the key of the name in log messages, such as {@code lock} or {@code election}
  * @param send is called on the client's scheduler, with a future that works like {@code stop}
  */
 public record HoldRequest(
-    Scopes scopes, String kind, String name, Function<Future<?>, Future<HeldLock>> send) {
+    Scopes scopes, Kind kind, String name, Function<Future<?>, Future<HeldLock>> send) {
+  /** What is requested. In lower case, it is the key of the name in log messages. */
+  public enum Kind {
+    LOCK,
+    PREFIX,
+    SEMAPHORE,
+    ELECTION
+  }
+
   /** Acquires a bare lock for the Vert.x API. */
   public Future<BalsaLock> hold(Future<?> stop) {
     return scopes.hold(this, stop, handle -> handle);
@@ -33,6 +41,6 @@ public record HoldRequest(
   }
 
   String logName() {
-    return kind + "=" + name;
+    return kind.name().toLowerCase(Locale.ROOT) + "=" + name;
   }
 }

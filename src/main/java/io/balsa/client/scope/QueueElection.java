@@ -23,7 +23,6 @@ import java.util.function.Function;
 public record QueueElection(
     Scopes scopes, ClientContext clientContext, Locks locks, String name, String prefix)
     implements Election {
-  static final String KIND = "election";
 
   @Override
   public Future<Leadership> campaign(Buffer value, LockOptions options) {
@@ -35,7 +34,8 @@ public record QueueElection(
   /** Returns the request behind {@link #campaign}. */
   public HoldRequest candidacy(Buffer value, LockOptions options) {
     LockOptions copy = new LockOptions(options);
-    return new HoldRequest(scopes, KIND, name, stop -> locks.campaign(prefix, value, copy, stop));
+    return new HoldRequest(
+        scopes, HoldRequest.Kind.ELECTION, name, stop -> locks.campaign(prefix, value, copy, stop));
   }
 
   @Override

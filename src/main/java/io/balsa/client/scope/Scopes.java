@@ -193,7 +193,7 @@ public final class Scopes {
    */
   private void endWait(HoldRequest request, Acquisition call, Scheduler caller) {
     Runnable withdraw = () -> call.withdraw(ClientErrors.undeployed());
-    if (request.kind().equals(QueueElection.KIND)) {
+    if (request.kind() == HoldRequest.Kind.ELECTION) {
       withdraw.run();
       return;
     }

@@ -355,7 +355,7 @@ final class StandardClient implements InternalClient {
     int limit = isRead ? HolderLimit.READERS : HolderLimit.EXCLUSIVE;
     return new HoldRequest(
         scopes,
-        "lock",
+        HoldRequest.Kind.LOCK,
         logged(name),
         stop -> locks.lock(() -> RecipeKeys.lock(name), limit, copy, stop));
   }
@@ -364,7 +364,7 @@ final class StandardClient implements InternalClient {
   public Future<BalsaLock> lockAt(String prefix, LockOptions options, Future<?> stop) {
     return new HoldRequest(
             scopes,
-            "prefix",
+            HoldRequest.Kind.PREFIX,
             prefix,
             over -> locks.lock(() -> prefix, HolderLimit.EXCLUSIVE, options, over))
         .hold(stop);
@@ -428,7 +428,7 @@ final class StandardClient implements InternalClient {
     LockOptions copy = new LockOptions(options);
     return new HoldRequest(
         scopes,
-        "semaphore",
+        HoldRequest.Kind.SEMAPHORE,
         logged(semaphore),
         stop ->
             permits < 1 || permits > HolderLimit.PERMITS_MAX
