@@ -148,17 +148,6 @@ final class StoredMap {
     if (ttlMillis > TTL_MILLIS_MAX) {
       return keys.put(key, value, options);
     }
-    // Once more if the lease is gone, as after a pause or a restore.
-    return writeExpiring(keys, key, value, ttlMillis, options)
-        .recover(
-            failure ->
-                ClientErrors.isLeaseNotFound(failure)
-                    ? writeExpiring(keys, key, value, ttlMillis, options)
-                    : Future.failedFuture(failure));
-  }
-
-  private Future<PutResult> writeExpiring(
-      TimedKeys keys, Buffer key, Buffer value, long ttlMillis, PutOptions options) {
     Buffer expiring =
         Buffer.buffer(EXPIRES + (System.currentTimeMillis() + ttlMillis) + ":").appendBuffer(value);
     return expiry.write(

@@ -11,7 +11,8 @@ package io.balsa.engine;
  * the answers that sessions remember. In version 5 they also remember which counter or machine an
  * answer is from, voters can be demoted, a change of members can name the configuration that it was
  * decided on, and there are {@link RosterEntry}s. Version 6 adds the cluster's {@link Lineage}, and
- * the step of a copy that has voted. Version 7 adds the command that raises the revision.
+ * the step of a copy that has voted. Version 7 adds the command that raises the revision. In
+ * version 8, an addition keeps its key's lease, and the cluster drops marked leases without keys.
  */
 public final class ClusterVersion {
   /**
@@ -39,11 +40,17 @@ public final class ClusterVersion {
   /** From this version on, the log may have a command that raises the revision. */
   public static final int RAISED_REVISIONS = 7;
 
+  /** From this version on, an addition to a number keeps the key's lease. */
+  public static final int LEASED_ADDITIONS = 8;
+
+  /** From this version on, a grant can mark its lease to be dropped when it has no keys. */
+  public static final int DROPPED_LEASES = 8;
+
   /** The cluster version of 0.10.0, which is the oldest release that can be a peer. */
   public static final int OLDEST_PEER = 6;
 
   /** Of this release. */
-  public static final int LATEST = 7;
+  public static final int LATEST = 8;
 
   private ClusterVersion() {}
 }

@@ -23,17 +23,20 @@ final class Addition implements Store.Applying {
   private final Store store;
   private final Op.Put put;
   private final Once once;
+  private final boolean keepsLease;
   private boolean isWaiting;
 
   /**
    * Prepares an addition.
    *
    * @param once the idempotency key under which the result is stored, or null
+   * @param keepsLease whether an existing key stays attached to its lease
    */
-  Addition(Store store, Op.Put put, Once once) {
+  Addition(Store store, Op.Put put, Once once, boolean keepsLease) {
     this.store = store;
     this.put = put;
     this.once = once;
+    this.keepsLease = keepsLease;
   }
 
   @Override
@@ -73,7 +76,7 @@ final class Addition implements Store.Applying {
     }
     long sum = stopsAtZero ? Decimals.sumUntilZero(before, delta) : before + delta;
     if (!stopsAtZero || sum > 0) {
-      store.put(newest, put.key(), Decimals.format(sum), 0);
+      store.put(newest, put.key(), Decimals.format(sum), exists && keepsLease ? newest.lease : 0);
     } else if (exists) {
       store.delete(newest);
     }

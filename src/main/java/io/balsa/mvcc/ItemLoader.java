@@ -40,7 +40,7 @@ public final class ItemLoader {
       throw new MalformedException(
           Text.format("lease %x with a TTL of %d s, or twice", id, ttlSeconds));
     }
-    Lease lease = store.leaseTable().grant(id, ttlSeconds);
+    Lease lease = store.leaseTable().grant(id, ttlSeconds, 0);
     if (remainingSeconds >= 1 && remainingSeconds < lease.ttlSeconds()) {
       store.leaseTable().record(id, remainingSeconds);
     }

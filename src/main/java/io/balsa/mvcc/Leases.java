@@ -3,8 +3,10 @@ package io.balsa.mvcc;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.lease.Lease;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -13,6 +15,7 @@ final class Leases {
   private static final class Entry {
     private final long id;
     private final long ttlSeconds;
+    private final long emptySeconds;
     private long renewals;
     private long remainingSeconds;
     private long owner;
@@ -22,22 +25,30 @@ final class Leases {
     Entry(Lease lease) {
       id = lease.id();
       ttlSeconds = lease.ttlSeconds();
+      emptySeconds = lease.emptySeconds();
       renewals = lease.renewals();
       remainingSeconds = lease.remainingSeconds();
       owner = lease.owner();
     }
 
     Lease lease() {
-      return new Lease(id, ttlSeconds, renewals, remainingSeconds, owner);
+      return new Lease(id, ttlSeconds, renewals, remainingSeconds, owner, emptySeconds);
+    }
+
+    boolean isDroppable() {
+      return emptySeconds != 0 && keys.isEmpty();
     }
   }
 
   // Estimates for a heap below 32 GB; a lease with the clock that each member keeps for it.
   private static final long LEASE_BYTES = 320;
+  private static final long DROP_TIMER_BYTES = 144; // A droppable lease has a second clock.
   private static final long KEY_PLACE_BYTES = 40; // Without the key, which counts once.
   private static final long LISTED_KEY_BYTES = 64; // In an answer, beside its own.
 
   private final Map<Long, Entry> entries = new TreeMap<>();
+  private final Set<Long> emptied = new LinkedHashSet<>(); // See takeEmptied.
+  private long droppableCount;
   private long attachedKeys;
   private long attachedKeyBytes; // Of the copies that the entries hold.
   // Counts all grants and renewals, and so makes every value of Lease.renewals unique.
@@ -58,7 +69,7 @@ final class Leases {
 
   /** The heap that it really takes: each attached key is a copy. */
   long heapBytes() {
-    return bytes() + attachedKeyBytes;
+    return bytes() + attachedKeyBytes + droppableCount * DROP_TIMER_BYTES;
   }
 
   long sequence() {
@@ -111,12 +122,27 @@ final class Leases {
     return entry == null ? null : entry.keys.ceiling(from);
   }
 
-  Lease grant(long id, long ttlSeconds) {
-    return restore(new Lease(id, ttlSeconds, ++sequence));
+  /** Whether this lease was marked at its grant, and has no keys. */
+  boolean isDroppable(long id) {
+    Entry entry = entries.get(id);
+    return entry != null && entry.isDroppable();
+  }
+
+  /** Returns the droppable leases that have become so since the last call. */
+  List<Lease> takeEmptied() {
+    List<Lease> taken = emptied.stream().map(this::get).toList();
+    emptied.clear();
+    return taken;
+  }
+
+  Lease grant(long id, long ttlSeconds, long emptySeconds) {
+    return restore(new Lease(id, ttlSeconds, ++sequence, ttlSeconds, 0, emptySeconds));
   }
 
   Lease restore(Lease lease) {
-    entries.put(lease.id(), new Entry(lease));
+    Entry entry = new Entry(lease);
+    entries.put(lease.id(), entry);
+    addIfDroppable(entry);
     return lease;
   }
 
@@ -137,13 +163,17 @@ final class Leases {
 
   /** Its keys must be detached. */
   void end(long id) {
-    entries.remove(id);
+    removeIfDroppable(entries.remove(id));
   }
 
   /** A lease of 0, or one that has ended, is none. */
   void attach(long id, Bytes key) {
     Entry entry = id == 0 ? null : entries.get(id);
-    if (entry != null && entry.keys.add(key)) {
+    if (entry == null) {
+      return;
+    }
+    removeIfDroppable(entry);
+    if (entry.keys.add(key)) {
       attachedKeys++;
       entry.keyBytes += LISTED_KEY_BYTES + key.length();
       attachedKeyBytes += Version.heapBytes(key.length());
@@ -156,6 +186,21 @@ final class Leases {
       attachedKeys--;
       entry.keyBytes -= LISTED_KEY_BYTES + key.length();
       attachedKeyBytes -= Version.heapBytes(key.length());
+      addIfDroppable(entry);
+    }
+  }
+
+  private void addIfDroppable(Entry entry) {
+    if (entry.isDroppable()) {
+      droppableCount++;
+      emptied.add(entry.id);
+    }
+  }
+
+  private void removeIfDroppable(Entry entry) {
+    if (entry.isDroppable()) {
+      droppableCount--;
+      emptied.remove(entry.id);
     }
   }
 }

@@ -44,6 +44,7 @@ public final class Store {
   private static final int EFFECT_MACHINE_REFUSAL = 10;
   private static final int EFFECT_LEASE_OWNER = 11;
   private static final int EFFECT_RAISE = 12;
+  private static final int EFFECT_LEASE_MARK = 13;
 
   // What the deletion of a key takes in the history: beside its bytes, or beside what the tree
   // takes.
@@ -74,6 +75,7 @@ public final class Store {
   private long raisedRevision;
   private final Tally live = new Tally();
   private long liveKeyBytes;
+  private boolean additionsKeepLeases;
   private Applying applying; // Null between commands.
   private long hashBefore; // That command.
 
@@ -152,6 +154,11 @@ public final class Store {
     if (command instanceof Command.LeaseExpire expire) {
       return expire(expire);
     }
+    if (command instanceof Command.LeaseDrop(long id)) {
+      return isDroppable(id)
+          ? end(id)
+          : effort -> new Refused(Refusal.CONFLICT, "no marked lease without keys has this ID");
+    }
     return effort -> applyAtOnce(command);
   }
 
@@ -225,6 +232,14 @@ public final class Store {
    */
   public void rememberSources(boolean isOn) {
     sessions.rememberSources(isOn);
+  }
+
+  /**
+   * Sets whether an addition keeps its key's lease, instead of detaching the key. It changes what
+   * commands mean, so it must follow from the log alone.
+   */
+  public void keepLeasesInAdditions(boolean isOn) {
+    additionsKeepLeases = isOn;
   }
 
   /** Of {@link #indexBytes}, what sessions remember. */
@@ -403,6 +418,19 @@ public final class Store {
     return leases.all();
   }
 
+  /** Whether a {@link Command.LeaseDrop} would end this lease now. */
+  public boolean isDroppable(long id) {
+    return leases.isDroppable(id);
+  }
+
+  /**
+   * Returns the {@linkplain #isDroppable droppable} leases that were granted, loaded or emptied
+   * since the last call. That list is not part of the replicated state.
+   */
+  public List<Lease> takeEmptiedLeases() {
+    return leases.takeEmptied();
+  }
+
   /** How many leases there are. */
   public int leaseCount() {
     return leases.size();
@@ -469,7 +497,7 @@ public final class Store {
 
   private Applying write(Op op, Once once, WorkLimits limits) {
     if (op instanceof Op.Put put && put.adds()) {
-      return new Addition(this, put, once);
+      return new Addition(this, put, once, additionsKeepLeases);
     }
     Refused refused = Execution.check(op);
     return refused != null ? effort -> refused : new Execution(this, op, once, limits);
@@ -562,7 +590,10 @@ public final class Store {
           Refusal.LEASE_EXISTS, "lease " + Long.toHexString(grant.id()) + " exists already");
     }
     hash.add(EFFECT_LEASE_GRANT).add(grant.id()).add(grant.ttlSeconds());
-    return lease(leases.grant(grant.id(), grant.ttlSeconds()));
+    if (grant.emptySeconds() != 0) {
+      hash.add(EFFECT_LEASE_MARK).add(grant.emptySeconds());
+    }
+    return lease(leases.grant(grant.id(), grant.ttlSeconds(), grant.emptySeconds()));
   }
 
   private Result renew(long id) {

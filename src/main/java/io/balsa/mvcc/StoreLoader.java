@@ -21,6 +21,7 @@ public final class StoreLoader {
   private long leasesMissing;
   private long remainingSeconds; // Of the lease that comes now; 0 where nothing is recorded.
   private long owner; // The same.
+  private long emptySeconds; // Of the lease that comes now; 0 for an ordinary lease.
   private long session; // The lease whose answers come now.
   private int answersMissing;
   private long lastSequence;
@@ -81,6 +82,11 @@ public final class StoreLoader {
           "no lease behind its owner",
           kind,
           StoreSnapshot.LEASE);
+      require(
+          emptySeconds == 0 || section(kind) == StoreSnapshot.LEASE,
+          "no lease behind its mark",
+          kind,
+          StoreSnapshot.LEASE);
       lastKind = kind;
       read(kind, reader);
     }
@@ -113,6 +119,7 @@ public final class StoreLoader {
   private void read(int kind, ByteReader reader) throws MalformedException {
     switch (kind) {
       case StoreSnapshot.HEADER -> readHeader(reader);
+      case StoreSnapshot.MARK -> emptySeconds = reader.varint();
       case StoreSnapshot.OWNER -> readOwner(reader);
       case StoreSnapshot.REMAINING -> readRemaining(reader);
       case StoreSnapshot.LEASE, StoreSnapshot.SESSION ->
@@ -134,7 +141,8 @@ public final class StoreLoader {
   /** All kinds of leases may alternate, and of changes; otherwise the kinds come in order. */
   private static int section(int kind) {
     return switch (kind) {
-      case StoreSnapshot.OWNER,
+      case StoreSnapshot.MARK,
+          StoreSnapshot.OWNER,
           StoreSnapshot.REMAINING,
           StoreSnapshot.SESSION,
           StoreSnapshot.ANSWER ->
@@ -177,20 +185,20 @@ public final class StoreLoader {
   }
 
   private void readLease(ByteReader reader, boolean hasAnswers) throws MalformedException {
-    Lease lease = new Lease(reader.varint(), reader.varint(), reader.varint());
-    if (remainingSeconds != 0) {
-      require(
-          remainingSeconds < lease.ttlSeconds(),
-          "recorded time of a lease is not less than all of it",
-          remainingSeconds,
-          lease.ttlSeconds());
-      lease = new Lease(lease.id(), lease.ttlSeconds(), lease.renewals(), remainingSeconds);
-      remainingSeconds = 0;
-    }
+    long id = reader.varint();
+    long ttlSeconds = reader.varint();
+    require(
+        remainingSeconds == 0 || remainingSeconds < ttlSeconds,
+        "recorded time of a lease is not less than all of it",
+        remainingSeconds,
+        ttlSeconds);
+    long left = remainingSeconds == 0 ? ttlSeconds : remainingSeconds;
+    Lease lease = new Lease(id, ttlSeconds, reader.varint(), left, owner, emptySeconds);
     require(!store.leaseTable().contains(lease.id()), "lease given twice", lease.id(), 0);
     store.leaseTable().restore(lease);
-    store.leaseTable().own(lease.id(), owner);
+    remainingSeconds = 0;
     owner = 0;
+    emptySeconds = 0;
     leasesMissing--;
     if (hasAnswers) {
       long answers = reader.varint();

@@ -43,6 +43,7 @@ public final class StoreSnapshot implements AutoCloseable {
   static final int REMAINING = 13; // What is recorded of the lease that follows.
   static final int COMPACTED_GONE = 14; // A put that the same transaction deleted again.
   static final int OWNER = 15; // Of the lease that follows, before what is recorded of it.
+  static final int MARK = 16; // The emptySeconds of the lease that follows, before its owner.
 
   private static final int RECORD_BYTES_MAX = 64; // Without key and value.
   private static final int STEPS_MAX = 32 * 1024; // Versions that are looked at: some 8 ms.
@@ -226,6 +227,10 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   private void writeLease(Lease lease, int answers) {
+    // A backup has no marks, because it may be restored at an older cluster version.
+    if (lease.emptySeconds() != 0 && hasKeys) {
+      slice.u8(MARK).varint(lease.emptySeconds());
+    }
     if (lease.owner() != 0) {
       slice.u8(OWNER).varint(lease.owner());
     }

@@ -119,7 +119,9 @@ public final class Requests {
       case LEASE_GRANT ->
           change(
               new Command.LeaseGrant(
-                  0, fields.number("ttlSeconds", 1, Command.LeaseGrant.TTL_SECONDS_MAX)),
+                  0,
+                  fields.number("ttlSeconds", 1, Command.LeaseGrant.TTL_SECONDS_MAX),
+                  fields.number("emptySeconds", 1, Command.LeaseGrant.TTL_SECONDS_MAX, 0)),
               ReplyJson::lease);
       case LEASE_GET -> new Asked(new Request.LeaseGet(fields.id("id")), ReplyJson::lease);
       case LEASE_KEEP_ALIVE ->

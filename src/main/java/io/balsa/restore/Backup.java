@@ -2,7 +2,7 @@ package io.balsa.restore;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
-import io.balsa.engine.Lineage;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.backup.EtcdBackupReader;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.replica.state.StateMachine;
@@ -32,7 +32,7 @@ public record Backup(Origin origin, StateMachine state) {
    * @param clusterId 0 for one of etcd
    * @param applied the last entry of its log that is in it
    */
-  public record Origin(long clusterId, EntryId applied, Lineage lineage) {}
+  public record Origin(long clusterId, EntryId applied, BackupLabel label) {}
 
   /**
    * Reads a backup.
@@ -48,7 +48,7 @@ public record Backup(Origin origin, StateMachine state) {
     EtcdBackupReader.Contents found = EtcdBackupReader.read(file, length, values, progress);
     Snapshot last = new Snapshot(found.applied(), ConfState.ofVoters(List.of()));
     return new Backup(
-        new Origin(found.clusterId(), found.applied(), found.lineage()),
+        new Origin(found.clusterId(), found.applied(), found.label()),
         StateMachine.genesis(last, List.of(), found.keys(), found.users()));
   }
 

@@ -4,7 +4,7 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
-import io.balsa.engine.Lineage;
+import io.balsa.engine.BackupLabel;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.mvcc.Values;
 import io.balsa.raft.message.ConfState;
@@ -92,7 +92,7 @@ final class FramedBackup {
     long clusterId = reader.fixed64();
     EntryId applied = new EntryId(reader.varint(), reader.varint());
     reader.expectEnd();
-    return new Backup.Origin(clusterId, applied, Lineage.NONE);
+    return new Backup.Origin(clusterId, applied, BackupLabel.NONE);
   }
 
   /**

@@ -132,11 +132,13 @@ public final class Restorer {
               "snapshot: the backup ends at entry %s, but the recover setting names entry %s",
               backup.origin().applied(), step.request().last()));
     }
+    // The survivors support the version that their cluster had, so its rules go on applying.
+    long versionBefore = backup.origin().label().clusterVersion();
     found(
         self(peerUrls),
         Set.copyOf(step.members()),
         new ClusterState.Beginning(
-            step.clusterVersion(),
+            Math.clamp(versionBefore, step.clusterVersion(), ClusterVersion.LATEST),
             store.identity().clusterId(),
             lineage(clockMillis, Optional.empty(), Optional.of(step.request()))));
   }
@@ -150,6 +152,7 @@ public final class Restorer {
       long beganMillis, Optional<RestoreRequest> order, Optional<RecoveryRequest> recovery) {
     Backup.Origin origin = backup.origin();
     return origin
+        .label()
         .lineage()
         .followedBy(
             new Lineage.Link(

@@ -111,6 +111,21 @@ class SharedDataTest {
   }
 
   @Test
+  @Tag("extended")
+  void aRemovedEntryLeavesNoLease() {
+    await(a.map("m").put("k", "v", 86_400_000));
+    String lease = await(member.client().get(nodes.keys().map("m") + "string:k")).leaseId();
+
+    await(a.map("m").remove("k"));
+
+    until(
+        "the lease is dropped",
+        () -> Http.get(member.port(), "/v1/leases/" + lease).statusCode() == 404);
+    await(a.map("m").put("k", "again", 86_400_000));
+    assertThat(await(a.map("m").get("k"))).isEqualTo("again");
+  }
+
+  @Test
   void entriesShareLeasesAndOutliveOneThatWasRevoked() {
     AsyncMap<Integer, String> map = a.map("m");
     await(Future.all(IntStream.range(0, 100).mapToObj(i -> map.put(i, "v", 600_000 + i)).toList()));

@@ -18,11 +18,13 @@ import static java.util.stream.Collectors.summingInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.PutOptions;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.WatchOptions;
 import io.balsa.kit.TestUsers;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,49 @@ class KeyCostTest extends GrowthBenchmark {
           BalsaClient session = await(cluster.client().exactlyOnce(600));
           return () -> concurrently(n, i -> session.put(key(i), VALUE));
         });
+  }
+
+  /**
+   * Each put has another TTL, and so takes a lease of its own, as puts over a long time do. The
+   * clients here have long timeouts, so each run waits 30 s for the drops.
+   */
+  @Test
+  void rewritesOfAnExpiringKey() throws Exception {
+    linear(
+        HTTP,
+        100,
+        (cluster, n) -> {
+          BalsaClient client = cluster.client();
+          return () -> {
+            concurrently(n, i -> client.put("seen", VALUE, ttlOfDays(1 + i)));
+            awaitLeaseCount(cluster, 1);
+          };
+        });
+  }
+
+  @Test
+  void deletedExpiringKeys() throws Exception {
+    linear(
+        HTTP,
+        100,
+        (cluster, n) -> {
+          BalsaClient client = cluster.client();
+          return () -> {
+            concurrently(n, i -> client.put(key(i), VALUE, ttlOfDays(1 + i)));
+            await(client.deletePrefix(Buffer.buffer("k/")));
+            awaitLeaseCount(cluster, 0);
+          };
+        });
+  }
+
+  private static PutOptions ttlOfDays(int days) {
+    return new PutOptions().setTtlSeconds(TimeUnit.DAYS.toSeconds(days));
+  }
+
+  private static void awaitLeaseCount(Deployment cluster, int count) {
+    until(
+        count + " leases are left",
+        () -> cluster.get("/v1/leases").getJsonArray("leases").size() == count);
   }
 
   @ParameterizedTest

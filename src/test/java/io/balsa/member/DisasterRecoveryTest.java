@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.replica.SampleBackup;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.jdk.BalsaMember;
@@ -246,6 +247,9 @@ class DisasterRecoveryTest {
     assertThat(survivor.get("late")).isPresent();
     assertThat(survivor.put("next", "v")).isGreaterThan(revision);
     assertThat(directory.resolve("a0/member.replaced/identity")).exists();
+    String status = Http.get(survivor.clientPorts().get(0), "/v1/status").body();
+    assertThat(new JsonObject(status).getInteger("clusterVersion"))
+        .isEqualTo(ClusterVersion.LATEST);
 
     // The lineage records a recovery, so an old voter joins without consent to lose its writes.
     BalsaMember returned = start(sharingBackups(1));

@@ -255,7 +255,10 @@ class StoreSnapshotTest {
     }
 
     assertThat(loadLease("02 08 0a 01").lease(8)).contains(new Lease(8, 10, 1));
-    assertThat(loadLease("0f 05 0d 03 02 08 0a 01").lease(8)).contains(new Lease(8, 10, 1, 3, 5));
+    assertThat(loadLease("0f 05 0d 03 02 08 0a 01").lease(8))
+        .contains(new Lease(8, 10, 1, 3, 5, 0));
+    assertThat(loadLease("10 07 0f 05 02 08 0a 01").lease(8))
+        .contains(new Lease(8, 10, 1, 10, 5, 7));
     assertThat(loadLease("0d 03 02 08 0a 01").lease(8)).contains(new Lease(8, 10, 1, 3));
     for (String hostile :
         List.of(
@@ -264,6 +267,7 @@ class StoreSnapshotTest {
             "0d 0b 02 08 0a 01", // More than that.
             "0d 03 0d 03 02 08 0a 01", // Twice.
             "02 08 0a 01 0d 03", // Of no lease.
+            "02 08 0a 01 10 07", // A mark of no lease.
             "0b 08 0a 01 01 0d 03 0c 03 02 04 02 00 02 01")) { // Of an answer.
       assertThatThrownBy(() -> loadLease(hostile))
           .as(hostile)

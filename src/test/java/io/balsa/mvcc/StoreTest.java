@@ -629,6 +629,21 @@ class StoreTest {
   }
 
   @Test
+  void aDropEndsOnlyAMarkedLeaseWithoutKeys() {
+    store.apply(new Command.LeaseGrant(1, 60));
+    store.apply(new Command.LeaseGrant(2, 60, 5));
+    store.apply(new Command.LeaseGrant(3, 60, 5));
+    store.apply(new Command.Write(Op.Put.of(Bytes.utf8("k"), Bytes.EMPTY, 2)));
+
+    for (long id = 1; id <= 4; id++) {
+      store.apply(new Command.LeaseDrop(id));
+    }
+
+    assertThat(store.leases()).extracting(Lease::id).containsExactly(1L, 2L);
+    assertThat(store.keys()).isOne();
+  }
+
+  @Test
   void aPlainPutDetachesAKeyFromItsLease() {
     grant(7, 10);
     run(Op.Put.of(key("a"), key("1"), 7));

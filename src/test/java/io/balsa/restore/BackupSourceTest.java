@@ -57,7 +57,7 @@ class BackupSourceTest {
     for (Lineage.Link link : oldestFirst) {
       lineage = lineage.followedBy(link);
     }
-    return new BackupLabel(token, lineage);
+    return new BackupLabel(token, lineage, 0);
   }
 
   private static Lineage.Link from(long cluster, long revision) {

@@ -176,6 +176,11 @@ public final class ClientCluster {
     return statuses().mapToLong(status -> status.counters().watches()).sum();
   }
 
+  /** Returns how many leases the cluster has. */
+  public int leaseCount() {
+    return cluster.oracle.store().leaseCount();
+  }
+
   /** Returns how many log entries the cluster has committed. */
   public long logEntries() {
     return cluster.oracle.lastIndex();

@@ -1,5 +1,7 @@
 package io.balsa.client.lease;
 
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.LeaseInfo;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.core.ClientErrors;
@@ -10,7 +12,6 @@ import io.balsa.client.link.LinkCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Implements a put with {@link PutOptions#setTtlSeconds}, by attaching the key to one of the {@link
@@ -18,6 +19,8 @@ import java.util.function.Supplier;
  */
 public final class ExpiringKeys {
   private static final long SLACK_MILLIS = 1_000;
+  // A very long request timeout must not let empty leases pile up.
+  private static final long EMPTY_SECONDS_MAX = 30;
   private static final long TTL_SECONDS_MAX = TimeUnit.DAYS.toSeconds(36_500);
 
   private final Channel channel;
@@ -26,10 +29,24 @@ public final class ExpiringKeys {
   public ExpiringKeys(Channel channel) {
     this.channel = channel;
     this.leases =
-        new ExpiryLeases(
-            seconds -> channel.sendPlain(LinkCalls.grantLease(seconds)).map(LeaseStatus::info),
-            channel.scheduler()::nanos,
-            ttlMillis -> SLACK_MILLIS);
+        new ExpiryLeases(this::grant, channel.scheduler()::nanos, ttlMillis -> SLACK_MILLIS);
+  }
+
+  /**
+   * Grants a lease for expiring keys. The cluster drops it once it has had no keys for a request
+   * timeout, so a put that is sent right after the grant arrives in time or has timed out.
+   */
+  public Future<LeaseInfo> grant(long ttlSeconds) {
+    long emptySeconds =
+        Math.min(Math.ceilDiv(channel.link().timeoutMillis(), 1_000), EMPTY_SECONDS_MAX);
+    return channel
+        .send(LinkCalls.grantLease(ttlSeconds, emptySeconds))
+        .recover( // During a rolling upgrade, a member of 0.11.0 refuses the field emptySeconds.
+            failure ->
+                ClientErrors.is(failure, ErrorKinds.INVALID)
+                    ? channel.send(LinkCalls.grantLease(ttlSeconds))
+                    : Future.failedFuture(failure))
+        .map(LeaseStatus::info);
   }
 
   /** Writes a key whose options have a TTL. */
@@ -53,21 +70,10 @@ public final class ExpiringKeys {
         new PutOptions()
             .setIfExists(options.getIfExists())
             .setIfModRevision(options.getIfModRevision());
-    Supplier<Future<PutResult>> attempt =
-        () ->
-            leases.write(
-                TimeUnit.SECONDS.toMillis(seconds),
-                id ->
-                    channel.send(
-                        LinkCalls.put(key, value, new PutOptions(leased).setLeaseId(id))
-                            .until(deadline)));
-    // The shared lease may have been revoked, or lost in a restore.
-    return attempt
-        .get()
-        .recover(
-            failure ->
-                ClientErrors.isLeaseNotFound(failure)
-                    ? attempt.get()
-                    : Future.failedFuture(failure));
+    return leases.write(
+        TimeUnit.SECONDS.toMillis(seconds),
+        id ->
+            channel.send(
+                LinkCalls.put(key, value, new PutOptions(leased).setLeaseId(id)).until(deadline)));
   }
 }

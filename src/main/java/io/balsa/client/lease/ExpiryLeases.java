@@ -12,8 +12,8 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Grants the leases that delete expiring keys. Nobody renews or revokes them, so they outlive the
- * client. Keys that expire at about the same time share a lease, so a key that is rewritten often
- * does not fill the store with leases. This class must be confined to one thread.
+ * client. Keys that expire at about the same time share a lease, and the cluster drops a lease that
+ * has lost all its keys. This class must be confined to one thread.
  */
 public final class ExpiryLeases {
   // With authentication, a member checks each put against all keys of its lease.
@@ -22,10 +22,12 @@ public final class ExpiryLeases {
 
   private static final class Shared {
     private final Future<String> id;
+    private final long number; // Counts this instance's grants.
     private int puts;
 
-    Shared(Future<String> id) {
+    Shared(Future<String> id, long number) {
       this.id = id;
+      this.number = number;
     }
   }
 
@@ -34,6 +36,7 @@ public final class ExpiryLeases {
   private final LongUnaryOperator slackMillis;
   // By the earliest time at which each can end, in milliseconds of the monotonic clock.
   private final TreeMap<Long, Shared> byEnd = new TreeMap<>();
+  private long grants;
 
   /**
    * Creates an instance without leases.
@@ -49,22 +52,35 @@ public final class ExpiryLeases {
     this.slackMillis = slackMillis;
   }
 
-  /** Makes a write with the ID of a lease that lasts at least the given time. */
+  /**
+   * Makes a write with the ID of a lease that lasts at least the given time. If that lease is gone,
+   * because it was dropped, revoked or lost in a restore, the write is repeated with another one.
+   */
   public <T> Future<T> write(long ttlMillis, Function<String, Future<T>> write) {
-    return covering(ttlMillis)
-        .compose(
-            id ->
-                write
-                    .apply(id)
-                    .andThen(
-                        outcome -> {
-                          if (ClientErrors.isLeaseNotFound(outcome.cause())) {
-                            byEnd.values().removeIf(lease -> id.equals(lease.id.result()));
-                          }
-                        }));
+    return attempt(ttlMillis, write, grants, false);
   }
 
-  private Future<String> covering(long ttlMillis) {
+  /** Ends with the first retry whose lease was granted after the write began. */
+  private <T> Future<T> attempt(
+      long ttlMillis, Function<String, Future<T>> write, long grantsBefore, boolean isRetry) {
+    Shared lease = covering(ttlMillis);
+    return lease
+        .id
+        .recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "")))
+        .compose(write)
+        .recover(
+            failure -> {
+              if (!ClientErrors.isLeaseNotFound(failure)) {
+                return Future.failedFuture(failure);
+              }
+              byEnd.values().remove(lease);
+              return isRetry && lease.number > grantsBefore
+                  ? Future.failedFuture(failure)
+                  : attempt(ttlMillis, write, grantsBefore, true);
+            });
+  }
+
+  private Shared covering(long ttlMillis) {
     long now = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
     long slack = slackMillis.applyAsLong(ttlMillis);
     byEnd.headMap(now).clear();
@@ -75,13 +91,12 @@ public final class ExpiryLeases {
       if (byEnd.size() == LEASES_MAX) {
         byEnd.clear(); // Most of them are too old to be shared again.
       }
-      byEnd.put(end, new Shared(grant.apply(seconds).map(LeaseInfo::id)));
+      byEnd.put(end, new Shared(grant.apply(seconds).map(LeaseInfo::id), ++grants));
     }
     Shared lease = byEnd.get(end);
     if (++lease.puts == PUTS_MAX) {
       byEnd.remove(end);
     }
-    return lease.id.recover(
-        failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "")));
+    return lease;
   }
 }

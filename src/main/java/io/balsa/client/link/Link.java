@@ -114,9 +114,4 @@ public interface Link extends Sender {
     /** Ends it; the sink is not called any more. */
     void close();
   }
-
-  /** Returns whether this link repeats a temporarily refused call until the call's deadline. */
-  default boolean retries() {
-    return true;
-  }
 }

@@ -161,6 +161,19 @@ public final class LinkCalls {
     return lease(RequestKind.LEASE_GRANT, Effect.LEASE, "ttlSeconds", ttlSeconds);
   }
 
+  /** Grants a lease that the cluster drops once it has had no keys for {@code emptySeconds}. */
+  public static LinkCall<LeaseStatus> grantLease(long ttlSeconds, long emptySeconds) {
+    return of(
+        RequestKind.LEASE_GRANT,
+        Effect.LEASE,
+        new Remote<>(
+            () -> JsonObject.of("ttlSeconds", ttlSeconds, "emptySeconds", emptySeconds),
+            LinkCalls::leaseStatus),
+        new Local<>(
+            () -> LocalFields.of("ttlSeconds", ttlSeconds).with("emptySeconds", emptySeconds),
+            LocalResults::lease));
+  }
+
   public static LinkCall<LeaseStatus> keepAlive(String leaseId) {
     return lease(RequestKind.LEASE_KEEP_ALIVE, Effect.RENEWAL, "id", leaseId);
   }

@@ -1,7 +1,6 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.Condition;
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
@@ -9,7 +8,6 @@ import io.balsa.client.TxnResult;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
-import io.balsa.client.core.Retry;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCalls;
@@ -58,12 +56,7 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
 
   /** Lets the members add, and gives the number before that. */
   Future<Long> add(long delta, Deadline deadline) {
-    // A new cluster refuses additions until it has a version, although it lets other writes wait.
-    return Retry.until(
-        channel.scheduler(),
-        deadline,
-        refusal -> ClientErrors.is(refusal, ErrorKinds.NO_LEADER) && !channel.link().retries(),
-        () -> channel.send(LinkCalls.add(key, delta, stopsAtZero).until(deadline)));
+    return channel.send(LinkCalls.add(key, delta, stopsAtZero).until(deadline));
   }
 
   /** Sets the number if the key has this mod revision, and tells whether it had. */

@@ -109,7 +109,9 @@ public interface InternalClient extends BalsaClient {
   /** Works like {@link #lease}. */
   Future<KeptLease> keptLease(long ttlSeconds);
 
-  /** Grants a lease that is never renewed or revoked, and so expires after its time to live. */
+  /**
+   * Grants a lease that nobody renews or revokes. It expires, or is dropped when it has no keys.
+   */
   Future<LeaseInfo> expiringLease(long ttlSeconds);
 
   /** Grants a lease, and keeps it alive through outages of any length. */

@@ -283,7 +283,7 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<LeaseInfo> expiringLease(long ttlSeconds) {
-    return channel.send(LinkCalls.grantLease(ttlSeconds)).map(LeaseStatus::info);
+    return expiringKeys.grant(ttlSeconds);
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.balsa.engine.backup;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
-import io.balsa.engine.Lineage;
+import io.balsa.engine.BackupLabel;
 import io.balsa.mvcc.ItemLoader;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Values;
@@ -38,7 +38,7 @@ public final class EtcdBackupReader {
    * @param keys as if everything before their revision were compacted
    */
   public record Contents(
-      long clusterId, EntryId applied, Lineage lineage, Store keys, Auth users) {}
+      long clusterId, EntryId applied, BackupLabel label, Store keys, Auth users) {}
 
   private final BoltReader database;
   private final Values values;
@@ -85,9 +85,8 @@ public final class EtcdBackupReader {
     EntryId applied =
         new EntryId(number(EtcdSchema.APPLIED_TERM), number(EtcdSchema.APPLIED_INDEX));
     return own == null
-        ? new Contents(0, applied, Lineage.NONE, items.finish(), users)
-        : new Contents(
-            own.clusterId(), own.applied(), own.label().lineage(), items.finish(), users);
+        ? new Contents(0, applied, BackupLabel.NONE, items.finish(), users)
+        : new Contents(own.clusterId(), own.applied(), own.label(), items.finish(), users);
   }
 
   /** A number of the bucket {@code meta}, 0 if it is missing. */

@@ -181,6 +181,7 @@ final class Applier implements StateMachine.Listener {
   public void commandApplied(Envelope proposal, Command command, Result result) {
     state.counts().proposalsApplied++;
     if (!(command instanceof Command.LeaseExpire
+        || command instanceof Command.LeaseDrop
         || command instanceof Command.LeaseCheckpoint
         || command instanceof Command.Compact
         || result instanceof Result.Refused)) {

@@ -34,10 +34,17 @@ public sealed interface Command {
    *
    * @param id not 0; the proposer picks one where the client did not
    * @param ttlSeconds 1 or more; raised to the minimum by the proposer
+   * @param emptySeconds how long the lease stays while it has no keys, see {@link LeaseDrop}; 0 for
+   *     an ordinary lease, which stays until it expires
    */
-  record LeaseGrant(long id, long ttlSeconds) implements Command {
+  record LeaseGrant(long id, long ttlSeconds, long emptySeconds) implements Command {
     /** The longest, as in etcd: 285 years, which in nanoseconds just fit into a long. */
     public static final long TTL_SECONDS_MAX = 9_000_000_000L;
+
+    /** Grants an ordinary lease. */
+    public LeaseGrant(long id, long ttlSeconds) {
+      this(id, ttlSeconds, 0);
+    }
   }
 
   /** Ends a lease and deletes its keys under one revision. */
@@ -53,6 +60,12 @@ public sealed interface Command {
    * @param renewals the count of renewals that the leader had seen, which the lease still must have
    */
   record LeaseExpire(long id, long renewals) implements Command {}
+
+  /**
+   * The leader's revocation of a lease that has had no keys for the {@link LeaseGrant#emptySeconds}
+   * of its grant. It is refused if the lease has a key again, so it never deletes one.
+   */
+  record LeaseDrop(long id) implements Command {}
 
   /**
    * The leader's record of how long leases still have, for who leads next. Without effect on a

@@ -36,6 +36,8 @@ public final class CommandCodec {
   private static final int WRITE_ONCE = 21;
   private static final int LEASE_CHECKPOINT = 22;
   private static final int RAISE_REVISION = 23;
+  private static final int LEASE_GRANT_MARKED = 24;
+  private static final int LEASE_DROP = 25;
 
   private static final int PUT_PREVIOUS = 1;
   private static final int PUT_IGNORE_VALUE = 2;
@@ -77,7 +79,14 @@ public final class CommandCodec {
     } else if (command instanceof Command.RaiseRevision raise) {
       writer.u8(RAISE_REVISION).varint(raise.revision());
     } else if (command instanceof Command.LeaseGrant grant) {
-      writer.u8(LEASE_GRANT).varint(grant.id()).varint(grant.ttlSeconds());
+      boolean isMarked = grant.emptySeconds() != 0;
+      writer.u8(isMarked ? LEASE_GRANT_MARKED : LEASE_GRANT);
+      writer.varint(grant.id()).varint(grant.ttlSeconds());
+      if (isMarked) {
+        writer.varint(grant.emptySeconds());
+      }
+    } else if (command instanceof Command.LeaseDrop drop) {
+      writer.u8(LEASE_DROP).varint(drop.id());
     } else if (command instanceof Command.LeaseRevoke revoke) {
       writer.u8(LEASE_REVOKE).varint(revoke.id());
     } else if (command instanceof Command.LeaseKeepAlive keepAlive) {
@@ -117,6 +126,9 @@ public final class CommandCodec {
       case COMPACT -> new Command.Compact(reader.varint());
       case RAISE_REVISION -> new Command.RaiseRevision(reader.varint());
       case LEASE_GRANT -> new Command.LeaseGrant(reader.varint(), reader.varint());
+      case LEASE_GRANT_MARKED ->
+          new Command.LeaseGrant(reader.varint(), reader.varint(), reader.varint());
+      case LEASE_DROP -> new Command.LeaseDrop(reader.varint());
       case LEASE_REVOKE -> new Command.LeaseRevoke(reader.varint());
       case LEASE_KEEP_ALIVE -> new Command.LeaseKeepAlive(reader.varint());
       case LEASE_EXPIRE -> new Command.LeaseExpire(reader.varint(), reader.varint());

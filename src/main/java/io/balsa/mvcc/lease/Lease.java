@@ -12,11 +12,13 @@ package io.balsa.mvcc.lease;
  *     has since the grant or renewal; 1 or more, never too little. A leader that knows nothing
  *     better gives it so much
  * @param owner who may use it as a session, see {@code Credentials#owner}; 0 for anybody
+ * @param emptySeconds how long it stays while it has no keys; 0 if it stays until it expires
  */
-public record Lease(long id, long ttlSeconds, long renewals, long remainingSeconds, long owner) {
-  /** A lease without an owner. */
+public record Lease(
+    long id, long ttlSeconds, long renewals, long remainingSeconds, long owner, long emptySeconds) {
+  /** An ordinary lease without an owner. */
   public Lease(long id, long ttlSeconds, long renewals, long remainingSeconds) {
-    this(id, ttlSeconds, renewals, remainingSeconds, 0);
+    this(id, ttlSeconds, renewals, remainingSeconds, 0, 0);
   }
 
   /** A lease that was granted or renewed just now. */

@@ -8,8 +8,9 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 
 /**
- * Takes leases, writes keys under them, keeps them alive for a while, and lets them go. That none
- * ends early is judged by the {@link Oracle}.
+ * Takes leases, writes keys under them, keeps them alive for a while, and lets them go. Some are
+ * marked to be dropped when another client takes their key. That none ends early is judged by the
+ * {@link Oracle}.
  */
 final class LeaseClient extends SimClient {
   private static final Bytes KEY = Bytes.utf8("l/key");
@@ -45,7 +46,7 @@ final class LeaseClient extends SimClient {
   private void grant() {
     renewals = random.nextInt(8);
     ask(
-        new Request.Change(new Command.LeaseGrant(0, 1 + random.nextInt(6))),
+        new Request.Change(new Command.LeaseGrant(0, 1 + random.nextInt(6), random.nextInt(3))),
         2_000,
         reply -> {
           if (reply instanceof Reply.Lease granted) {

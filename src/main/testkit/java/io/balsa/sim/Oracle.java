@@ -251,6 +251,10 @@ final class Oracle {
     } else if (applied.result() instanceof Result.Lease lease) {
       leases.put(lease.id(), new LeaseTime(lease.ttlSeconds(), now));
     } else if (applied.result() instanceof Result.LeaseEnded ended) {
+      Violation.unless(
+          !(command instanceof Command.LeaseDrop) || ended.deletedKeys() == 0,
+          "lease %x was dropped with its keys",
+          ended.id());
       leases.remove(ended.id());
     }
     Violation.unless(

@@ -1,6 +1,7 @@
 package io.balsa.client.lease;
 
 import static io.balsa.protocol.RequestKind.LEASE_GRANT;
+import static io.balsa.protocol.RequestKind.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -9,12 +10,16 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.kit.Seed;
 import io.balsa.sim.ClientCluster;
+import io.vertx.core.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests puts with a TTL, in virtual time. */
 class ExpiringPutTest {
+  private static final long DAY_SECONDS = 86_400;
+
   private final ClientCluster cluster = new ClientCluster(Seed.of(ExpiringPutTest.class));
   private final FaultyLink link = cluster.faultyLink();
   private final BalsaClient client = cluster.client(link);
@@ -48,6 +53,78 @@ class ExpiringPutTest {
 
     assertThat(link.sent(LEASE_GRANT)).isLessThan(12);
     assertExpiresAfter(30_000);
+  }
+
+  /** Waits for the request timeout, for which the cluster keeps a lease without keys. */
+  private void awaitDrops() {
+    cluster.advance(link.timeoutMillis() + 1_500);
+  }
+
+  @Test
+  void aRewrittenKeyLeavesOneLeaseAndADeletedKeyNone() {
+    int most = 0;
+    for (int i = 0; i < 200; i++) {
+      cluster.advance(1_100);
+      cluster.await(client.put("balsa/k", "v" + i, ttl(DAY_SECONDS)));
+      most = Math.max(most, cluster.leaseCount());
+    }
+
+    assertThat(most).isLessThanOrEqualTo((int) (link.timeoutMillis() / 1_000) + 2);
+    awaitDrops();
+    assertThat(cluster.leaseCount()).isOne();
+    cluster.await(client.delete("balsa/k"));
+    awaitDrops();
+    assertThat(cluster.leaseCount()).isZero();
+  }
+
+  @Test
+  void closedClientsAndRefusedPutsLeaveNoLease() {
+    cluster.await(client.put("balsa/k", "permanent"));
+    for (int i = 0; i < 20; i++) {
+      BalsaClient brief = cluster.client();
+      cluster.failure(brief.put("balsa/k", "v", ttl(DAY_SECONDS).setIfExists(false)));
+      cluster.await(brief.put("balsa/other", "v", ttl(2 * DAY_SECONDS)));
+      cluster.await(brief.close());
+    }
+
+    awaitDrops();
+
+    assertThat(cluster.leaseCount()).isOne();
+  }
+
+  @Test
+  void aUsersEmptyLeaseStays() {
+    String lease = cluster.await(client.lease(3_600)).id();
+
+    awaitDrops();
+
+    cluster.await(client.put("balsa/k", "v", new PutOptions().setLeaseId(lease)));
+    assertThat(cluster.leaseCount()).isOne();
+  }
+
+  /** Keys that expire at one time of day find leases that were granted for it long before. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void putsSucceedAfterAllLeasesThatTheyCouldShareWereDropped(boolean inSession) {
+    BalsaClient writer = inSession ? cluster.await(client.exactlyOnce(600)) : client;
+    long start = cluster.millis();
+    cluster.await(writer.put("balsa/k", "its lease ends at 201 s", ttl(200)));
+    cluster.advance(start + 500 - cluster.millis());
+    cluster.await(writer.put("balsa/k", "its lease ends at 199.5 s", ttl(198)));
+    cluster.await(writer.delete("balsa/k"));
+    cluster.advance(start + 99_200 - cluster.millis());
+    int grants = link.sent(LEASE_GRANT);
+    int puts = link.sent(PUT);
+
+    cluster.await(
+        Future.all(
+            Stream.of("k", "l", "m")
+                .map(key -> writer.put("balsa/" + key, "v", ttl(100)))
+                .toList()));
+
+    assertThat(link.sent(PUT) - puts).as("two dropped leases and a new one").isEqualTo(9);
+    assertThat(link.sent(LEASE_GRANT) - grants).isOne();
+    assertExpiresAfter(100_000);
   }
 
   @Test

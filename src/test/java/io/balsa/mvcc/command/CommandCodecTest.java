@@ -46,6 +46,8 @@ class CommandCodecTest {
             new Command.WriteOnce(
                 new Once(Long.MIN_VALUE, Long.MAX_VALUE), new Op.DeleteRange(KeyRange.ALL, true)),
             new Command.LeaseGrant(-1, 9_000_000_000L),
+            new Command.LeaseGrant(1, 86_401, 7),
+            new Command.LeaseDrop(-1),
             new Command.LeaseCheckpoint(List.of()),
             new Command.LeaseCheckpoint(
                 List.of(
@@ -94,6 +96,8 @@ class CommandCodecTest {
         .isEqualTo("040108016b00050000");
     assertThat(hex(new Command.Compact(300))).isEqualTo("10ac02");
     assertThat(hex(new Command.LeaseGrant(1, 2))).isEqualTo("110102");
+    assertThat(hex(new Command.LeaseGrant(1, 2, 3))).isEqualTo("18010203");
+    assertThat(hex(new Command.LeaseDrop(1))).isEqualTo("1901");
     assertThat(hex(new Command.LeaseRevoke(1))).isEqualTo("1201");
     assertThat(hex(new Command.LeaseKeepAlive(1))).isEqualTo("1301");
     assertThat(hex(new Command.LeaseExpire(1, 2))).isEqualTo("140102");

@@ -127,11 +127,6 @@ public final class LocalLink implements Link {
   }
 
   @Override
-  public boolean retries() {
-    return false;
-  }
-
-  @Override
   public Future<Membership> updateMember(String member, List<String> peerUrls) {
     JsonObject document = new JsonObject().put("member", member).put("peerUrls", peerUrls);
     return administer(document, Requests::memberUpdate).map(Membership::new);

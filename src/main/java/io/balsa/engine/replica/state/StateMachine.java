@@ -416,6 +416,7 @@ public final class StateMachine {
   private void followCluster() {
     store.limitLongAnswers(cluster.longAnswerBytesMax());
     store.rememberSources(cluster.version() >= ClusterVersion.ANSWER_SOURCES);
+    store.keepLeasesInAdditions(cluster.version() >= ClusterVersion.LEASED_ADDITIONS);
   }
 
   private void applyChange(Entry entry, Listener listener) throws MalformedException {

@@ -103,7 +103,9 @@ public final class Admission {
     if (write.onlyIf().isImpossible()) {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
     }
-    if (write.op() instanceof Op.Put put && put.adds() && !state.cluster().hasOutcomes()) {
+    // A new cluster holds all writes until its first version, and every peer supports additions.
+    boolean takesAdditions = state.cluster().hasOutcomes() || state.awaitsFirstVersion();
+    if (write.op() instanceof Op.Put put && put.adds() && !takesAdditions) {
       return cluster.refusalBelow(ClusterVersion.OUTCOMES, "adding to a number");
     }
     Op op = write.onlyIf().guard(write.op());
@@ -267,7 +269,9 @@ public final class Admission {
       id = random.nextLong() >>> 1;
     }
     long ttlSeconds = Math.max(grant.ttlSeconds(), state.options().leaseTtlSecondsMin);
-    return add(asked, new Command.LeaseGrant(id, ttlSeconds), 0, new Cost(LEASE_BYTES, 0), null);
+    boolean mayMark = state.cluster().version() >= ClusterVersion.DROPPED_LEASES;
+    Command granted = new Command.LeaseGrant(id, ttlSeconds, mayMark ? grant.emptySeconds() : 0);
+    return add(asked, granted, 0, new Cost(LEASE_BYTES, 0), null);
   }
 
   /**

@@ -69,7 +69,8 @@ public final class Backups implements ReplicaPart {
                 state.membership().confState(),
                 new BackupLabel(
                     replica.options().managed.map(ManagedSettings::token).orElse(""),
-                    state.cluster().lineage())),
+                    state.cluster().lineage(),
+                    state.cluster().version())),
             state.store(),
             state.auth().state(),
             withHistory);

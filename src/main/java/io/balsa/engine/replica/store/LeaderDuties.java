@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Proposals that the leader makes itself: the expiry of leases, records of the time that long
- * leases have left, and compactions. Every member keeps the clocks, so that a new leader can
- * continue.
+ * Proposals that the leader makes itself: the expiry of leases, the drop of empty ones, records of
+ * the time that long leases have left, and compactions. Every member keeps the clocks, so that a
+ * new leader can continue.
  */
 public final class LeaderDuties implements ReplicaPart {
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -32,6 +32,7 @@ public final class LeaderDuties implements ReplicaPart {
   private final ReplicaState state;
   private final IndexQuota index;
   private final LeaseNote note;
+  private final EmptyLeases emptyLeases = new EmptyLeases(RETRY_NANOS, LEASES_PER_TICK_MAX);
   private PastValue recent;
   private PastValue retained; // By periodic compaction.
   private LeaseClock leases;
@@ -99,10 +100,10 @@ public final class LeaderDuties implements ReplicaPart {
     note.tick(state.applied(), nowNanos, state.out());
     recent.sample(store.revision(), nowNanos);
     retained.sample(store.revision(), nowNanos);
+    List<Command> commands = new ArrayList<>(emptyLeases.due(store, nowNanos, state.nextTick()));
     if (leadingTerm == 0) {
       return List.of();
     }
-    List<Command> commands = new ArrayList<>();
     List<Command.Remaining> remaining = new ArrayList<>();
     for (LeaseClock.Due due : leases.due(nowNanos, LEASES_PER_TICK_MAX)) {
       if (due.remainingSeconds() == 0) {

@@ -146,7 +146,7 @@ class DataCopiesTest {
           -writes, // The clocks run backwards.
           writes,
           BackupListing.Pin.NONE,
-          this == OF_SUCCESSOR ? new BackupLabel(TOKEN, RECOVERED) : BackupLabel.NONE,
+          this == OF_SUCCESSOR ? new BackupLabel(TOKEN, RECOVERED, 0) : BackupLabel.NONE,
           isReadable ? new EntryId(term, writes) : EntryId.ZERO,
           isReadable ? "" : path() + " cannot be read");
     }

@@ -148,7 +148,7 @@ class SurvivorsTest {
         index,
         index,
         BackupListing.Pin.NONE,
-        new BackupLabel("t", new Lineage(List.of(links))),
+        new BackupLabel("t", new Lineage(List.of(links)), 0),
         new EntryId(term, index),
         "");
   }
