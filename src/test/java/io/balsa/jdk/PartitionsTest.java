@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
+import io.balsa.client.scope.Scopes;
+import io.balsa.kit.Await;
+import io.balsa.kit.LogLines;
+import io.balsa.kit.TestUsers;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the aspects of partitions that need the JDK API: threads, interrupts and suspension. */
@@ -30,6 +35,22 @@ class PartitionsTest {
       Thread.currentThread().join();
     } finally {
       workers.remove(scope.partition());
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aPermissionErrorNamesAPrefixThatIsSufficient() {
+    TestUsers users = new TestUsers(Stores.url(balsa)).enable();
+    try (BalsaStore store = Stores.as("u", Await.LIMIT, users.url());
+        LogLines log = LogLines.of(Scopes.class.getPackage())) {
+      store.partitions("feed", 4).whileOwning(this::workUntilInterrupted);
+      until(() -> log.count("WARN", "the prefix balsa/partitions/feed/\"") > 0);
+
+      users.permit(
+          users.token("root"), "READWRITE", "balsa/partitions/feed/", "balsa/partitions/feed0");
+
+      until(() -> workers.size() == 4);
     }
   }
 

@@ -2,6 +2,7 @@ package io.balsa.client.scope;
 
 import io.balsa.client.LockOptions;
 import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lock.HeldLock;
 import io.balsa.client.partition.PartitionRanges;
@@ -139,7 +140,13 @@ final class PartitionRoutine implements ClientRoutine {
   private Future<HeldLock> lock(String prefix, int holders, Acquisition call) {
     return holder
         .map(options::setHolder)
-        .compose(named -> partitions.locks().lock(() -> prefix, holders, named, call.cancelled()));
+        .compose(named -> partitions.locks().lock(() -> prefix, holders, named, call.cancelled()))
+        .recover(
+            failure -> // The prefix of one lock would not be enough.
+            Future.failedFuture(
+                    ClientErrors.isDenied(failure)
+                        ? ClientErrors.deniedOn(failure, partitions.keys().prefix())
+                        : failure));
   }
 
   private void follow(BitSet next) {
