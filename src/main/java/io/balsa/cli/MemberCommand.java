@@ -102,24 +102,44 @@ final class MemberCommand {
       throws Exception {
     ProgressLines lines = new ProgressLines(spec, streams, progress, "waiting");
     try (Cluster cluster = options.open(spec)) {
-      Admin admin = cluster.client().admin();
-      while (true) {
-        try {
-          Membership members = cluster.write(() -> admin.promoteMember(member));
-          Outcomes.print(
-              spec, json, members.toJson(), "member " + SafeText.line(member) + " votes");
-          return BalsaCommand.OK;
-        } catch (CommandException e) {
-          boolean isBehind = e.is("conflict") || e.is("no-leader");
-          if (!wait
-              || !isBehind
-              || status(cluster).filter(MemberStatus::isManaged).isPresent() // It refuses for good.
-              || cluster.read(admin::members).find(member).filter(MemberInfo::learner).isEmpty()) {
-            throw e;
-          }
-          lines.reached(e.getMessage());
-          cluster.pause(ASK_AGAIN_MILLIS);
+      Membership members =
+          wait
+              ? promoteWhenCaughtUp(cluster, member, lines)
+              : cluster.write(() -> cluster.client().admin().promoteMember(member));
+      Outcomes.print(spec, json, members.toJson(), "member " + SafeText.line(member) + " votes");
+      return BalsaCommand.OK;
+    }
+  }
+
+  /**
+   * Repeats a promotion while the member is a learner. The leader holds such a request while the
+   * learner is behind, so an attempt can also time out with an unknown outcome.
+   */
+  private static Membership promoteWhenCaughtUp(Cluster cluster, String member, ProgressLines lines)
+      throws Exception {
+    Admin admin = cluster.client().admin();
+    CommandException unknown = null; // An attempt that may still take effect.
+    while (true) {
+      try {
+        return cluster.write(() -> admin.promoteMember(member));
+      } catch (CommandException e) {
+        unknown = e.exitCode() == BalsaCommand.UNKNOWN ? e : unknown;
+        CommandException failure = unknown == null ? e : unknown;
+        boolean isBehind = e.is("conflict") || e.is("no-leader") || e.equals(unknown);
+        // A managed cluster refuses for good.
+        if (!isBehind || status(cluster).filter(MemberStatus::isManaged).isPresent()) {
+          throw failure;
         }
+        Membership members = cluster.await(() -> admin.members().otherwiseEmpty());
+        Optional<MemberInfo> found = Optional.ofNullable(members).flatMap(all -> all.find(member));
+        if (found.filter(MemberInfo::learner).isEmpty()) {
+          if (found.isPresent() && unknown != null) {
+            return members;
+          }
+          throw failure;
+        }
+        lines.reached(e.getMessage());
+        cluster.pause(ASK_AGAIN_MILLIS);
       }
     }
   }
