@@ -1,6 +1,5 @@
 package io.balsa.jdk;
 
-import io.balsa.client.core.ClientErrors;
 import io.balsa.client.scope.Acquisition;
 import io.balsa.client.scope.HoldRequest;
 import io.vertx.core.Future;
@@ -42,23 +41,20 @@ final class LockContender extends Contender<Hold> {
   /** The caller's transaction may have lent the lock to asynchronous work that is still running. */
   @Override
   Future<Hold> attempt(Future<?> giveUp) {
-    TransactionalLock own = kept().filter(lock -> lock.isKeptBy(caller)).orElse(null);
-    if (own == null) {
-      return super.attempt(giveUp);
+    return kept()
+        .filter(lock -> lock.isKeptBy(caller))
+        .map(own -> own.inTurn(() -> attemptInTurn(own, giveUp), giveUp))
+        .orElseGet(() -> super.attempt(giveUp));
+  }
+
+  private Optional<Future<Hold>> attemptInTurn(TransactionalLock own, Future<?> giveUp) {
+    if (!own.isKeptBy(caller)) {
+      return Optional.of(attempt(giveUp));
     }
     if (own.state().reason() != null) {
-      return Future.failedFuture(own.reason());
+      return Optional.of(Future.failedFuture(own.reason()));
     }
-    Optional<Hold> again = own.takeAgainInTurn(name.isRead(), isScoped, site);
-    if (again.isPresent()) {
-      return Future.succeededFuture(again.get());
-    }
-    return Future.any(own.nextTurn(), own.acquisition.alarm(), giveUp)
-        .compose(
-            any ->
-                giveUp.isComplete()
-                    ? Future.failedFuture(ClientErrors.lockBusy())
-                    : attempt(giveUp));
+    return own.takeAgain(name.isRead(), isScoped, site).map(Future::succeededFuture);
   }
 
   @Override

@@ -8,10 +8,13 @@ import io.balsa.client.spi.InternalClient;
 import io.balsa.transaction.SpringTransaction;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +35,13 @@ final class TransactionalLock extends Tenure {
   private final String storedName;
   private volatile List<Keeper> keepers = List.of(); // Oldest first. Written while holding "this".
   private boolean hasQueue; // Whether a keeper's thread has had to wait. Guarded by this.
-  private Promise<Void> turn; // Null unless a request waits for its turn. Confined to the loop.
+  private SequencedSet<Waiter> waiters; // Null before the first. Confined to the loop.
 
   /** How long a thread's open transaction has kept the lock while the work had unlocked it. */
   record Keeping(String thread, long millis) {}
+
+  /** A request of a keeper's thread; see {@link #inTurn}. */
+  private record Waiter(Supplier<Optional<Future<Hold>>> attempt, Promise<Hold> outcome) {}
 
   /** Must be called on the loop. */
   TransactionalLock(
@@ -102,18 +108,11 @@ final class TransactionalLock extends Tenure {
   }
 
   /**
-   * Works like {@link #takeAgain}, unless another request is waiting. Must be called on the loop.
-   */
-  Optional<Hold> takeAgainInTurn(boolean isRead, boolean isScoped, Throwable site) {
-    return turn == null ? takeAgain(isRead, isScoped, site) : Optional.empty();
-  }
-
-  /**
    * Returns a new hold, if the work has unlocked and only transactions keep the lock.
    *
    * @param isRead whether the hold is for a reader, and so is downgraded after the transaction
    */
-  private synchronized Optional<Hold> takeAgain(boolean isRead, boolean isScoped, Throwable site) {
+  synchronized Optional<Hold> takeAgain(boolean isRead, boolean isScoped, Throwable site) {
     if (!state().isOnlyKept(/* fromReader= */ false)) {
       return Optional.empty();
     }
@@ -128,19 +127,37 @@ final class TransactionalLock extends Tenure {
     return Optional.of(hold);
   }
 
-  /** Completes when the work unlocks, or a transaction ends. Must be called on the loop. */
-  Future<Void> nextTurn() {
-    if (turn == null) {
-      turn = Promise.promise();
+  /**
+   * Queues a request behind the earlier ones. Only the first is attempted, whenever the work
+   * unlocks, a transaction ends or the lock is in danger. Must be called on the loop.
+   *
+   * @param attempt returns the request's outcome, or nothing if the request must go on waiting
+   */
+  Future<Hold> inTurn(Supplier<Optional<Future<Hold>>> attempt, Future<?> giveUp) {
+    if (waiters == null) {
+      waiters = new LinkedHashSet<>();
+      acquisition.alarm().onComplete((_, _) -> loop.run(this::offerTurn));
     }
-    return turn.future();
+    Waiter waiter = new Waiter(attempt, Promise.promise());
+    waiters.add(waiter);
+    offerTurn();
+    giveUp.onComplete((_, _) -> loop.run(() -> withdraw(waiter)));
+    return waiter.outcome().future();
+  }
+
+  private void withdraw(Waiter waiter) {
+    if (waiters.remove(waiter)) {
+      waiter.outcome().fail(ClientErrors.lockBusy());
+    }
   }
 
   private void offerTurn() {
-    Promise<Void> due = turn;
-    turn = null;
-    if (due != null) {
-      due.complete();
+    while (waiters != null && !waiters.isEmpty()) {
+      Optional<Future<Hold>> outcome = waiters.getFirst().attempt().get();
+      if (outcome.isEmpty()) {
+        return;
+      }
+      outcome.get().onComplete(waiters.removeFirst().outcome());
     }
   }
 

@@ -11,6 +11,7 @@ import io.balsa.kit.LogLines;
 import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaLockRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -295,6 +296,30 @@ class LockInTransactionTest {
         });
 
     assertThat(steps).containsExactly("first", "second", "third");
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  /** If each unlock woke all waiters, they would need 200 million attempts, and lose the lease. */
+  @Test
+  @Tag("extended")
+  void manyAsynchronousCallsBehindTheirOwnTransactionRunInOrder() {
+    int count = 20_000;
+    CompletableFuture<Void> first = new CompletableFuture<>();
+    List<Integer> order = new ArrayList<>(); // Guarded by the lock.
+
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          CompletionStage<?> last = lock.callAsync(_ -> first);
+          for (int i = 0; i < count; i++) {
+            int number = i;
+            last = lock.callAsync(_ -> CompletableFuture.completedFuture(order.add(number)));
+          }
+          first.complete(null);
+          done(last);
+        });
+
+    assertThat(order).hasSize(count).isSorted();
     assertThat(ends).containsExactly("commit under the lock");
   }
 
