@@ -266,6 +266,21 @@ class StoppingVerticleTest {
     await(await(embedded.lock("l")).unlock());
   }
 
+  @Test
+  void aCampaignThatIsRepeatedDuringTheStopIsWithdrawnToo() {
+    BalsaClient embedded = startMember();
+    Supplier<Future<?>> campaign = () -> embedded.election("e").campaign(Buffer.buffer("late"));
+    Promise<Throwable> refusal = Promise.promise();
+    Supplier<Future<?>> onStop =
+        () -> campaign.get().andThen(outcome -> refusal.complete(outcome.cause())).otherwiseEmpty();
+    String id = await(closing.deployVerticle(new Verticle(NOTHING, onStop)));
+
+    await(closing.undeploy(id));
+
+    assertThat(await(refusal.future())).hasMessageContaining("undeployed");
+    await(await(embedded.election("e").campaign(Buffer.buffer("next"))).resign());
+  }
+
   private static Future<Void> done() {
     return Future.succeededFuture();
   }

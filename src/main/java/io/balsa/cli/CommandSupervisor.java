@@ -23,6 +23,7 @@ final class CommandSupervisor {
   /** Java and shells report a process that a signal has ended as this plus the signal's number. */
   static final int SIGNALLED = 128;
 
+  private static final int SIGPIPE = 13;
   private static final int SIGNAL_MAX = 64;
   private static final long LATE_SIGNAL_MILLIS = 250;
   private static final long POLL_MILLIS = 50;
@@ -86,8 +87,10 @@ final class CommandSupervisor {
     return signals.first().isDone() || lost.isDone();
   }
 
+  /** SIGPIPE asks for no stop: it is how a script with {@code pipefail} fails in a pipeline. */
   private static boolean isSignalCode(int exitCode) {
-    return exitCode > SIGNALLED && exitCode <= SIGNALLED + SIGNAL_MAX;
+    int signal = exitCode - SIGNALLED;
+    return signal > 0 && signal <= SIGNAL_MAX && signal != SIGPIPE;
   }
 
   /**

@@ -103,7 +103,11 @@ public final class Scopes {
    */
   <T> Future<T> acquire(
       HoldRequest request, HoldState initial, Future<?> stop, Function<Acquisition, T> toHandle) {
-    CallingVerticle verticle = CallingVerticle.currentUnlessInStop();
+    // A stop method may need a lock to clean up, but never a leadership.
+    CallingVerticle verticle =
+        request.kind() == HoldRequest.Kind.ELECTION
+            ? CallingVerticle.current()
+            : CallingVerticle.currentUnlessInStop();
     Scheduler caller = clientContext.scheduler().ofCaller();
     return clientContext.call(
         () -> {

@@ -337,7 +337,7 @@ final class Applier implements StateMachine.Listener {
         duties.renewed(state.store().lease(lease.id()).orElseThrow(), state.nowNanos());
       }
     } else if (result instanceof Result.LeaseEnded leaseEnded) {
-      duties.leases().ended(leaseEnded.id());
+      duties.ended(leaseEnded.id());
       if (command instanceof Command.LeaseExpire) {
         state.counts().leasesExpired++;
       }

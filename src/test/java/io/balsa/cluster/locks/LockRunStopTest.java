@@ -243,7 +243,7 @@ class LockRunStopTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 128, 255})
+  @ValueSource(ints = {0, 128, 141, 255})
   void anOrdinaryExitReleasesTheLockAndLeavesTheBackgroundAlone(int code) throws Exception {
     start(RUN + "sh -c 'sh worker & read line; exit " + code + "'");
 

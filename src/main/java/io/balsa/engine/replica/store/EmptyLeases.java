@@ -32,6 +32,11 @@ final class EmptyLeases {
     this.dueMax = dueMax;
   }
 
+  /** Forgets a lease that has ended. */
+  void ended(long id) {
+    clock.ended(id);
+  }
+
   /** Returns the drops that a leader should propose now. Call it in each tick, on every member. */
   List<Command> due(Store store, long nowNanos, NextTick nextTick) {
     for (Lease lease : store.takeEmptiedLeases()) {

@@ -32,10 +32,10 @@ public final class LeaderDuties implements ReplicaPart {
   private final ReplicaState state;
   private final IndexQuota index;
   private final LeaseNote note;
-  private final EmptyLeases emptyLeases = new EmptyLeases(RETRY_NANOS, LEASES_PER_TICK_MAX);
   private PastValue recent;
   private PastValue retained; // By periodic compaction.
   private LeaseClock leases;
+  private EmptyLeases emptyLeases;
   private long leadingTerm; // 0 while this member does not lead.
   private long compactAskedNanos;
   private long compactAsked; // The revision; it is applied once the store has reached it.
@@ -67,6 +67,7 @@ public final class LeaderDuties implements ReplicaPart {
                     * GRACE_IN_SHORTEST_LEASES
                     * 1_000
                     * NANOS_PER_MILLI));
+    emptyLeases = new EmptyLeases(RETRY_NANOS, LEASES_PER_TICK_MAX);
     state.store().leases().forEach(lease -> renewed(lease, state.nowNanos()));
     recent = new PastValue(RECENT_NANOS);
     retained = new PastValue(state.options().autoCompaction.retention() * NANOS_PER_MILLI);
@@ -75,6 +76,12 @@ public final class LeaderDuties implements ReplicaPart {
   /** A lease was granted or renewed, now or before this member came to know of it. */
   public void renewed(Lease lease, long nowNanos) {
     leases.renewed(lease, note.times().seen(lease.renewals(), nowNanos), nowNanos);
+  }
+
+  /** A lease was revoked or dropped, or has expired. */
+  public void ended(long lease) {
+    leases.ended(lease);
+    emptyLeases.ended(lease);
   }
 
   public LeaseClock leases() {
