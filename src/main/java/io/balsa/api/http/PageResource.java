@@ -25,6 +25,7 @@ final class PageResource {
           "main.js",
           "elements.js",
           "update.js",
+          "focus.js",
           "outcomes.js",
           "api.js",
           "cluster.js",

@@ -16,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -82,6 +83,21 @@ final class Browser implements AutoCloseable {
     driver.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  /** Runs the steps while another window shows a URL, once that window has shown the text. */
+  void beside(String url, String text, Runnable steps) {
+    String first = driver.getWindowHandle();
+    String second = driver.switchTo().newWindow(WindowType.WINDOW).getWindowHandle();
+    try {
+      go(url);
+      await(text);
+      driver.switchTo().window(first);
+      steps.run();
+    } finally {
+      driver.switchTo().window(second).close();
+      driver.switchTo().window(first);
+    }
   }
 
   void reload() {

@@ -16,6 +16,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestJobs;
+import io.balsa.kit.TimeLimits;
 import io.balsa.protocol.NodeListing;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -27,12 +28,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
 /** The live page in a real browser, with real members. */
@@ -309,11 +313,9 @@ class LivePageTest {
     assertThat(saved.text()).isEqualTo("\uFEFFa=1\r\nb=2\r\nc=3\r\n");
     assertThat(saved.header("Balsa-Lease")).isEqualTo(lease);
 
-    member.put("edit/leased", "newer");
     browser.append("textarea", "d=4");
-    browser.click("Save");
-    browser.await("the key was changed or deleted after you opened it");
-    assertThat(member.get("/v1/kv/edit/leased").text()).isEqualTo("newer");
+    member.put("edit/leased", "newer");
+    browser.await("This key was changed after you began to edit it.");
     assertThat(browser.script("return document.querySelector('textarea').value"))
         .asString()
         .endsWith("d=4");
@@ -344,8 +346,12 @@ class LivePageTest {
         .containsExactly("a", "a/ 1 key", "bulk/ 1,050 keys", "bulk0", "z/ 1 key", "0xff2f 1 key");
     assertThat(
             browser.script(
-                "return performance.getEntriesByName(location.origin + '/v3/kv/range').length"))
-        .as("requests, of 100 keys each")
+                """
+                const names = performance.getEntriesByType("resource").map(each => each.name);
+                const next = names.filter(name => name.includes("/kv")).slice(1);
+                return [...next, "the next listing"].findIndex(name => !name.endsWith("/v3/kv/range"));
+                """))
+        .as("the requests of the first listing, of 100 keys each")
         .isEqualTo(2L);
 
     browser.click("0xff2f");
@@ -551,7 +557,7 @@ class LivePageTest {
     browser.type(Keys.ENTER);
     browser.await("- two\n+ three");
     browser.click(MARKUP);
-    browser.await("There is no earlier version in the history.");
+    browser.await("The history begins at the key's creation");
     assertThat(browser.script("return document.querySelector('main pre').textContent"))
         .isEqualTo(MARKUP);
     assertThat(browser.script("return document.title")).isEqualTo("Balsa");
@@ -635,6 +641,35 @@ class LivePageTest {
     member.resume();
     browser.await("All 3 members are up");
     cluster.members().forEach(ServerProcess::awaitReady);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void saysSteadilyThatTheQuorumIsLostWhileLeasesAreOpenToo(boolean areFrozen) {
+    cluster.awaitQuiet();
+    ServerProcess member = cluster.followers().get(0);
+    List<ServerProcess> others = cluster.members().stream().filter(each -> each != member).toList();
+    browser.go(member.endpoint().base().toString());
+    browser.await("All 3 members are up");
+    BooleanSupplier saysNoLeader = () -> browser.texts("h1").getFirst().contains("No leader");
+
+    browser.beside(
+        member.endpoint().base() + "/#/leases",
+        "None.",
+        () -> {
+          others.forEach(areFrozen ? ServerProcess::pause : ServerProcess::kill);
+          try {
+            TimeLimits.within(
+                TimeLimits.seconds(6, 15), () -> browser.await("No leader", saysNoLeader));
+            Await.never(
+                "another headline", Duration.ofSeconds(15), () -> !saysNoLeader.getAsBoolean());
+          } finally {
+            others.forEach(areFrozen ? ServerProcess::resume : LivePageTest::launch);
+            cluster.members().forEach(ServerProcess::awaitReady);
+          }
+        });
+
+    browser.await("All 3 members are up");
   }
 
   /**

@@ -3,6 +3,8 @@ package io.balsa.cluster.operations;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Http;
 import io.balsa.kit.TestUsers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -10,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
 
 /** The live page never loses what a user typed, and never hides an outcome. */
 @Tag("slow")
@@ -26,17 +29,20 @@ class PageEditingTest extends PageFixture {
 
   @Test
   void keepsTheTextAfterAConflictAndOverwritesOnlyWhatWasShown() {
-    put("first", "theirs");
+    putUnseen("theirs");
     browser.click("Save");
     browser.await("Rejected: the key was changed");
+    proxy.releaseReads();
 
     browser.click("first");
     browser.await("theirs");
     assertThat(browser.field("textarea")).isEqualTo("old typed");
     assertThat(browser.barriers()).isEmpty();
 
-    put("first", "unseen");
+    putUnseen("unseen");
     browser.click("Overwrite");
+    proxy.awaitWrites(2);
+    proxy.releaseReads();
     browser.await("unseen");
     assertThat(get("first").text()).isEqualTo("unseen");
 
@@ -46,9 +52,71 @@ class PageEditingTest extends PageFixture {
   }
 
   @Test
+  void theOriginalValueCanBeWrittenAfterAConflict() {
+    putUnseen("theirs");
+    browser.click("Save");
+    proxy.awaitWrites(1);
+    proxy.releaseReads();
+    browser.await("This key was changed after you began to edit it.");
+
+    browser.append("textarea", Keys.BACK_SPACE.toString().repeat(" typed".length()));
+
+    assertThat(browser.clickable("Overwrite").isEnabled()).isTrue();
+    put("first", "newer");
+    browser.await("newer");
+    browser.click("Overwrite");
+    browser.await("Key first: Saved.");
+    assertThat(get("first").text()).isEqualTo("old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void warnsThatOverwritingMakesALeasedKeyPermanent(boolean isCreatedAgain) {
+    String lease = grant();
+    putLeased("second", "leased", lease);
+    browser.click("second");
+    browser.awaitField("textarea", "leased");
+    browser.append("textarea", "!");
+
+    Http.send("DELETE", member.url() + "/v1/leases/" + lease, "");
+    if (isCreatedAgain) {
+      put("second", "permanent");
+    }
+    browser.click("second");
+
+    String warning = "no longer has its lease " + lease + ", so overwriting makes it permanent.";
+    browser.await(warning);
+    browser.script("window.confirm = (question) => { window.asked = question; return false; }");
+    browser.click("Overwrite");
+    assertThat(browser.script("return window.asked")).asString().endsWith(warning);
+    assertThat(proxy.answeredWrites()).isZero();
+  }
+
+  @Test
+  void aSaveAfterTheDataWasErasedIsAConflictThatCanBeOverwritten() {
+    FaultyProxy network = showThroughNetwork("keys?key=second");
+    browser.append("textarea", " typed");
+
+    restartEmpty(network, () -> put("second", "anew"));
+
+    browser.click("Overwrite");
+    browser.await("Key second: Saved.");
+    assertThat(get("second").text()).isEqualTo("other typed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Discard my edit", "Save"})
+  void theFocusStaysInTheEditorWhenAButtonGoes(String button) {
+    browser.click(button);
+
+    browser.await(
+        "the focus is in the editor",
+        () -> "editor".equals(browser.focused().getDomAttribute("class")));
+  }
+
+  @Test
   void keepsTheTextOfADeletedKeyUntilItIsDiscarded() {
     await(member.client().delete("first"));
-    browser.click("Save");
     browser.await("This key was deleted after you began to edit it.");
     assertThat(browser.field("textarea")).isEqualTo("old typed");
     assertThat(asksBeforeLeaving()).isTrue();
@@ -62,10 +130,11 @@ class PageEditingTest extends PageFixture {
   @ParameterizedTest
   @CsvSource({"second, 5 bytes", "Cluster, The only member is up"})
   void showsARefusalAfterTheUserHasMovedOn(String link, String textThere) {
-    put("first", "theirs");
+    putUnseen("theirs");
     proxy.holdWrites();
     browser.click("Save");
     proxy.awaitWrites(1);
+    proxy.releaseReads();
     browser.click(link);
     browser.await(textThere);
 
@@ -146,6 +215,12 @@ class PageEditingTest extends PageFixture {
 
     browser.await("+ dots!");
     assertThat(get(key).text()).isEqualTo("dots!");
+  }
+
+  /** Changes the open key, and keeps the page from reading it until the reads are released. */
+  private void putUnseen(String value) {
+    proxy.holdReads(uri -> uri.equals("/v3/kv/range"));
+    put("first", value);
   }
 
   private static boolean asksBeforeLeaving() {

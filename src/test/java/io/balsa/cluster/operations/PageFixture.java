@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.await;
 
 import io.balsa.BalsaOptions;
 import io.balsa.client.KeyValue;
+import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -63,6 +64,23 @@ abstract class PageFixture {
   void show(String view) {
     browser.go(proxy.url() + "#/" + view);
     browser.script("window.confirm = () => true");
+  }
+
+  /** Opens a view like {@link #show}, through a network that can fail. */
+  FaultyProxy showThroughNetwork(String view) {
+    FaultyProxy network = FaultyProxy.start(vertx, member.port());
+    browser.go(network.url() + "/#/" + view);
+    browser.script("window.confirm = () => true");
+    return network;
+  }
+
+  /** Restarts the member with empty data, and fills it before the page can reach it again. */
+  void restartEmpty(FaultyProxy network, Runnable fill) {
+    network.hangUp();
+    member.stop();
+    start(member.options().setDataDir(directory.resolve("empty").toString()));
+    fill.run();
+    network.heal();
   }
 
   long put(String key, String value) {

@@ -3,6 +3,7 @@ package io.balsa.cluster.operations;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Http;
 import io.balsa.kit.TestMember;
@@ -10,10 +11,14 @@ import io.balsa.kit.TestUsers;
 import io.balsa.kit.TimeLimits;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
 
 /** The live page says what it does not know, and says it in plain words. */
 @Tag("slow")
@@ -79,8 +84,7 @@ class PageGapsTest extends PageFixture {
   @ParameterizedTest
   @CsvSource({"keys, 0 keys", "leases, 0 leases"})
   void aViewSaysThatItsMemberIsFrozenAndRecovers(String view, String emptyText) {
-    FaultyProxy network = FaultyProxy.start(vertx, member.port());
-    browser.go(network.url() + "/#/" + view);
+    FaultyProxy network = showThroughNetwork(view);
     browser.await(emptyText);
 
     network.freeze();
@@ -91,6 +95,151 @@ class PageGapsTest extends PageFixture {
 
     browser.await("meanwhile");
     browser.await("the alert has gone", () -> !browser.text().contains("respond"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/members", "/v1/history"})
+  void aViewSaysThatItsMemberFrozeBetweenTwoRequests(String next) {
+    show("cluster");
+    browser.await("The only member is up");
+    AtomicBoolean isFrozen = new AtomicBoolean();
+
+    proxy.holdReads(
+        uri -> {
+          if (uri.startsWith(next)) {
+            isFrozen.set(true);
+          }
+          return isFrozen.get();
+        });
+    browser.await("the member is frozen", isFrozen::get);
+
+    TimeLimits.within(TimeLimits.seconds(6, 15), () -> browser.await("does not respond"));
+    proxy.releaseReads();
+    browser.await("The only member is up");
+  }
+
+  @Test
+  void aSlowReadOfAMemberThatRespondsIsStillShown() {
+    put("slow", "value");
+    proxy.holdReads(uri -> uri.equals("/v3/kv/range"));
+    show("keys");
+    browser.await("a read waits", () -> proxy.heldReads() == 1);
+
+    Await.never(
+        "the read is given up", Duration.ofSeconds(7), () -> !browser.text().contains("Reading…"));
+    proxy.releaseReads();
+
+    browser.await("1 key");
+    assertThat(proxy.heldReads()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"config, 5 bytes", "folder/, inner"})
+  void aClickDuringAShortOutageIsMadeUpFor(String link, String textThere) {
+    put("config", "value");
+    put("folder/inner", "");
+    FaultyProxy network = showThroughNetwork("keys");
+    browser.await("1 folder, 1 key");
+
+    network.hangUp();
+    browser.click(link);
+    browser.await("could not be read");
+    network.heal();
+
+    browser.await(textThere);
+    browser.await("the alerts have gone", () -> !browser.text().contains("respond"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"other/, 1", "a/, 1", "a/, 9"})
+  void aWatchEndsWhenTheRevisionWentBack(String written, int putsAfterwards) {
+    FaultyProxy network = showThroughNetwork("watch?prefix=a/");
+    browser.await("Received all changes");
+    times(3, i -> member.client().put(written + "old" + i, ""));
+    browser.await("up to revision 4.");
+
+    restartEmpty(network, () -> times(putsAfterwards, i -> member.client().put("a/new" + i, "")));
+
+    browser.await("revision went back after revision 4, and is now " + (1 + putsAfterwards) + ".");
+    assertThat(browser.text()).contains("Not watching.").doesNotContain("a/new");
+  }
+
+  @Test
+  void aWatchResumesAfterItsLastPutWasCompacted() {
+    FaultyProxy network = showThroughNetwork("watch?prefix=a/");
+    browser.await("Received all changes");
+    put("a/1", "");
+    await(member.client().delete("a/1"));
+    browser.await("up to revision 3.");
+
+    network.hangUp();
+    browser.await("Interrupted");
+    Http.send("POST", member.url() + "/v1/compact", "{\"revision\":3}");
+    put("a/2", "meanwhile");
+    network.heal();
+
+    browser.await("meanwhile");
+  }
+
+  @Test
+  void theOpenKeyAndTheListFollowChangesFromOutside() {
+    put("config", "one");
+    show("keys?key=config");
+    browser.awaitField("textarea", "one");
+
+    put("config", "two");
+    put("other", "");
+    browser.awaitField("textarea", "two");
+    browser.await("- one\n+ two");
+    browser.await("2 keys");
+
+    await(member.client().delete("config"));
+    browser.await("The key does not exist.");
+  }
+
+  @Test
+  void aChangeFromOutsideKeepsTheVersionsThatAreCompared() {
+    List.of("one", "two", "three").forEach(value -> put("config", value));
+    show("keys?key=config");
+    browser.append("select", Keys.END.toString());
+    browser.await("- one\n+ three");
+
+    put("config", "four");
+    browser.awaitField("textarea", "four");
+    put("config", "five");
+    browser.awaitField("textarea", "five");
+
+    assertThat(browser.text()).contains("- one\n+ three");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aHistoryBeginsAtTheCreationOfItsKey(int versions) {
+    put("config", "former");
+    await(member.client().delete("config"));
+    times(versions, _ -> member.client().put("config", "anew"));
+
+    show("keys?key=config");
+
+    browser.await("The history begins at the key's creation, at revision 4.");
+  }
+
+  @Test
+  void aUserWhoMayNotReadJobsOrNodesIsToldSo() {
+    new TestUsers(member.url()).enable();
+    FaultyProxy network = showThroughNetwork("cluster");
+
+    browser.logIn("u", "upw");
+
+    browser.await("The jobs cannot be read: ");
+    browser.await("The Vert.x nodes cannot be read: ");
+    List<String> denial = browser.texts(".jobs p");
+    assertThat(denial.getFirst()).contains("permission");
+    network.hangUp();
+    browser.await("does not respond");
+    network.heal();
+    browser.await("The only member is up");
+    assertThat(browser.texts(".jobs p")).isEqualTo(denial);
   }
 
   @Test

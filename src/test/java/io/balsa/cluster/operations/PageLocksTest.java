@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.LockOptions;
 import io.balsa.client.Routine;
+import io.balsa.kit.Await;
 import io.balsa.kit.TestUsers;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
 /**
@@ -131,7 +134,48 @@ class PageLocksTest extends PageFixture {
     await(member.client().delete("balsa/lock/nightly/1"));
     browser.await("nobody");
 
-    assertThat(browser.focused().getTagName()).isEqualTo("body");
+    assertThat(browser.focused().getTagName()).isEqualTo("tbody");
+  }
+
+  @Test
+  void theFocusMovesToTheNextRowAfterABreak() {
+    List.of("a", "b", "c").forEach(name -> put("balsa/lock/" + name + "/1", "web-" + name));
+    show("leases");
+    browser.await("Break");
+
+    browser.append("[aria-label='Break: lock b']", Keys.ENTER.toString());
+    browser.await("b is free", () -> browser.texts(NAMES).equals(List.of("a", "c")));
+
+    assertThat(browser.texts("tr:focus [data-title=Name]")).containsExactly("c");
+    browser.click("Dismiss");
+    assertThat(browser.focused().getTagName()).isEqualTo("main");
+  }
+
+  @Test
+  void tokensAndRevisionsHaveNoSeparators() {
+    times(1_000, _ -> member.client().put("key", ""));
+    put("balsa/lock/nightly/1", "web-1");
+
+    show("leases");
+    browser.await("Break");
+    assertThat(browser.texts("[data-title=Token]")).containsExactly("1002");
+
+    browser.click("Cluster");
+    browser.await("The only member is up");
+    assertThat(browser.texts("[data-title=Revision]")).containsExactly("1002");
+  }
+
+  @Test
+  void atMostTwoReadsWaitForTheCluster() {
+    put("balsa/lock/nightly/1", "web-1");
+    proxy.holdReads(uri -> uri.startsWith("/v1/locks") || uri.startsWith("/v1/partitions"));
+    show("leases");
+
+    browser.await("reads wait", () -> proxy.heldReads() >= 2);
+    Await.never("a third read waits", Duration.ofSeconds(1), () -> proxy.heldReads() > 2);
+    proxy.releaseReads();
+
+    browser.await("web-1");
   }
 
   @Test

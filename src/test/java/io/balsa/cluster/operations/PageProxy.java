@@ -14,8 +14,9 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.PoolOptions;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
-/** A reverse proxy between a browser and a member. It can hold back the responses to writes. */
+/** A reverse proxy between a browser and a member. It can hold back responses. */
 final class PageProxy {
   private final HttpClientAgent upstream;
   private final HttpServer server;
@@ -23,7 +24,10 @@ final class PageProxy {
   private final String prefix;
   private final String scheme;
   private final AtomicInteger answeredWrites = new AtomicInteger();
+  private final AtomicInteger heldReads = new AtomicInteger();
   private volatile Promise<Void> gate = Promise.promise();
+  private volatile Promise<Void> readGate = Promise.promise();
+  private volatile Predicate<String> isHeld = _ -> false;
 
   /**
    * Listens on a port that the system picks, until its Vert.x closes.
@@ -52,6 +56,24 @@ final class PageProxy {
 
   void release() {
     gate.complete();
+  }
+
+  /**
+   * From now on, the responses to reads whose URI passes the test wait for {@link #releaseReads}.
+   */
+  void holdReads(Predicate<String> test) {
+    readGate = Promise.promise();
+    isHeld = test;
+  }
+
+  void releaseReads() {
+    isHeld = _ -> false;
+    readGate.complete();
+  }
+
+  /** Returns how many reads have been held back in all. */
+  int heldReads() {
+    return heldReads.get();
   }
 
   /** Returns how many writes the member has answered, including those that are held back. */
@@ -86,14 +108,15 @@ final class PageProxy {
 
   private Future<Void> respond(HttpServerRequest request, HttpClientResponse in, boolean isWrite) {
     request.response().setStatusCode(in.statusCode()).headers().setAll(in.headers());
-    if (!isWrite) {
+    if (!isWrite && !isHeld.test(request.uri().substring(prefix.length()))) {
       return in.pipeTo(request.response());
     }
     return in.body()
         .compose(
             body -> {
-              answeredWrites.incrementAndGet();
-              return gate.future().compose(open -> request.response().end(body));
+              Promise<Void> until = isWrite ? gate : readGate;
+              (isWrite ? answeredWrites : heldReads).incrementAndGet();
+              return until.future().compose(open -> request.response().end(body));
             });
   }
 }

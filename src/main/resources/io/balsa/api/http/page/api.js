@@ -9,10 +9,15 @@ const PROXY_FAILURES = [502, 503, 504];
 const OUT_OF_RANGE = 11; // The gRPC code with which etcd's gateway refuses a compacted revision.
 
 export const NO_ANSWER = "no-answer";
-export const STATUS_MILLIS = 5000; // A member that takes longer to tell its status counts as silent.
 
-/** When the member last answered any request. */
+/** When the member last sent anything. */
 export let lastAnswer = new Date();
+
+/** The problem that keeps the member from serving reads: it is silent, or knows no leader. Null if there is none. */
+export let outage = null;
+
+// All tabs share six HTTP/1.1 connections to a member, so a tab lets at most two reads wait for a quorum.
+const lanes = [Promise.resolve(), Promise.resolve()];
 
 /**
  * Why a request failed. A write that is not refused may have been applied.
@@ -70,8 +75,31 @@ export async function ask(path, { signal, millis = ANSWER_MILLIS, ...options } =
   return answer;
 }
 
-function post(path, request, signal) {
-  return ask(path, { method: "POST", body: JSON.stringify(request), signal });
+export function setOutage(problem) {
+  outage = problem;
+  dispatchEvent(new Event("outage"));
+}
+
+/** Reads what the member knows without a quorum. The read fails as soon as there is an outage that affects it. */
+export async function askMember(path, { signal, ...options }, isAffected = () => outage.kind === NO_ANSWER) {
+  const stop = new AbortController();
+  const check = () => outage && isAffected() && stop.abort(outage);
+  addEventListener("outage", check);
+  check();
+  return ask(path, { ...options, signal: AbortSignal.any([signal, stop.signal]) })
+    .catch((problem) => Promise.reject(stop.signal.reason ?? problem))
+    .finally(() => removeEventListener("outage", check));
+}
+
+/** Reads what needs a quorum, once a lane is free. Every outage fails the read. */
+export function askCluster(path, options) {
+  const answer = lanes.shift().then(() => askMember(path, options, () => true));
+  lanes.push(answer.then(() => null, () => null));
+  return answer;
+}
+
+function post(request, signal) {
+  return { method: "POST", body: JSON.stringify(request), signal };
 }
 
 /** Reads the first pages of a list, which each page has in the given field. */
@@ -80,7 +108,7 @@ export async function readPages(path, parameters, field, signal) {
   let pages = 0;
   let after = null;
   do {
-    const page = await ask(`${path}?${new URLSearchParams({ ...parameters, ...(after && { after }) })}`, { signal });
+    const page = await askCluster(`${path}?${new URLSearchParams({ ...parameters, ...(after && { after }) })}`, { signal });
     all.push(...page[field]);
     after = page.next;
   } while (++pages < PAGES_MAX && after);
@@ -89,7 +117,7 @@ export async function readPages(path, parameters, field, signal) {
 
 /** The revision at which to read a prefix. If it cannot be read, this says why in more words than range. */
 export async function revisionFor(prefix, signal) {
-  return (await ask(`v1/kv?prefix=${escaped(prefix)}&limit=1&keysOnly=true`, { signal })).revision;
+  return (await askCluster(`v1/kv?prefix=${escaped(prefix)}&limit=1&keysOnly=true`, { signal })).revision;
 }
 
 /**
@@ -97,30 +125,28 @@ export async function revisionFor(prefix, signal) {
  * because a page of /v1/kv cannot start at any key.
  */
 export async function range(from, end, limit, revision, signal) {
-  const answer = await post("v3/kv/range", { key: base64(from), range_end: base64(end), limit, revision, keys_only: true }, signal);
+  const answer = await askCluster("v3/kv/range", post({ key: base64(from), range_end: base64(end), limit, revision, keys_only: true }, signal));
   return {
     keys: (answer.kvs ?? []).map((item) => fromBase64(item.key)),
     count: Number(answer.count ?? 0),
   };
 }
 
-/** A key with its value, as of a revision or now; null if it was not there or that is compacted. */
+/** A key with its value, as of a revision or now; null if it was not there. */
 export async function read(key, revision, signal) {
-  try {
-    const [item] = (await post("v3/kv/range", { key: base64(key), revision }, signal)).kvs ?? [];
-    return !item ? null : {
-      value: fromBase64(item.value ?? ""),
-      modRevision: Number(item.mod_revision),
-      createRevision: Number(item.create_revision),
-      version: Number(item.version),
-      lease: item.lease && BigInt.asUintN(64, BigInt(item.lease)).toString(16),
-    };
-  } catch (problem) {
-    if (problem.kind === OUT_OF_RANGE) {
-      return null;
-    }
-    throw problem;
-  }
+  const [item] = (await askCluster("v3/kv/range", post({ key: base64(key), revision }, signal))).kvs ?? [];
+  return !item ? null : {
+    value: fromBase64(item.value ?? ""),
+    modRevision: Number(item.mod_revision),
+    createRevision: Number(item.create_revision),
+    version: Number(item.version),
+    lease: item.lease && BigInt.asUintN(64, BigInt(item.lease)).toString(16),
+  };
+}
+
+/** The result of a read at a past revision; null if that revision is compacted. */
+export function unlessCompacted(reading) {
+  return reading.catch((problem) => (problem.kind === OUT_OF_RANGE ? null : Promise.reject(problem)));
 }
 
 /**
@@ -139,7 +165,7 @@ export function remove(key, target, revision) {
 }
 
 async function writeIf(key, target, value, conflict, operation) {
-  const answer = await post("v1/txn", { compare: [{ keyBase64: base64(key), target, op: "=", value }], then: [operation] });
+  const answer = await ask("v1/txn", post({ compare: [{ keyBase64: base64(key), target, op: "=", value }], then: [operation] }));
   if (!answer.succeeded) {
     throw new Problem(412, "precondition-failed", conflict, true);
   }
@@ -147,7 +173,7 @@ async function writeIf(key, target, value, conflict, operation) {
 }
 
 export async function logIn(name, password) {
-  sessionStorage.setItem(TOKEN, (await post("v3/auth/authenticate", { name, password })).token);
+  sessionStorage.setItem(TOKEN, (await ask("v3/auth/authenticate", post({ name, password }))).token);
 }
 
 export function logOut() {
@@ -225,6 +251,7 @@ export async function watch(prefix, after, signal, take) {
       const events = (rest + part.value).split("\n\n");
       rest = events.pop();
       events.map(parseEvent).filter((event) => event.type !== "alive" && event.data).forEach(take);
+      lastAnswer = new Date();
       heard();
     }
   } finally {

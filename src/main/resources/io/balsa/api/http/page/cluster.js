@@ -1,4 +1,4 @@
-import { ask, NO_ANSWER } from "./api.js";
+import { askMember, NO_ANSWER } from "./api.js";
 import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
 import { bytes, element, gauge, moment, note, number, repeat, table } from "./elements.js";
@@ -39,7 +39,7 @@ export function show({ view, signal, report }) {
         report(null);
         return;
       }
-      const history = await ask(`v1/history?after=${charts.last}`, { signal });
+      const history = await askMember(`v1/history?after=${charts.last}`, { signal });
       last = { cluster, date: new Date() };
       showCluster(cluster);
       changes.update(cluster, history);
@@ -149,10 +149,10 @@ function memberTable(cluster) {
       element("span", { class: `dot ${status && !member.hasDiverged ? "good" : "bad"}` }, stateOf(member, cluster)),
       ...hasZones ? [member.zone || "–"] : [],
       status?.leaderPriority ?? "–",
-      status?.term ?? "–",
+      String(status?.term ?? "–"),
       entriesBehind(member, cluster.leader) ?? "–",
       element("span", { class: "whole" }, roundTrip(member, cluster.leader) ?? "–"),
-      status?.revision ?? "–",
+      String(status?.revision ?? "–"),
       status?.watches ?? "–",
       status?.requestsFailed ?? "–",
       element("span", { class: "whole" }, freeBytes(member) === null ? "–" : bytes(freeBytes(member))),

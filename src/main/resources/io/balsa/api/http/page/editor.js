@@ -5,7 +5,7 @@ import { update } from "./update.js";
 
 /**
  * The edits by key. They outlive the editor, so that no navigation, refusal or login loses text.
- * A draft has the typed `text`, and the `stored` text and mod `revision` that it is based on.
+ * A draft has the typed `text`, the `stored` text, and the mod `revision` and `lease` that it is based on.
  */
 const drafts = new Map();
 
@@ -33,9 +33,12 @@ export function editor(key, item) {
   const text = item && asText(item.value);
   const [lineEnd = "\n", ...otherEnds] = new Set(text?.match(/\r\n|\r|\n/g));
   const stored = text === null || otherEnds.length > 0 ? null : text.replaceAll(lineEnd, "\n"); // Null if not editable.
-  const draft = draftOf(key, stored, revision);
-  // While a save is under way, the newer revision may be its own.
-  const hasConflict = () => !draft.isSaving && (item ? revision > draft.revision : draft.revision > 0);
+  const base = { stored, revision, lease: item?.lease };
+  const draft = draftOf(key, base);
+  // While a save is under way, the other revision may be its own. After a save, the draft is ahead of the item.
+  const hasConflict = () => !draft.isSaving && !draft.isAhead && revision !== draft.revision;
+  const leaseWarning = () => (draft.lease && !base.lease
+    ? ` The key no longer has its lease ${draft.lease}, so overwriting makes it permanent.` : "");
   const redraw = (form) => update(form, ...fields());
 
   function fields() {
@@ -48,24 +51,24 @@ export function editor(key, item) {
     const conflict = item ? "This key was changed after you began to edit it. Its stored value is shown above your text."
       : "This key was deleted after you began to edit it. Your text is kept below.";
     return [
-      hasConflict() ? element("div", {}, element("p", { class: "bad" }, conflict), item && storedValue(item)) : null,
+      hasConflict() ? element("div", {}, element("p", { class: "bad" }, conflict + leaseWarning()), item && storedValue(item)) : null,
       Object.assign(element("textarea", { "aria-label": "New value", spellcheck: "false" }), { value: draft.text }),
       element("button", { class: "main", disabled: draft.isSaving || !isUnsaved(draft) }, hasConflict() ? "Overwrite" : "Save"),
       deleteButton,
       isUnsaved(draft) && !draft.isSaving ? button("Discard my edit", ({ target }) => {
-        Object.assign(draft, { text: stored, stored, revision });
+        Object.assign(draft, base, { text: stored });
         redraw(target.form);
       }) : null,
     ];
   }
 
   function save(form) {
-    if (hasConflict() && !confirm("Overwrite the change that was made after you began to edit?")) {
+    if (hasConflict() && !confirm(`Overwrite the change that was made after you began to edit?${leaseWarning()}`)) {
       return;
     }
     const sent = draft.text;
-    const write = put(key, hasConflict() ? revision : draft.revision, sent.replaceAll("\n", lineEnd), item?.lease)
-      .then((written) => Object.assign(draft, { stored: sent, revision: written }))
+    const write = put(key, hasConflict() ? revision : draft.revision, sent.replaceAll("\n", lineEnd), base.lease)
+      .then((written) => Object.assign(draft, base, { stored: sent, revision: written, isAhead: true }))
       .finally(() => {
         draft.isSaving = false;
         redraw(form);
@@ -89,13 +92,13 @@ export function editor(key, item) {
 }
 
 /** Returns a key's unsaved draft, or else a new one. Drafts with nothing to save are forgotten. */
-function draftOf(key, stored, revision) {
+function draftOf(key, base) {
   drafts.forEach((draft, id) => isUnsaved(draft) || drafts.delete(id));
   const old = drafts.get(key.join());
-  if (!old || (old.text === stored && !old.isSaving)) { // A save with an unknown outcome may have stored the text.
-    drafts.set(key.join(), { key, text: stored, stored, revision, isSaving: false });
+  if (!old || (old.text === base.stored && !old.isSaving)) { // A save with an unknown outcome may have stored the text.
+    drafts.set(key.join(), { key, text: base.stored, ...base, isSaving: false });
   }
-  return drafts.get(key.join());
+  return Object.assign(drafts.get(key.join()), { stored: base.stored, isAhead: false });
 }
 
 function button(text, onclick) {

@@ -21,7 +21,7 @@ export function element(tag, attributes = {}, ...children) {
 
 /**
  * A table; on a narrow screen each row is a card. A cell is an element or text, and a column of
- * numbers is aligned right.
+ * numbers is aligned right. Tokens, revisions and terms are given as text, so that they get no separators.
  *
  * @param ids identify the rows for update; by default, the text of a row's first cell does
  */

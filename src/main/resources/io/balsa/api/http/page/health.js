@@ -1,5 +1,7 @@
-import { ask, STATUS_MILLIS } from "./api.js";
+import { askMember } from "./api.js";
 import { counted, duration, moment } from "./elements.js";
+
+const PEER_MILLIS = 5000;
 
 /**
  * Asks the member that serves this page for all members and their status.
@@ -11,8 +13,8 @@ import { counted, duration, moment } from "./elements.js";
  * A managed member that has no cluster yet gives only its own status, and what it is waiting for.
  */
 export async function readCluster(signal) {
-  const get = (path) => ask(path, { signal, millis: STATUS_MILLIS });
-  const own = await get("v1/status");
+  const get = (path, millis) => askMember(path, { signal, millis });
+  let own = await get("v1/status");
   const waiting = own.warnings?.find(({ name }) => name === "waiting")?.detail;
   if (waiting) {
     return { own, waiting };
@@ -20,8 +22,12 @@ export async function readCluster(signal) {
   const listed = await get("v1/members");
   const isGone = ({ id, learner, state }) => learner && ["stopped", "absent"].includes(state) && id !== own.self.id;
   const expected = listed.members.filter((member) => !isGone(member));
-  const statuses = await Promise.all(expected.map(({ id }) =>
-    (id === own.self.id ? own : get(`v1/status?member=${id}`).catch(() => null))));
+  const peers = await Promise.all(expected.map(({ id }) =>
+    id !== own.self.id && get(`v1/status?member=${id}`, PEER_MILLIS).catch(() => null)));
+  if (peers.includes(null)) { // That may have taken seconds, in which the leader was lost, or this member fell silent.
+    own = await get("v1/status");
+  }
+  const statuses = expected.map(({ id }, i) => (id === own.self.id ? own : peers[i]));
   const reports = statuses.filter(Boolean);
   const members = expected.map((member, i) => ({
     ...member,
@@ -36,7 +42,7 @@ export async function readCluster(signal) {
     reports,
     members,
     gone: listed.members.filter(isGone).sort(byName),
-    leader: members.find((member) => member.id === listed.leader) ?? null,
+    leader: members.find((member) => member.id === own.leader?.id) ?? null,
   };
 }
 

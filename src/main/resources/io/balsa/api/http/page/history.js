@@ -1,4 +1,4 @@
-import { read, textOf } from "./api.js";
+import { read, textOf, unlessCompacted } from "./api.js";
 import { element, field, note, number } from "./elements.js";
 
 const VERSIONS_MAX = 50;
@@ -7,9 +7,9 @@ const DIFFERENCE_LINES = 2000;
 /** The versions of a key, as far as they can be read, and what differs between two of them. */
 export async function historyOf(key, newest, signal) {
   const versions = [newest];
-  let gap = null; // Why older versions are missing.
+  let gap = null; // Why there are no older versions.
   while (gap === null && versions.at(-1).version > 1) {
-    const before = await read(key, versions.at(-1).modRevision - 1, signal);
+    const before = await unlessCompacted(read(key, versions.at(-1).modRevision - 1, signal));
     if (before === null) {
       gap = note(`The versions before version ${versions.at(-1).version} were compacted.`);
     } else if (versions.length === VERSIONS_MAX) {
@@ -18,8 +18,9 @@ export async function historyOf(key, newest, signal) {
       versions.push(before);
     }
   }
+  gap ??= note(`The history begins at the key's creation, at revision ${newest.createRevision}. Versions from before a deletion are not shown.`);
   if (versions.length === 1) {
-    return gap ?? note("There is no earlier version in the history.");
+    return gap;
   }
   const choice = (chosen) => element("select", { onchange: compare }, ...versions.map((item, i) =>
     element("option", { value: i, selected: i === chosen }, `version ${item.version}, revision ${item.modRevision}`)));

@@ -26,8 +26,9 @@ export class Jobs {
     this.events = [];
     this.warned = 0;
     this.paused = 0;
-    this.dueAt = 0; // Infinity while a request is under way, and for a user who may not read jobs.
+    this.dueAt = 0; // Infinity while a request is under way.
     this.hasLeader = false;
+    this.isDenied = false;
     onRefresh(signal, () => { this.dueAt = this.dueAt === Infinity ? Infinity : 0; });
   }
 
@@ -41,14 +42,14 @@ export class Jobs {
     return this.paused === 0 ? [] : [`${counted(this.paused, "job")} ${this.paused === 1 ? "is" : "are"} paused`];
   }
 
-  /** Reads the jobs if that is due. Without a leader it does not try: each refusal would count as a failed request. */
+  /** Reads the jobs if that is due. Without a leader, or after a denial, it does not try: each refusal would count as a failed request. */
   async update(hasLeader) {
     this.hasLeader = hasLeader;
-    if (!hasLeader) {
+    if (!hasLeader && !this.isDenied) {
       this.showUnknown("this member does not respond, or knows no leader.");
       return;
     }
-    if (performance.now() < this.dueAt) {
+    if (this.isDenied || performance.now() < this.dueAt) {
       return;
     }
     this.dueAt = Infinity;
@@ -60,7 +61,8 @@ export class Jobs {
         this.show(all, isComplete);
       }
     } catch (problem) {
-      pause = problem.status === 401 || problem.status === 403 ? Infinity : pause;
+      this.isDenied = problem.status === 403;
+      this.view.hidden &&= !this.isDenied;
       this.showUnknown(problem.message);
     }
     this.dueAt = performance.now() + pause;

@@ -2,7 +2,7 @@ import { asText, hex, put, textOf, utf8 } from "./api.js";
 import { unsavedKeys } from "./editor.js";
 import { counted, element, field, number, shortened } from "./elements.js";
 import { children, descendants, foldersOf } from "./listing.js";
-import { attempt, guardUnload, onRefresh } from "./outcomes.js";
+import { attempt, guardUnload, keepCurrent } from "./outcomes.js";
 import { writes } from "./settings.js";
 import { update } from "./update.js";
 import { ValueCard } from "./value.js";
@@ -21,7 +21,6 @@ export function show({ view, signal, report, query }) {
   const starts = history.state?.starts ?? [prefix]; // The first key of each page up to the one that is shown.
   let entries = [];
   let nextStart = null;
-  let listing = null; // Ends the reading of a page.
 
   const unsaved = element("p", { class: "bad" });
   const found = element("p", { class: "quiet", role: "status" });
@@ -40,8 +39,11 @@ export function show({ view, signal, report, query }) {
     unsaved,
     element("div", { class: "split" }, element("div", { class: "card" }, path(folders), found, list, hint, pager), value.view),
   );
+  const readAgain = keepCurrent(signal, readPage, (problem) => {
+    update(found, "The keys could not be read.");
+    report(problem);
+  });
   showPage();
-  onRefresh(signal, readPage);
 
   function turn(move) {
     move();
@@ -55,39 +57,29 @@ export function show({ view, signal, report, query }) {
     update(found, "Reading…");
     next.disabled = true;
     previous.disabled = starts.length === 1;
-    return readPage();
+    return readAgain();
   }
 
-  async function readPage() {
-    listing?.abort();
-    listing = new AbortController();
-    const mine = AbortSignal.any([signal, listing.signal]);
+  async function readPage(mine) {
     const matches = [];
     let rest = null;
     let searched = 0;
-    try {
-      for await (const entry of (part ? descendants : children)(prefix, starts.at(-1), mine)) {
-        if (matches.length === PAGE || searched === SEARCHED_MAX) {
-          rest = entry.key;
-          break;
-        }
-        searched++;
-        if (textOf(entry.key).includes(part)) {
-          matches.push(entry);
-        }
+    for await (const entry of (part ? descendants : children)(prefix, starts.at(-1), mine)) {
+      if (matches.length === PAGE || searched === SEARCHED_MAX) {
+        rest = entry.key;
+        break;
       }
-      [entries, nextStart] = [matches, rest];
-      showEntries();
-      next.disabled = nextStart === null;
-      pager.hidden = next.disabled && previous.disabled;
-      update(found, (pager.hidden ? "" : `Page ${starts.length}: `) + summary(searched));
-      report(null);
-    } catch (problem) {
-      if (!mine.aborted) {
-        update(found, "The keys could not be read.");
-        report(problem);
+      searched++;
+      if (textOf(entry.key).includes(part)) {
+        matches.push(entry);
       }
     }
+    [entries, nextStart] = [matches, rest];
+    showEntries();
+    next.disabled = nextStart === null;
+    pager.hidden = next.disabled && previous.disabled;
+    update(found, (pager.hidden ? "" : `Page ${starts.length}: `) + summary(searched));
+    report(null);
   }
 
   function summary(searched) {
@@ -99,9 +91,10 @@ export function show({ view, signal, report, query }) {
     return folderCount > 0 ? `${counted(folderCount, "folder")}, ${keys}` : keys;
   }
 
-  /** The list is one stop of the Tab key: the open key, or else the first entry. */
+  /** The list is one stop of the Tab key: the focused entry, the open key, or else the first entry. */
   function showEntries() {
-    const stop = entries.find(({ key, count }) => !count && value.shows(key)) ?? entries[0];
+    const stop = entries.find(({ key }) => key.join() === list.querySelector("li:focus-within")?.dataset.key)
+      ?? entries.find(({ key, count }) => !count && value.shows(key)) ?? entries[0];
     update(list, ...entries.map((entry) =>
       element("li", { "data-key": entry.key.join() }, entryOf(entry, entry === stop ? 0 : -1))));
     const links = unsavedKeys().filter((key) => !value.shows(key))

@@ -1,11 +1,11 @@
-import { ask, fromBase64, readPages, textOf } from "./api.js";
-import { counted, element, lines, note, repeat, table } from "./elements.js";
+import { askCluster, fromBase64, readPages, textOf } from "./api.js";
+import { counted, element, lines, note, table } from "./elements.js";
 import { LOCK_KINDS, lockList } from "./locks.js";
+import { keepCurrent } from "./outcomes.js";
 import { partitionList } from "./partitions.js";
 import { RowAnchor } from "./row-anchor.js";
 import { update } from "./update.js";
 
-const POLL_MILLIS = 2000;
 const LEASES_MAX = 200;
 
 /** Who holds which lock, who owns which partition, and the leases with their keys. */
@@ -21,30 +21,28 @@ export function show({ view, signal, report }) {
     card("Leases", leases),
   );
 
-  repeat(POLL_MILLIS, signal, async () => {
-    try {
-      const [listed, owners, ...kinds] = await Promise.all([
-        ask("v1/leases", { signal }),
-        readList("partitions", "v1/partitions", {}, "names"),
-        ...LOCK_KINDS.map((kind) => readList(`${kind}s`, "v1/locks", { kind }, "locks")),
-      ]);
-      update(locks, ...lockList(kinds, listed.leases));
-      anchor.restore();
-      update(partitions, ...partitionList(owners));
-      update(leases, ...await leaseList(listed.leases, signal));
-      report(null);
-    } catch (problem) {
-      report(problem);
-    }
-  });
+  const readLists = keepCurrent(signal, async (mine) => {
+    const listed = await askCluster("v1/leases", { signal: mine }); // Alone, so that only one read waits if the quorum is gone.
+    const [owners, ...kinds] = await Promise.all([
+      readList("partitions", "v1/partitions", {}, "names", mine),
+      ...LOCK_KINDS.map((kind) => readList(`${kind}s`, "v1/locks", { kind }, "locks", mine)),
+    ]);
+    mine.throwIfAborted();
+    update(locks, ...lockList(kinds, listed.leases));
+    anchor.restore();
+    update(partitions, ...partitionList(owners));
+    update(leases, ...await leaseList(listed.leases, mine));
+    report(null);
+  }, report, 0);
+  readLists();
 
   /** Returns `all` the elements that could be read, and a `gap` that explains why others are missing. */
-  async function readList(noun, path, parameters, field) {
+  async function readList(noun, path, parameters, field, mine) {
     try {
       if (denials.has(noun)) {
         throw denials.get(noun);
       }
-      const { all, isComplete } = await readPages(path, parameters, field, signal);
+      const { all, isComplete } = await readPages(path, parameters, field, mine);
       return { all, gap: isComplete ? null : note(`There are too many ${noun} to read them all.`) };
     } catch (problem) {
       if (problem.status === 403) {
@@ -56,7 +54,7 @@ export function show({ view, signal, report }) {
 }
 
 async function leaseList(all, signal) {
-  const read = await Promise.all(all.slice(0, LEASES_MAX).map(({ id }) => ask(`v1/leases/${id}`, { signal }).catch(skipIfHidden)));
+  const read = await Promise.all(all.slice(0, LEASES_MAX).map(({ id }) => askCluster(`v1/leases/${id}`, { signal }).catch(skipIfHidden)));
   const rows = read.filter(Boolean).map((lease) => {
     const keys = [...lease.keys, ...(lease.keysBase64 ?? []).map((key) => textOf(fromBase64(key)))];
     return [element("code", { class: "name whole" }, lease.id), lease.remainingSeconds, lease.ttlSeconds, keys.length === 0 ? "none" : lines(keys)];

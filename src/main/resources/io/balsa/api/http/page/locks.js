@@ -22,7 +22,7 @@ export function lockList(lists, leases) {
     element("code", { class: "key" }, shortened(lock.name)),
     kind,
     element("code", { class: "value" }, ownerOf(holder)),
-    holder.createRevision,
+    String(holder.createRevision),
     element("code", { class: "whole" }, holder.lease ?? "–"),
     left.get(holder.lease) ?? "–",
     holder === lock.holders[0] ? waiterList(lock) : "–",

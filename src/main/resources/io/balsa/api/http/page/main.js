@@ -1,6 +1,7 @@
-import { ask, isLoggedIn, lastAnswer, logIn, logOut, NO_ANSWER, STATUS_MILLIS } from "./api.js";
+import { ask, isLoggedIn, lastAnswer, logIn, logOut, NO_ANSWER, outage, Problem, setOutage } from "./api.js";
 import { show as cluster } from "./cluster.js";
 import { element, field, moment, repeat } from "./elements.js";
+import { keepFocusNear } from "./focus.js";
 import { show as keys } from "./keys.js";
 import { show as leases } from "./leases.js";
 import { refreshView } from "./outcomes.js";
@@ -10,6 +11,7 @@ import { show as watch } from "./watch.js";
 
 const VIEWS = { cluster, keys, watch, leases };
 const POLL_MILLIS = 1000;
+const STATUS_MILLIS = 4000; // A member that takes longer to tell its status counts as silent.
 const content = document.getElementById("content");
 const logOutButton = document.getElementById("log-out");
 let shown = null; // Ends what the present view does.
@@ -34,7 +36,8 @@ function show() {
   const view = element("div");
   content.replaceChildren(trouble, view);
   let failure = null; // Why the view could not read something.
-  let outage = null; // Why it can read nothing at all.
+  // The view of the cluster reports outages itself, in detail.
+  const showTrouble = () => update(trouble, outage && name !== "cluster" ? `${outage.message} What you see here may be out of date.` : failure?.message);
   /** Tells the user why something could not be read; null takes that back. */
   const report = (problem) => {
     if (signal.aborted) {
@@ -45,34 +48,35 @@ function show() {
       return;
     }
     failure = problem;
-    update(trouble, outage ?? failure?.message);
+    showTrouble();
   };
+  setOutage(null);
   VIEWS[name]({ view, signal, report, query: new URLSearchParams(query.join("?")) });
-  if (name !== "cluster") { // That view reports outages in detail.
-    repeat(POLL_MILLIS, signal, async () => {
-      const before = outage;
-      outage = await findOutage(signal, report);
-      update(trouble, outage ?? failure?.message);
-      if (before && !outage && !signal.aborted) {
+  repeat(POLL_MILLIS, signal, async () => {
+    const found = await findOutage(signal, report);
+    if (!signal.aborted) {
+      const hasEnded = outage && !found;
+      setOutage(found);
+      showTrouble();
+      if (hasEnded) {
         refreshView();
       }
-    });
-  }
+    }
+  });
 }
 
 /** Says why this member cannot serve a view; null if it can. */
 async function findOutage(signal, report) {
-  const consequence = "What you see here may be out of date.";
   try {
     const { leader } = await ask("v1/status", { signal, millis: STATUS_MILLIS });
-    return leader ? null : `This member knows no leader. ${consequence}`;
+    return leader ? null : new Problem(503, "no-leader", "This member knows no leader.");
   } catch (problem) {
     if (problem.status === 401) {
       report(problem);
     }
     // A timeout alone proves nothing: the browser may have queued the request behind others.
-    const isSilent = problem.kind === NO_ANSWER && Date.now() - lastAnswer >= STATUS_MILLIS;
-    return isSilent ? `This member has not responded since ${moment(lastAnswer)}. ${consequence}` : null;
+    const isSilent = problem.kind === NO_ANSWER && Date.now() - lastAnswer >= STATUS_MILLIS - POLL_MILLIS;
+    return isSilent ? new Problem(0, NO_ANSWER, `This member has not responded since ${moment(lastAnswer)}.`) : null;
   }
 }
 
@@ -114,5 +118,7 @@ addEventListener("hashchange", () => {
   show();
   content.focus();
 });
+document.addEventListener("visibilitychange", refreshView);
 document.getElementById("read-only").hidden = writes;
+keepFocusNear(content);
 show();

@@ -1,4 +1,4 @@
-import { ask } from "./api.js";
+import { askMember } from "./api.js";
 import { element, note, number, repeat, shortened, table } from "./elements.js";
 import { update } from "./update.js";
 
@@ -17,10 +17,11 @@ export function nodesCard(signal) {
     }
     try {
       // From this member's own state, which needs no leader.
-      show(await ask(`v1/kv?prefix=${PREFIX}&limit=${NODES_MAX}&consistency=serializable`, { signal }));
+      show(await askMember(`v1/kv?prefix=${PREFIX}&limit=${NODES_MAX}&consistency=serializable`, { signal }));
     } catch (problem) {
-      isDenied = problem.status === 401 || problem.status === 403;
-      card.hidden = true;
+      isDenied = problem.status === 403;
+      card.hidden = !isDenied;
+      update(card, note(`The Vert.x nodes cannot be read: ${problem.message}`));
     }
   });
 

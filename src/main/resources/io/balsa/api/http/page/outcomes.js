@@ -1,5 +1,7 @@
 import { element, sentence } from "./elements.js";
 
+const POLL_MILLIS = 2000;
+const PAUSE_MILLIS_MAX = 10_000;
 const area = document.getElementById("outcomes"); // It is outside the views, so it outlives them.
 
 /**
@@ -29,6 +31,34 @@ export function refreshView() {
 
 export function onRefresh(signal, read) {
   addEventListener("refresh", read, { signal });
+}
+
+/**
+ * Repeats a read at each refresh, and every few seconds while the tab is visible. A read that was
+ * denied is not polled, because each refusal counts as a failed request.
+ *
+ * @param read is given a signal that fires when a newer read replaces it
+ * @param fail is given the problem of a read that has failed
+ * @param rest the pause after a slow read, as a multiple of the time that the read took
+ * @returns a function that reads at once; its first call starts the polling
+ */
+export function keepCurrent(signal, read, fail, rest = 5) {
+  let reading = null;
+  async function readAgain() {
+    reading?.abort();
+    reading = new AbortController();
+    const [mine, start] = [AbortSignal.any([signal, reading.signal]), performance.now()];
+    const problem = await read(mine).then(() => null, (cause) => cause);
+    if (problem && !mine.aborted) {
+      fail(problem);
+    }
+    if (problem?.status !== 403) {
+      const pause = problem ? 0 : Math.min(rest * (performance.now() - start), PAUSE_MILLIS_MAX);
+      setTimeout(() => mine.aborted || document.hidden || readAgain(), Math.max(POLL_MILLIS, pause));
+    }
+  }
+  onRefresh(signal, readAgain);
+  return readAgain;
 }
 
 /** Has the browser ask before a reload or a close, whenever something would be lost. */

@@ -1,7 +1,7 @@
 import { element } from "./elements.js";
 
 const HANDLERS = ["onclick", "oninput", "onsubmit"];
-const SET_BY_USER = ["open", "style"]; // By unfolding details, and by resizing a text area.
+const SET_BY_USER = ["open", "style", "tabindex"]; // By unfolding details, resizing a text area, and moving the focus.
 
 /**
  * Gives an element new children, but changes only what differs. A node that stays keeps its focus,

@@ -2,7 +2,7 @@ import { read, textOf } from "./api.js";
 import { editor, storedValue } from "./editor.js";
 import { counted, element, note, plain } from "./elements.js";
 import { historyOf } from "./history.js";
-import { onRefresh } from "./outcomes.js";
+import { keepCurrent } from "./outcomes.js";
 import { writes } from "./settings.js";
 import { update } from "./update.js";
 
@@ -10,14 +10,16 @@ import { update } from "./update.js";
 export class ValueCard {
   /** @param key the key to show at first, or null */
   constructor(key, signal) {
-    this.signal = signal;
-    this.reading = null; // Ends the reading of a key.
+    this.pastRevision = null; // The mod revision at which the history that is shown ends.
     this.title = element("h2", { tabindex: "-1" });
     this.trouble = element("p", { class: "bad", role: "alert" });
     this.present = element("div");
     this.past = element("div");
     this.view = element("div", { class: "card", hidden: true }, this.title, this.trouble, this.present, this.past);
-    onRefresh(signal, () => this.key && this.read());
+    this.readAgain = keepCurrent(signal, async (mine) => this.key && this.read(mine), (problem) => {
+      this.showPast(null);
+      update(this.trouble, `The key or its history could not be read: ${problem.message}`);
+    });
     if (key) {
       this.open(key);
     }
@@ -34,28 +36,26 @@ export class ValueCard {
     update(this.title, element("code", {}, plain(textOf(key))));
     update(this.trouble);
     update(this.present);
-    update(this.past, note("Reading…"));
+    this.showPast(null, note("Reading…"));
     this.title.focus();
-    this.read();
+    this.readAgain();
   }
 
-  async read() {
-    this.reading?.abort();
-    this.reading = new AbortController();
-    const mine = AbortSignal.any([this.signal, this.reading.signal]);
-    try {
-      const item = await read(this.key, 0, mine);
-      update(this.trouble);
-      update(this.present,
-        item ? about(item) : element("p", {}, "The key does not exist."),
-        writes ? editor(this.key, item) : item && storedValue(item));
-      this.past.replaceChildren(item ? await historyOf(this.key, item, mine) : "");
-    } catch (problem) {
-      if (!mine.aborted) {
-        update(this.past);
-        update(this.trouble, `The key or its history could not be read: ${problem.message}`);
-      }
+  async read(signal) {
+    const item = await read(this.key, 0, signal);
+    update(this.trouble);
+    update(this.present,
+      item ? about(item) : element("p", {}, "The key does not exist."),
+      writes ? editor(this.key, item) : item && storedValue(item));
+    // A new history would reset the versions that the user is comparing.
+    if (!item || (item.modRevision !== this.pastRevision && !this.past.matches(":focus-within"))) {
+      this.showPast(item?.modRevision, item ? await historyOf(this.key, item, signal) : "");
     }
+  }
+
+  showPast(revision, content = "") {
+    this.pastRevision = revision;
+    this.past.replaceChildren(content);
   }
 }
 

@@ -1,11 +1,11 @@
-import { bytesOf, NO_ANSWER, Problem, textOf, utf8, watch } from "./api.js";
+import { bytesOf, NO_ANSWER, Problem, read, revisionFor, textOf, unlessCompacted, utf8, watch } from "./api.js";
 import { element, field, note, number, repeat, row, sentence, shortened, table, time } from "./elements.js";
 import { update } from "./update.js";
 
 const EVENTS_MAX = 500;
 const RETRY_MILLIS = 1000;
 const TITLES = ["Received", "Revision", "Change", "Key", "Value"];
-const TEMPORARY = [NO_ANSWER, "no-leader", "stopping", "timeout", "too-many-requests"];
+const TEMPORARY = [0, 429, 503, 504]; // The statuses of problems that may pass; 0 stands for no answer.
 
 /** The changes of keys as they happen. An interrupted watch resumes, and misses no change. A new watch starts a new table. */
 export function show({ view, signal, report, query }) {
@@ -18,6 +18,7 @@ export function show({ view, signal, report, query }) {
   let watching = null; // Ends the present watch.
   let since = null; // The present watch began after this revision.
   let revision = null; // All changes up to this one were received.
+  let lastPut = null; // The key and revision of the newest put that was received.
   let received = 0;
 
   view.append(
@@ -42,6 +43,7 @@ export function show({ view, signal, report, query }) {
     watching = new AbortController();
     since = null;
     revision = null;
+    lastPut = null;
     received = 0;
     update(rows);
     update(cut);
@@ -54,13 +56,14 @@ export function show({ view, signal, report, query }) {
     report(null);
     repeat(RETRY_MILLIS, mine, async () => {
       try {
+        await checkHistory(keys, mine);
         await watch(keys, revision, mine, take);
         interrupted("the member closed the stream");
       } catch (problem) {
         if (mine.aborted) {
           return;
         }
-        if (TEMPORARY.includes(problem.kind)) {
+        if (TEMPORARY.includes(problem.status) && problem.kind !== "value-corrupt") {
           interrupted(problem.kind === NO_ANSWER ? "the member does not respond" : problem.message);
         } else {
           stop();
@@ -68,6 +71,15 @@ export function show({ view, signal, report, query }) {
         }
       }
     });
+  }
+
+  /** Throws if the store has lost changes that were received. A member would resume the watch, and skip the changes in their place. */
+  async function checkHistory(keys, mine) {
+    const current = revision && await revisionFor(keys, mine);
+    const hasLostPut = async () => (await read(lastPut.key, lastPut.revision, mine))?.modRevision !== lastPut.revision;
+    if (current < revision || (lastPut && await unlessCompacted(hasLostPut()))) {
+      throw new Error(`The watch ended: the store's revision went back after revision ${revision}, and is now ${current}. Its data was erased or replaced.`);
+    }
   }
 
   function stop() {
@@ -96,6 +108,8 @@ export function show({ view, signal, report, query }) {
         while (rows.childElementCount > EVENTS_MAX) {
           rows.lastElementChild.remove();
         }
+        lastPut = data.changes.filter((change) => change.type === "put")
+          .map((change) => ({ key: bytesOf(change, "key"), revision: data.revision })).at(-1) ?? lastPut;
         received += data.changes.length;
         update(cut, received > EVENTS_MAX ? `The newest ${EVENTS_MAX} of ${number(received)} changes are shown.` : null);
         break;
