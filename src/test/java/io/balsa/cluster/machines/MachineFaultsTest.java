@@ -75,7 +75,9 @@ class MachineFaultsTest {
 
   @Test
   void errorsAndExceededLimitsAreRefusalsThatLeaveNothing() {
-    start(3, List.of());
+    // Full GCs precede an OutOfMemoryError, and pause the leader for seconds on a busy machine.
+    start(
+        3, List.of(), "--election-timeout=5000", "--machine-timeout=13s", "--request-timeout=14s");
     Map<Mistake, String> reasons =
         Map.of(
             Mistake.OVERFLOWS_ITS_STACK, "StackOverflowError",
