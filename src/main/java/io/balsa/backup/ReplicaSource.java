@@ -70,6 +70,12 @@ final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
     return job.await(reply, 2 * TIMEOUT_MILLIS);
   }
 
+  /** Releases the backup, so that {@link #next} begins a new backup. */
+  void restart() {
+    close();
+    previous = null;
+  }
+
   @Override
   public void close() {
     if (previous != null && !previous.last()) {

@@ -1,5 +1,6 @@
 package io.balsa.backup;
 
+import io.balsa.backupstore.BucketException;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.Reply;
@@ -115,10 +116,16 @@ public final class ShutdownBackup {
       ShutdownBackupSlot slot = new ShutdownBackupSlot(directory, status.clusterId());
       Instant now = Instant.ofEpochMilli(clock.get().clockMillis());
       Optional<BackupName> found = slot.covering(status.revision(), status.appliedIndex());
-      BackupName backup =
-          found.isPresent()
-              ? found.get()
-              : slot.fill(BackupDirectory.WriteRequest.of(status, now), source, job);
+      BackupDirectory.WriteRequest request = BackupDirectory.WriteRequest.of(status, now);
+      BackupName backup;
+      try {
+        backup = found.isPresent() ? found.get() : slot.fill(request, source, job);
+      } catch (BucketException e) { // Unlike a scheduled backup, this one has no later turn.
+        job.reached(0, 0);
+        LOG.info("writing the shutdown backup once more reason=\"{}\"", e.getMessage());
+        source.restart();
+        backup = slot.fill(request, source, job);
+      }
       isSaved = true;
       LOG.info(
           "shutdown backup is complete directory={} file={} millis={}",

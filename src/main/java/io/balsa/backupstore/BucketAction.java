@@ -4,6 +4,7 @@ package io.balsa.backupstore;
 enum BucketAction {
   LIST("s3:ListBucket", "cannot be listed"),
   LIST_UPLOADS("s3:ListBucketMultipartUploads", "has uploads that cannot be listed"),
+  LIST_PARTS("s3:ListMultipartUploadParts", "has an upload whose parts cannot be listed"),
   GET("s3:GetObject", "cannot be read"),
   PUT("s3:PutObject", "cannot be written"),
   DELETE("s3:DeleteObject", "cannot be deleted"),

@@ -112,7 +112,8 @@ final class BucketRequest<T> {
       result = ended.get();
     } catch (ExecutionException e) {
       BucketException failure = BucketErrors.explain(e.getCause(), action.permission);
-      if (failure.isIncomplete()) {
+      // A 409 may come from a copy of this request, and does not say whether that copy succeeds.
+      if (failure.isIncomplete() || (failure.status() == 409 && running.isEmpty())) {
         attempt();
       }
       if (running.isEmpty() || !failure.isTransient()) {

@@ -1,5 +1,6 @@
 package io.balsa.backupstore;
 
+import static io.balsa.backupstore.BucketAction.LIST_PARTS;
 import static io.balsa.backupstore.BucketAction.PUT;
 import static io.balsa.backupstore.BucketException.required;
 
@@ -21,6 +22,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class Multipart implements Closeable {
   // S3 allows 10,000 parts. The rest is a margin, because the size may be an estimate.
   private static final int PARTS_PLANNED = 9_000;
+  private static final int COMPLETIONS_MAX = 5;
 
   private final BucketStore store;
   private final String name;
@@ -116,20 +118,34 @@ final class Multipart implements Closeable {
   }
 
   private void add(String eTag) {
-    parts.add(CompletedPart.builder().partNumber(parts.size() + 1).eTag(eTag).build());
+    parts.add(completed(parts.size() + 1, eTag));
   }
 
+  private static CompletedPart completed(int number, String eTag) {
+    return CompletedPart.builder().partNumber(number).eTag(eTag).build();
+  }
+
+  /**
+   * Completes the upload. The late copy of a repeated request replaces its part with the same
+   * bytes, which get another ETag if the bucket encrypts with KMS. The response with that ETag may
+   * never arrive, so after a refusal this method asks the server for the parts' ETags.
+   */
   void complete() throws BucketException {
     while (!inFlight.isEmpty()) {
       add(inFlight.remove().await());
     }
-    store.sendCopy(name, bytes, this::complete);
-    isComplete = true;
+    for (int attempt = 1; !isComplete; attempt++) {
+      List<CompletedPart> named = attempt == 1 ? parts : store.send(LIST_PARTS, name, this::stored);
+      boolean isLast = attempt == COMPLETIONS_MAX;
+      isComplete = store.sendCopy(name, bytes, s3 -> complete(s3, named, isLast));
+    }
   }
 
-  private Object complete(S3Client s3) throws BucketException {
+  /** Returns false if the server has other ETags, and another attempt is left. */
+  private boolean complete(S3Client s3, List<CompletedPart> named, boolean isLast)
+      throws BucketException {
     try {
-      return required(
+      required(
           "ETag",
           s3.completeMultipartUpload(
                   complete ->
@@ -137,15 +153,32 @@ final class Multipart implements Closeable {
                           .bucket(bucket)
                           .key(key)
                           .uploadId(uploadId)
-                          .multipartUpload(all -> all.parts(parts)))
+                          .multipartUpload(all -> all.parts(named)))
               .eTag());
     } catch (S3Exception e) {
-      if (e.statusCode() != 404) {
+      if (!isLast && "InvalidPart".equals(e.awsErrorDetails().errorCode())) {
+        return false;
+      } else if (e.statusCode() != 404) {
         throw e;
       }
       // Some servers forget an upload as soon as an earlier attempt has completed it.
-      return store.requireSize(s3, name, bytes);
+      store.requireSize(s3, name, bytes);
     }
+    return true;
+  }
+
+  private List<CompletedPart> stored(S3Client s3) throws BucketException {
+    List<CompletedPart> found =
+        s3
+            .listPartsPaginator(list -> list.bucket(bucket).key(key).uploadId(uploadId))
+            .parts()
+            .stream()
+            .map(part -> completed(part.partNumber(), part.eTag()))
+            .toList();
+    if (found.size() != parts.size()) {
+      throw BucketException.incomplete("has " + found.size() + " parts, not " + parts.size());
+    }
+    return found;
   }
 
   @Override

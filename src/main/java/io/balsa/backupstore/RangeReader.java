@@ -27,7 +27,7 @@ final class RangeReader implements ReadOnlyFile {
 
   private final BucketStore store;
   private final String name;
-  private final String eTag;
+  private final String eTag; // Null to accept any.
   private final long size;
   private final int blockBytes;
   private final RequestWindow window;
@@ -40,7 +40,8 @@ final class RangeReader implements ReadOnlyFile {
     HeadObjectResponse head = store.head(name);
     this.store = store;
     this.name = name;
-    this.eTag = head.eTag();
+    // Only a late copy of its own upload replaces a temporary object, and with the same bytes.
+    this.eTag = name.endsWith(".tmp") ? null : head.eTag();
     this.size = head.contentLength();
     this.blockBytes = store.limits().blockBytes();
     this.window = new RequestWindow(store.limits(), blockBytes);

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,6 +41,9 @@ import java.util.function.Supplier;
 final class BucketFaults implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMillis(200);
   private static final int KEYS = 6;
+  // These change nothing in the bucket, so the moment of a late copy makes no difference.
+  private static final Set<Operation> READS =
+      Set.of(Operation.LIST, Operation.LIST_UPLOADS, Operation.HEAD, Operation.GET);
 
   enum Kind {
     SCHEDULED,
@@ -105,14 +109,44 @@ final class BucketFaults implements AutoCloseable {
     assertThat(position).as("the number of requests").isGreaterThan(4);
   }
 
+  /**
+   * Repeats each request of one operation in turn. The other copy arrives before the request
+   * itself, then before the next request, and so on, and at last during the next backup. Each
+   * backup must succeed.
+   *
+   * @param fault {@code HANG} to delay the request, so that its repetition overtakes it, or {@code
+   *     NONE} to delay the repetition
+   * @param mayListParts whether the member has the permission to list an upload's parts
+   */
+  void repeatInTurn(Kind kind, Size size, Operation operation, Fault fault, boolean mayListParts)
+      throws IOException {
+    int position = 0;
+    int delay = 0;
+    while (true) {
+      LateCopy late = new LateCopy(operation, position, delay++, fault, mayListParts);
+      if (!run(kind, size, late)) {
+        break;
+      }
+      if (!late.hasArrived) {
+        late.isDue = true;
+        check(kind == Kind.SHUTDOWN ? shutDown(directory(size)) : schedule(directory(size)), late);
+      }
+      if (late.isDue || READS.contains(operation)) {
+        position++;
+        delay = 0;
+      }
+    }
+    assertThat(position).as("the number of repeated requests").isPositive();
+  }
+
   /** Chooses the fault of each request of one run. */
-  private final class Injection implements Function<MemoryBucket.Request, Fault> {
+  private class Injection implements Function<MemoryBucket.Request, Fault> {
     private final String ownPrefix = "run" + ++runs + "/";
     private final int position;
     private final Fault fault;
     private final boolean lasts;
     private int seen;
-    private volatile Operation hit; // Null until the request at the position has arrived.
+    volatile Operation hit; // Null until the request at the position has arrived.
 
     Injection(int position, Fault fault, boolean lasts) {
       this.position = position;
@@ -134,9 +168,54 @@ final class BucketFaults implements AutoCloseable {
       return hit == null || (!lasts && fault != Fault.REFUSAL && fault != Fault.HALF_STORED);
     }
 
+    boolean needsOnlyOneWrite() {
+      return isHarmless();
+    }
+
     @Override
     public String toString() {
       return "%s at request %d (%s)%s".formatted(fault, position, hit, lasts ? " and later" : "");
+    }
+  }
+
+  /** Lets a copy of one request arrive after {@code delay} requests, the original included. */
+  private final class LateCopy extends Injection {
+    private final Operation operation;
+    private final int delay;
+    private final boolean mayListParts;
+    private Runnable copy; // Null until the original has arrived.
+    private int passed;
+    volatile boolean isDue;
+    volatile boolean hasArrived;
+
+    LateCopy(Operation operation, int position, int delay, Fault fault, boolean mayListParts) {
+      super(position, fault, /* lasts= */ false);
+      this.operation = operation;
+      this.delay = delay;
+      this.mayListParts = mayListParts;
+    }
+
+    @Override
+    public Fault apply(MemoryBucket.Request request) {
+      Fault fault = request.operation() == operation ? super.apply(request) : Fault.NONE;
+      if (hit != null && copy == null) {
+        copy = bucket.copyOfRequest();
+      }
+      if (copy != null && !hasArrived && (passed++ == delay || isDue)) {
+        hasArrived = true;
+        copy.run();
+      }
+      return !mayListParts && request.operation() == Operation.LIST_PARTS ? Fault.REFUSAL : fault;
+    }
+
+    @Override
+    boolean needsOnlyOneWrite() {
+      return mayListParts;
+    }
+
+    @Override
+    public String toString() {
+      return super.toString() + " with a copy after " + delay + " requests";
     }
   }
 
@@ -178,6 +257,9 @@ final class BucketFaults implements AutoCloseable {
     }
     if (injection.isHarmless()) {
       assertThat(reported).as("the backup after %s: %s", injection, log.find("WARN")).isPresent();
+    }
+    if (injection.needsOnlyOneWrite()) {
+      assertThat(log.find("INFO", "once more", prefix)).as("after %s", injection).isEmpty();
     }
     if (injection.hit == null) {
       assertThat(stored).containsExactly(reported.orElseThrow());
@@ -243,7 +325,7 @@ final class BucketFaults implements AutoCloseable {
     onContext(new ShutdownBackup(context, member.addresses(), directory, BucketFaults::now)::take);
     return log.find("INFO", "shutdown backup is complete directory=" + location() + " ").stream()
         .map(line -> BackupName.parse(line.replaceAll(".* file=| millis=.*", "")).orElseThrow())
-        .findFirst();
+        .reduce((earlier, later) -> later);
   }
 
   /** The clock stands still, so that a busy machine cannot exhaust a shutdown backup's time. */

@@ -3,6 +3,7 @@ package io.balsa.backup;
 import io.balsa.backup.BucketFaults.Kind;
 import io.balsa.backup.BucketFaults.Size;
 import io.balsa.kit.MemoryBucket.Fault;
+import io.balsa.kit.MemoryBucket.Operation;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Lets each S3 request of a backup or a restore fail in turn. Balsa must never report a backup that
  * cannot be restored, and never delete the last good backup. A single request that hangs or gets an
- * incomplete response must not even cost the backup.
+ * incomplete response must not even cost the backup, and neither must a request that arrives twice.
  */
 class BucketFaultsTest {
   @TempVertx private static Vertx vertx;
@@ -72,6 +74,43 @@ class BucketFaultsTest {
         }
       }
     }
+    return cases;
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @CsvSource({"SMALL, PUT, true", "MULTIPART, COPY_PART, true", "MULTIPART, COPY_PART, false"})
+  void someLateCopiesAtEachMoment(Size size, Operation operation, boolean mayListParts)
+      throws IOException {
+    faults.repeatInTurn(Kind.SHUTDOWN, size, operation, Fault.NONE, mayListParts);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource
+  void everyLateCopyAtEachMoment(
+      Kind kind, Size size, Operation operation, Fault fault, boolean mayListParts)
+      throws IOException {
+    faults.repeatInTurn(kind, size, operation, fault, mayListParts);
+  }
+
+  static List<Arguments> everyLateCopyAtEachMoment() {
+    Set<Operation> ofParts =
+        EnumSet.of(
+            Operation.CREATE_UPLOAD,
+            Operation.UPLOAD_PART,
+            Operation.COPY_PART,
+            Operation.COMPLETE_UPLOAD);
+    List<Arguments> cases = new ArrayList<>();
+    // Only a backup that has met another fault lists parts, or aborts an upload.
+    for (Operation operation :
+        EnumSet.complementOf(EnumSet.of(Operation.LIST_PARTS, Operation.ABORT_UPLOAD))) {
+      Size size = ofParts.contains(operation) ? Size.MULTIPART : Size.SMALL;
+      cases.add(Arguments.of(Kind.SCHEDULED, size, operation, Fault.NONE, true));
+      cases.add(Arguments.of(Kind.SHUTDOWN, size, operation, Fault.HANG, true));
+    }
+    cases.add(
+        Arguments.of(Kind.SHUTDOWN, Size.MULTIPART, Operation.UPLOAD_PART, Fault.NONE, false));
     return cases;
   }
 }

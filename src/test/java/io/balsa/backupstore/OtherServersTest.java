@@ -300,6 +300,50 @@ class OtherServersTest {
     assertThat(requests.get(2).getHeader("If-None-Match")).isNull();
   }
 
+  /** The S3 API Reference for PutObject says to retry after a 409. */
+  @Test
+  void aMarkThatMeetsAConflictIsWrittenAgain() throws IOException {
+    refuseNext(409, "ConditionalRequestConflict");
+
+    assertThat(store.createEmpty("a.keep")).isTrue();
+    assertThat(requestLines()).containsExactly("PUT /bucket/p/a.keep", "PUT /bucket/p/a.keep");
+  }
+
+  @Test
+  void aRepeatedAbortFindsNoUploadAndSucceeds() throws Exception {
+    script.add(new Response(200, NEW_UPLOAD));
+    script.add(new Response(200, ""));
+    refuseNext(500, "InternalError");
+    refuseNext(404, "NoSuchUpload");
+
+    try (BackupStore.Output output = store.create("a", 0)) {
+      output.write(ByteBuffer.allocate(6 << 20), 0);
+    }
+
+    assertThat(requestLines())
+        .endsWith("DELETE /bucket/p/a?uploadId=1", "DELETE /bucket/p/a?uploadId=1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, (400 InvalidPart)", "1, 'has 1 parts, not 2'", "0, s3:ListMultipartUploadParts"})
+  void aCompletionThatTheListedPartsCannotMendFails(int listed, String reason) {
+    beginCopyOf(200 << 20);
+    script.addAll(
+        Collections.nCopies(
+            2, new Response(200, "<CopyPartResult><ETag>1</ETag></CopyPartResult>")));
+    String parts = "<Part><PartNumber>1</PartNumber><ETag>2</ETag></Part>".repeat(listed);
+    Response listing =
+        new Response(listed == 0 ? 403 : 200, "<ListPartsResult>" + parts + "</ListPartsResult>");
+    for (int i = 0; i < 5; i++) {
+      refuseNext(400, "InvalidPart");
+      script.addAll(Collections.nCopies(listed == 1 ? 3 : 1, listing));
+    }
+
+    assertThatThrownBy(() -> store.rename("a.tmp", "a.db", Progress.NONE))
+        .hasMessageContaining(reason);
+    assertThat(requestLines()).doesNotContain("DELETE /bucket/p/a.tmp");
+  }
+
   @Test
   void onlyBalsasUploadsThatAreOldByTheServersClockAreAborted() throws Exception {
     String upload =

@@ -15,26 +15,42 @@ import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Serves one S3 bucket from memory, and lets a test choose a fault for each request. It checks no
  * signatures. Like MinIO, it forgets an upload that is complete, and lists no uploads by prefix.
+ *
+ * <p>It follows these pages of the Amazon S3 API Reference:
+ *
+ * <ul>
+ *   <li>UploadPart: a part overwrites an earlier part with the same number.
+ *   <li>CompleteMultipartUpload: an ETag that does not match its part gets 400 InvalidPart, and an
+ *       upload that is completed or aborted gets 404 NoSuchUpload.
+ *   <li>ListParts: a truncated page names the marker for the next page.
+ *   <li>PutObject: with If-None-Match, an existing key gets 412.
+ *   <li>Object: with SSE-KMS, an ETag is not a digest of the data. So each write gets a new ETag
+ *       here, and a read with an outdated If-Match fails (User Guide, "Conditional requests").
+ * </ul>
  */
 public final class MemoryBucket implements AutoCloseable {
   private static final int PAGE_KEYS = 3;
-  private static final String ETAG = "<ETag>\"1\"</ETag>";
+  private static final Pattern NAMED_ETAG = Pattern.compile("<ETag>\\D*(\\d+)");
 
   public enum Operation {
     LIST,
     LIST_UPLOADS,
+    LIST_PARTS,
     HEAD,
     GET,
     PUT,
@@ -75,10 +91,23 @@ public final class MemoryBucket implements AutoCloseable {
   public record Request(
       Operation operation, String key, String part, String accessKey, int roundTrips) {}
 
+  private record Stored(ByteBuf data, int version) {
+    String eTag() {
+      return "\"" + version + "\"";
+    }
+
+    String eTagElement() {
+      return "<ETag>" + eTag() + "</ETag>";
+    }
+  }
+
   private record Response(int status, Map<String, String> headers, ByteBuf body) {
     static Response of(int status, String text) {
-      return new Response(
-          status, Map.of("ETag", "\"1\""), Unpooled.wrappedBuffer(text.getBytes(UTF_8)));
+      return new Response(status, Map.of(), Unpooled.wrappedBuffer(text.getBytes(UTF_8)));
+    }
+
+    static Response written(Stored stored) {
+      return new Response(200, Map.of("ETag", stored.eTag()), Unpooled.EMPTY_BUFFER);
     }
 
     static Response xml(String element, String contents) {
@@ -92,13 +121,15 @@ public final class MemoryBucket implements AutoCloseable {
 
   private final Vertx vertx;
   private final HttpServer server;
-  private final SortedMap<String, ByteBuf> objects = new ConcurrentSkipListMap<>();
-  private final Map<String, SortedMap<Integer, ByteBuf>> uploads = new HashMap<>();
+  private final SortedMap<String, Stored> objects = new ConcurrentSkipListMap<>();
+  private final Map<String, NavigableMap<Integer, Stored>> uploads = new HashMap<>();
   private final List<Request> requests = new CopyOnWriteArrayList<>();
+  private final AtomicInteger versions = new AtomicInteger();
   private volatile Function<Request, Fault> faults = request -> Fault.NONE;
   private volatile long delayMillis;
   private int answeredRoundTrips;
   private int uploadIds;
+  private Runnable arriving;
 
   public MemoryBucket(Vertx vertx) {
     this.vertx = vertx;
@@ -120,6 +151,14 @@ public final class MemoryBucket implements AutoCloseable {
     this.faults = faults;
   }
 
+  /**
+   * Returns an action that carries out a copy of the request whose fault is being chosen, and drops
+   * the response. Call this method and the action only from the function that chooses faults.
+   */
+  public Runnable copyOfRequest() {
+    return arriving;
+  }
+
   public void delayResponses(long millis) {
     delayMillis = millis;
   }
@@ -134,11 +173,11 @@ public final class MemoryBucket implements AutoCloseable {
   }
 
   public Optional<byte[]> get(String key) {
-    return Optional.ofNullable(objects.get(key)).map(ByteBufUtil::getBytes);
+    return Optional.ofNullable(objects.get(key)).map(Stored::data).map(ByteBufUtil::getBytes);
   }
 
   public void put(String key, byte[] data) {
-    objects.put(key, Unpooled.wrappedBuffer(data));
+    objects.put(key, new Stored(Unpooled.wrappedBuffer(data), versions.incrementAndGet()));
   }
 
   public void clear() {
@@ -152,6 +191,7 @@ public final class MemoryBucket implements AutoCloseable {
     String part = Objects.toString(http.getParam("partNumber"), http.getHeader("Range"));
     Request request = new Request(operationOf(http), key, part, accessKey, answeredRoundTrips + 1);
     requests.add(request);
+    arriving = () -> carryOut(request, http, body, /* storesHalf= */ false);
     Fault fault = faults.apply(request);
     Response response =
         switch (fault) {
@@ -198,9 +238,11 @@ public final class MemoryBucket implements AutoCloseable {
               ? (isCopy ? Operation.COPY_PART : Operation.UPLOAD_PART)
               : (isCopy ? Operation.COPY : Operation.PUT);
       default ->
-          http.params().contains("list-type")
-              ? Operation.LIST
-              : http.params().contains("uploads") ? Operation.LIST_UPLOADS : Operation.GET;
+          isOfUpload
+              ? Operation.LIST_PARTS
+              : http.params().contains("list-type")
+                  ? Operation.LIST
+                  : http.params().contains("uploads") ? Operation.LIST_UPLOADS : Operation.GET;
     };
   }
 
@@ -215,30 +257,40 @@ public final class MemoryBucket implements AutoCloseable {
     if (data == null) {
       return Response.error(404, "NoSuchKey");
     }
-    ByteBuf stored = storesHalf ? half(data) : data;
+    Stored stored = new Stored(storesHalf ? half(data) : data, versions.incrementAndGet());
     return switch (request.operation()) {
       case LIST -> list(key, http.getParam("continuation-token", ""));
       case LIST_UPLOADS ->
           Response.xml("ListMultipartUploadsResult", "<IsTruncated>false</IsTruncated>");
+      case LIST_PARTS ->
+          listParts(
+              uploads
+                  .get(uploadId)
+                  .tailMap(Integer.parseInt(http.getParam("part-number-marker", "0")), false));
       case HEAD ->
           new Response(
               200,
               Map.of(
                   "Content-Length", Integer.toString(data.readableBytes()),
                   "Last-Modified", "Tue, 01 Jan 2030 12:00:00 GMT",
-                  "ETag", "\"1\""),
+                  "ETag", objects.get(key).eTag()),
               Unpooled.EMPTY_BUFFER);
-      case GET -> new Response(206, Map.of(), range(data, http.getHeader("Range")));
+      case GET -> {
+        String expected = http.getHeader("If-Match");
+        yield expected == null || expected.equals(objects.get(key).eTag())
+            ? new Response(206, Map.of(), range(data, http.getHeader("Range")))
+            : Response.error(412, "PreconditionFailed");
+      }
       case PUT -> {
         if (http.headers().contains("If-None-Match") && objects.containsKey(key)) {
           yield Response.error(412, "PreconditionFailed");
         }
         objects.put(key, stored);
-        yield Response.of(200, "");
+        yield Response.written(stored);
       }
       case COPY -> {
         objects.put(key, stored);
-        yield Response.xml("CopyObjectResult", ETAG);
+        yield Response.xml("CopyObjectResult", stored.eTagElement());
       }
       case DELETE -> {
         objects.remove(key);
@@ -252,13 +304,22 @@ public final class MemoryBucket implements AutoCloseable {
       case UPLOAD_PART, COPY_PART -> {
         uploads.get(uploadId).put(Integer.parseInt(http.getParam("partNumber")), stored);
         yield request.operation() == Operation.COPY_PART
-            ? Response.xml("CopyPartResult", ETAG)
-            : Response.of(200, "");
+            ? Response.xml("CopyPartResult", stored.eTagElement())
+            : Response.written(stored);
       }
       case COMPLETE_UPLOAD -> {
+        List<Integer> named =
+            NAMED_ETAG
+                .matcher(body.toString())
+                .results()
+                .map(tag -> Integer.valueOf(tag.group(1)))
+                .toList();
+        if (!named.equals(uploads.get(uploadId).values().stream().map(Stored::version).toList())) {
+          yield Response.error(400, "InvalidPart");
+        }
         uploads.remove(uploadId);
         objects.put(key, stored);
-        yield Response.xml("CompleteMultipartUploadResult", ETAG);
+        yield Response.xml("CompleteMultipartUploadResult", stored.eTagElement());
       }
       case ABORT_UPLOAD -> {
         uploads.remove(uploadId);
@@ -270,15 +331,18 @@ public final class MemoryBucket implements AutoCloseable {
   /** Returns the data that a request reads or writes, or null if its object is missing. */
   private ByteBuf dataOf(Request request, HttpServerRequest http, Buffer body) {
     return switch (request.operation()) {
-      case HEAD, GET -> objects.get(request.key());
+      case HEAD, GET ->
+          Optional.ofNullable(objects.get(request.key())).map(Stored::data).orElse(null);
       case COPY, COPY_PART ->
           Optional.ofNullable(objects.get(keyOf(http.getHeader("x-amz-copy-source"))))
-              .map(source -> range(source, http.getHeader("x-amz-copy-source-range")))
+              .map(source -> range(source.data(), http.getHeader("x-amz-copy-source-range")))
               .orElse(null);
       case COMPLETE_UPLOAD ->
           Unpooled.wrappedBuffer(
               Integer.MAX_VALUE,
-              uploads.get(http.getParam("uploadId")).values().toArray(ByteBuf[]::new));
+              uploads.get(http.getParam("uploadId")).values().stream()
+                  .map(Stored::data)
+                  .toArray(ByteBuf[]::new));
       default -> Unpooled.wrappedBuffer(body.getBytes());
     };
   }
@@ -304,6 +368,23 @@ public final class MemoryBucket implements AutoCloseable {
                 .formatted(rest.get(PAGE_KEYS - 1))
             : "<IsTruncated>false</IsTruncated>";
     return Response.xml("ListBucketResult", contents + end);
+  }
+
+  private static Response listParts(SortedMap<Integer, Stored> rest) {
+    List<Integer> page = rest.keySet().stream().limit(PAGE_KEYS).toList();
+    String parts =
+        page.stream()
+            .map(
+                number ->
+                    "<Part><PartNumber>%d</PartNumber>%s</Part>"
+                        .formatted(number, rest.get(number).eTagElement()))
+            .collect(Collectors.joining());
+    String end =
+        rest.size() > PAGE_KEYS
+            ? "<IsTruncated>true</IsTruncated><NextPartNumberMarker>%d</NextPartNumberMarker>"
+                .formatted(page.getLast())
+            : "<IsTruncated>false</IsTruncated>";
+    return Response.xml("ListPartsResult", parts + end);
   }
 
   @Override
