@@ -99,6 +99,10 @@ final class Changes {
     notifyAll();
   }
 
+  synchronized boolean isEmpty() {
+    return responses.isEmpty();
+  }
+
   synchronized boolean isBroken() {
     return failure != null;
   }

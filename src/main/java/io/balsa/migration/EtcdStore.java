@@ -19,7 +19,6 @@ import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
-import io.balsa.api.etcd.proto.etcdserverpb.WatchProgressRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.data.Endpoint;
@@ -163,6 +162,11 @@ public final class EtcdStore implements AutoCloseable {
    */
   RangeResponse range(ByteString key, ByteString end, long revision, long limit)
       throws MigrationException {
+    return range(key, end, revision, limit, /* isKeysOnly= */ false);
+  }
+
+  RangeResponse range(ByteString key, ByteString end, long revision, long limit, boolean isKeysOnly)
+      throws MigrationException {
     return call(
         KVGrpcClient.Range,
         RangeRequest.newBuilder()
@@ -170,6 +174,7 @@ public final class EtcdStore implements AutoCloseable {
             .setRangeEnd(end)
             .setRevision(revision)
             .setLimit(limit)
+            .setKeysOnly(isKeysOnly)
             .build());
   }
 
@@ -423,17 +428,6 @@ public final class EtcdStore implements AutoCloseable {
     return new MigrationException(
         text.endsWith("permission denied") ? GrpcStatus.PERMISSION_DENIED.code : UNAVAILABLE,
         Text.format("%s: the watch at %s has ended: %s", name(), member, text));
-  }
-
-  /** Asks the watch for the revision up to which it has sent all changes. It may not answer. */
-  void requestProgress() {
-    WatchRequest progress =
-        WatchRequest.newBuilder()
-            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-            .build();
-    if (watch != null && !watch.changes().isOver()) {
-      watch.request().compose(request -> request.write(progress));
-    }
   }
 
   /** Ends the watch, if there is one. If it has broken, the next call goes to another member. */

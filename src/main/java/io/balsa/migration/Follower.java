@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Copies changes from one store to another in the order of their revisions. All changes of a
@@ -26,7 +27,6 @@ public final class Follower {
   private static final long RETRY_MILLIS = 500;
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long REQUESTED_PROGRESS = -1; // The watch ID of such a response.
 
   private final EtcdStore from;
   private final EtcdStore to;
@@ -39,12 +39,7 @@ public final class Follower {
   private final SourceKeys keys = new SourceKeys();
   private final Set<ByteString> queuesToRepair = new LinkedHashSet<>(); // Their prefixes.
   private long followed; // All changes up to this revision are copied.
-  // The source's answer to a progress request. It is only shown, and no watch resumes there,
-  // because
-  // older releases of etcd let that answer overtake events (etcd-io/etcd#15220).
-  private long confirmed;
   private long present; // The revision of the source at the last probe.
-  private boolean isProbeUntold;
   private long destinationStart; // The destination's revision when following began.
   private boolean mustStayAhead; // Whether that revision was raised above the source's.
   private long changes;
@@ -78,7 +73,7 @@ public final class Follower {
    * @param onExtra for keys that the source never had while this ran
    * @param report receives lines for people
    * @param stop ends the work when it is at zero, within a second unless a store hangs
-   * @return the last revision of the first store that was copied
+   * @return the last revision of the first store that was copied; 0 if that is unknown
    * @throws MigrationException if a store does not answer at the start, refuses for good, or has
    *     gone back to an earlier revision
    */
@@ -108,7 +103,7 @@ public final class Follower {
           to.revision(span.key()); // While it is down, the source would send its backlog in vain.
         }
         probe();
-        if (mustCompare || leases.hasLostCopy() || !queuesToRepair.isEmpty()) {
+        if (needsComparison()) {
           compare();
         }
         follow();
@@ -116,11 +111,15 @@ public final class Follower {
         recover(e);
       }
     }
-    return reached();
+    if (needsComparison()) {
+      report.warning("stopped before a comparison was done, so the copy may be incomplete");
+      return 0;
+    }
+    return followed;
   }
 
-  private long reached() {
-    return Math.max(followed, confirmed);
+  private boolean needsComparison() {
+    return mustCompare || leases.hasLostCopy() || !queuesToRepair.isEmpty();
   }
 
   private void recover(MigrationException failure) throws MigrationException, InterruptedException {
@@ -132,7 +131,7 @@ public final class Follower {
     long now = System.nanoTime();
     if (!isRetrying || now - toldNanos >= TELL_NANOS) {
       report.result(
-          Text.format("copied up to revision %d, retrying: %s", reached(), failure.getMessage()));
+          Text.format("copied up to revision %d, retrying: %s", followed, failure.getMessage()));
       toldNanos = now;
     }
     isRetrying = true;
@@ -179,7 +178,7 @@ public final class Follower {
           report.result("the copy of a lease has expired: comparing both stores again");
           return;
         }
-        probeIfDue();
+        probeIfDue(() -> watch.isEmpty() && !leases.hasLostCopy() && stop.getCount() > 0);
       }
       if (watch.isAtHugeRevision()) {
         report.result("a revision is too large to follow: comparing both stores again");
@@ -202,18 +201,46 @@ public final class Follower {
     queuesToRepair.clear();
   }
 
-  /** After a probe, the line for people waits a moment for the changes that are on their way. */
-  private void probeIfDue() throws MigrationException {
-    long sinceNanos = System.nanoTime() - probedNanos;
-    if (isProbeUntold && (reached() >= present || sinceNanos >= PROBE_NANOS / 2)) {
-      isProbeUntold = false;
-      tell();
+  /**
+   * Probes the source, and reports how far the copy is. A report always follows a probe, because an
+   * older revision of the source would let the copy seem complete.
+   *
+   * @param isIdle whether no change waits to be copied
+   */
+  private void probeIfDue(BooleanSupplier isIdle) throws MigrationException {
+    if (System.nanoTime() - probedNanos < PROBE_NANOS) {
+      return;
     }
-    if (sinceNanos >= PROBE_NANOS) {
-      probe();
-      isProbeUntold = true;
-      from.requestProgress(); // The last revisions may have changed only keys without the prefix.
+    probe();
+    if (isRetrying || System.nanoTime() - toldNanos >= TELL_NANOS) {
+      // Without a prefix, every revision has events.
+      if (followed < present && !prefix.isEmpty() && isIdle.getAsBoolean() && isUnchanged(isIdle)) {
+        followed = present;
+      }
+      toldNanos = System.nanoTime();
+      isRetrying = false;
+      report.result(
+          Text.format(
+              "copied up to revision %d of %d, %d changes, %d leases",
+              followed, present, changes, leases.count()));
     }
+  }
+
+  /**
+   * Returns whether the keys with the prefix are the same at the probed revision as at the copied
+   * revision. A progress request would be cheaper, but older releases of etcd let its response
+   * overtake events (etcd-io/etcd#15220).
+   */
+  private boolean isUnchanged(BooleanSupplier isIdle) throws MigrationException {
+    long copiedKeys = from.count(span.key(), span.end(), followed).getCount();
+    Walk walk = new Walk(from, prefix, true, present).withoutValues();
+    while (walk.peek() != null) {
+      leases.renew();
+      if (walk.next().getModRevision() > followed || !isIdle.getAsBoolean()) {
+        return false;
+      }
+    }
+    return walk.keys() == copiedKeys;
   }
 
   /** A watch at a frozen member is only quiet. A read finds that out, and leaves the member. */
@@ -237,9 +264,8 @@ public final class Follower {
   /** Copies the events of responses, which have whole revisions. */
   private void apply(List<WatchResponse> responses) throws MigrationException {
     Map<Long, List<Change>> revisions = changesByRevision(responses);
-    if (!revisions.isEmpty()) {
-      confirmed = 0;
-    }
+    // A key may have come and gone before a revision that was found unchanged.
+    revisions.keySet().removeIf(revision -> revision <= followed);
     leases.copy(revisions.values().stream().flatMap(List::stream).map(Change::lease).toList());
     Batch batch = new Batch(to, leases, keys);
     long added = followed;
@@ -252,7 +278,7 @@ public final class Follower {
         if (stop.getCount() == 0) {
           return;
         }
-        probeIfDue();
+        probeIfDue(() -> false);
       }
       for (Change change : live) {
         if (keys.recordMayMisplace(change)) {
@@ -295,25 +321,8 @@ public final class Follower {
 
   /** A response without events names a revision up to which nothing has changed. */
   private void takeProgress(WatchResponse response) {
-    if (response.getEventsCount() > 0 || response.getCreated()) {
-      return;
-    }
-    if (response.getWatchId() == REQUESTED_PROGRESS) {
-      confirmed = response.getHeader().getRevision();
-    } else {
+    if (response.getEventsCount() == 0 && !response.getCreated()) {
       followed = Math.max(followed, response.getHeader().getRevision());
-    }
-  }
-
-  private void tell() {
-    long now = System.nanoTime();
-    if (isRetrying || now - toldNanos >= TELL_NANOS) {
-      toldNanos = now;
-      isRetrying = false;
-      report.result(
-          Text.format(
-              "copied up to revision %d of %d, %d changes, %d leases",
-              reached(), Math.max(present, reached()), changes, leases.count()));
     }
   }
 }

@@ -27,6 +27,7 @@ final class Walk {
   private long restKeys; // An estimate.
   private long pageKeys = 1; // etcd's API cannot bound a page by bytes.
   private boolean more = true;
+  private boolean isKeysOnly;
   private long keys;
   private long bytes;
 
@@ -39,6 +40,11 @@ final class Walk {
     this.rest = KeySpan.of(prefix);
     this.folderBytes = hasSubfolders ? Integer.MAX_VALUE : prefix.size();
     this.revision = revision;
+  }
+
+  Walk withoutValues() {
+    isKeysOnly = true;
+    return this;
   }
 
   /** The next pair, without moving on; null after the last. */
@@ -80,7 +86,7 @@ final class Walk {
     ByteString end = restKeys > CHEAP_COUNT_MAX ? ends.next(rest) : rest.end();
     RangeResponse response;
     try {
-      response = store.range(rest.key(), end, revision, pageKeys);
+      response = store.range(rest.key(), end, revision, pageKeys, isKeysOnly);
     } catch (MigrationException e) {
       if (!e.isTooLarge() || pageKeys == 1) {
         throw e;

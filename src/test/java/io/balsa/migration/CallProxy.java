@@ -4,11 +4,15 @@ import static io.balsa.kit.Await.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.balsa.api.etcd.proto.etcdserverpb.ResponseHeader;
+import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.kit.RawGrpc;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -16,10 +20,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/** Relays gRPC calls that have one request, so that a test can delay them or look at them. */
+/**
+ * Relays gRPC calls that have one request, and watches, so that a test can delay them or look at
+ * them.
+ */
 final class CallProxy {
   static final String RANGE = "/etcdserverpb.KV/Range";
   static final String TXN = "/etcdserverpb.KV/Txn";
+  private static final String WATCH = "/etcdserverpb.Watch/Watch";
   private static final int FRAME_BYTES = 5;
 
   /** Takes a call's path and request. The call is relayed when the future has succeeded. */
@@ -30,6 +38,15 @@ final class CallProxy {
 
   /** How many of the next transactions are refused as an overloaded etcd refuses them. */
   final AtomicInteger overloadedTransactions = new AtomicInteger();
+
+  /** Watches get their responses only once this future has succeeded. */
+  volatile Future<?> watchResponses = Future.succeededFuture();
+
+  /**
+   * The response to each progress request. It overtakes the responses that are held back, as it
+   * does in older releases of etcd (etcd-io/etcd#15220).
+   */
+  volatile long progressRevision;
 
   final int port;
   private final HttpClient client;
@@ -51,7 +68,41 @@ final class CallProxy {
     }
   }
 
+  private void relayWatch(HttpServerRequest call, HttpClientRequest request) {
+    request.headers().addAll(call.headers());
+    request.setChunked(true);
+    call.response().putHeader("content-type", "application/grpc").setChunked(true).writeHead();
+    call.handler(
+        frame -> {
+          if (parse(WatchRequest.parser(), frame).hasProgressRequest()) {
+            WatchResponse progress =
+                WatchResponse.newBuilder()
+                    .setWatchId(-1)
+                    .setHeader(ResponseHeader.newBuilder().setRevision(progressRevision))
+                    .build();
+            call.response().write(RawGrpc.frame(progress.toByteArray()));
+          } else {
+            request.write(frame);
+          }
+        });
+    call.resume();
+    request
+        .response()
+        .onSuccess(
+            response -> {
+              response.pause();
+              watchResponses.onSuccess(released -> response.pipeTo(call.response()));
+            });
+  }
+
   private void relay(HttpServerRequest call) {
+    if (call.path().equals(WATCH)) {
+      call.pause();
+      client
+          .request(HttpMethod.POST, target, "127.0.0.1", WATCH)
+          .onSuccess(request -> relayWatch(call, request));
+      return;
+    }
     call.body()
         .compose(body -> before.apply(call.path(), body).compose(done -> send(call, body)))
         .onFailure(failure -> call.response().reset());

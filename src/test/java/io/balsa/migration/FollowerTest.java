@@ -16,12 +16,15 @@ import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestUsers;
 import io.balsa.machine.Machine;
 import io.balsa.migration.Reconciliation.Extra;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +32,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -192,6 +196,94 @@ class FollowerTest {
         .as("it has resumed")
         .filteredOn(line -> line.startsWith("all keys"))
         .hasSize(1);
+  }
+
+  /** Starts a follower through the proxy, and begins each of its lines with the prefix. */
+  private FutureTask<Long> follow(CallProxy link, String prefix, Store destination) {
+    EtcdStore from = connect("from", "http://127.0.0.1:" + link.port);
+    EtcdStore to = connect("to", destination.url);
+    Report report = line -> told.add("[" + prefix + "] " + line);
+    FutureTask<Long> task =
+        new FutureTask<>(
+            () ->
+                Follower.run(from, to, ByteString.copyFromUtf8(prefix), Extra.KEEP, report, stop));
+    new Thread(task, "follower").start();
+    awaitLine("[" + prefix + "] all keys copied");
+    return task;
+  }
+
+  private CallProxy linkToSource() {
+    return new CallProxy(vertx, Endpoint.parse(source.url).orElseThrow().port());
+  }
+
+  @Test
+  void claimsNoRevisionWhoseEventsAreStillOnTheirWay() throws Exception {
+    for (String key : List.of("updated/a", "deleted/a", "swapped/a", "quiet/a")) {
+      source.put(key, 0);
+    }
+    CallProxy link = linkToSource();
+    link.watchResponses = Promise.promise().future();
+    Map<String, FutureTask<Long>> followers = new HashMap<>();
+    followers.put("", follow(link, "", new Store().start("whole")));
+    for (String prefix : List.of("created/", "updated/", "deleted/", "swapped/", "quiet/")) {
+      followers.put(prefix, follow(link, prefix, copy));
+    }
+
+    Stream<Change> puts =
+        Stream.of("created/a", "updated/a", "swapped/b")
+            .map(key -> KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
+            .map(Change::put);
+    Stream<Change> deletes =
+        Stream.of("deleted/a", "swapped/a").map(ByteString::copyFromUtf8).map(Change::delete);
+    link.progressRevision =
+        source.api.apply(Stream.concat(puts, deletes).map(Change::operation).toList());
+    for (String prefix : followers.keySet()) {
+      until(() -> told.stream().anyMatch(line -> line.matches("\\[" + prefix + "] .* of 6, .*")));
+    }
+    stop.countDown();
+
+    assertThat(told)
+        .filteredOn(line -> line.contains("6 of 6"))
+        .isNotEmpty()
+        .allMatch(line -> line.startsWith("[quiet/]"));
+    for (String prefix : followers.keySet()) {
+      assertThat(followers.get(prefix).get(30, TimeUnit.SECONDS))
+          .as("the last revision of '%s'", prefix)
+          .isEqualTo(prefix.equals("quiet/") ? 6 : 5);
+    }
+  }
+
+  @Test
+  void skipsTheLateEventsOfAKeyThatCameAndWentBeforeTheClaimedRevision() throws Exception {
+    CallProxy link = linkToSource();
+    Promise<Void> release = Promise.promise();
+    link.watchResponses = release.future();
+    following = follow(link, "p/", copy);
+    source.put("p/gone", 0);
+    source.delete("p/gone");
+    awaitLine("revision 3 of 3");
+
+    release.complete();
+    source.put("p/last", 0);
+
+    awaitLine("revision 4 of 4, 1 changes");
+    assertThat(copy.keys()).containsExactly("p/last");
+  }
+
+  @Test
+  void claimsNoRevisionWhenItStopsWhileKeysAreLost() throws Exception {
+    source.grant(LEASE, 600);
+    source.put("leased", LEASE);
+    follow();
+
+    copy.post("lease/revoke", "{\"ID\":" + LEASE + "}");
+    source.put("another", LEASE);
+    awaitLine("retrying");
+    stop.countDown();
+    mayRetry.complete(null);
+
+    assertThat(following.get(30, TimeUnit.SECONDS)).isZero();
+    assertThat(told).last().asString().contains("may be incomplete");
   }
 
   @Test
