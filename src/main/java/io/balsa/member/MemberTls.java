@@ -255,7 +255,8 @@ final class MemberTls {
   }
 
   private static ServerSSLOptions client(TlsMaterial pem) {
-    return new ServerSSLOptions()
+    return pem.rules()
+        .applyTo(new ServerSSLOptions())
         .setUseAlpn(true)
         .setKeyCertOptions(pem.keyCert())
         .setTrustOptions(pem.trust())
@@ -268,6 +269,7 @@ final class MemberTls {
         pem.keyCert(),
         (peerClients == null ? pem : peerClients.current()).keyCert(),
         pem.trust(),
+        pem.rules(),
         pem.authorities() != null,
         new AllowedNames(settings.allowedCommonNames(), settings.allowedHostnames()),
         config.listenPeerUrl().tls(),

@@ -16,19 +16,22 @@ final class SuppliedTls implements TlsSource {
   }
 
   private final String name;
+  private final Supplier<?> supplier;
   private final Reader reader;
 
-  private SuppliedTls(String name, Reader reader) {
+  private SuppliedTls(String name, Supplier<?> supplier, Reader reader) {
     this.name = name;
+    this.supplier = supplier;
     this.reader = reader;
   }
 
   static SuppliedTls key(String name, Supplier<KeyStore.PrivateKeyEntry> entry) {
-    return new SuppliedTls(name, () -> Identity.of(present(entry)));
+    return new SuppliedTls(name, entry, () -> Identity.of(present(entry)));
   }
 
   static SuppliedTls trustStore(String name, Supplier<KeyStore> store) {
-    return new SuppliedTls(name, () -> new Identity(null, KeyStores.trusted(present(store))));
+    return new SuppliedTls(
+        name, store, () -> new Identity(null, KeyStores.trusted(present(store))));
   }
 
   private static <T> T present(Supplier<T> supplier) throws KeyStoreException {
@@ -42,13 +45,15 @@ final class SuppliedTls implements TlsSource {
   @Override
   public Content read() throws UnusableTlsException {
     try {
-      return new Reading(this, reader.read());
+      TlsRules rules =
+          supplier instanceof TlsRules.Carrier<?> own ? own.rules().get() : TlsRules.DEFAULT;
+      return new Reading(this, reader.read(), rules);
     } catch (KeyStoreException | RuntimeException e) { // A supplier may throw anything.
       throw UnusableTlsException.of(this, e);
     }
   }
 
-  private record Reading(TlsSource source, Identity found) implements Content {
+  private record Reading(TlsSource source, Identity found, TlsRules rules) implements Content {
     @Override
     public Identity identity(Content key) {
       return found;

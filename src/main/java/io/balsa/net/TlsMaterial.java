@@ -124,6 +124,12 @@ public final class TlsMaterial {
     return authorities;
   }
 
+  /** Returns the rules that came with the certificate, or else with the trusted CAs. */
+  public TlsRules rules() {
+    Content first = reading.certificate() == null ? reading.authorities() : reading.certificate();
+    return first == null ? TlsRules.DEFAULT : first.rules();
+  }
+
   /** For a client that uses HTTP/2 and checks the name of whom it calls. */
   public static ClientSSLOptions client(KeyCertOptions keyCert, TrustOptions trust) {
     return new ClientSSLOptions()

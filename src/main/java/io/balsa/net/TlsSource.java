@@ -61,5 +61,9 @@ public sealed interface TlsSource permits TlsFile, SuppliedTls {
 
     /** Parses the content as the certificates to trust. The result is never empty. */
     List<X509Certificate> authorities() throws UnusableTlsException;
+
+    default TlsRules rules() {
+      return TlsRules.DEFAULT;
+    }
   }
 }

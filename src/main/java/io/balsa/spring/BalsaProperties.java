@@ -176,14 +176,14 @@ final class BalsaProperties {
     member.get(
         BUNDLE,
         name -> {
-          BundleKeys keys = BundleKeys.of(bundles.get(), unquoted(name));
-          return settings.supplyTls(keys.requiredCertificate(), keys.trustStore());
+          BundleKeys keys = BundleKeys.of(bundles.get(), unquoted(name), /* listens= */ true);
+          return settings.supplyTls(keys.certificate(), keys.trustStore());
         });
     member.get(
         PEER_BUNDLE,
         name -> {
-          BundleKeys keys = BundleKeys.of(bundles.get(), unquoted(name));
-          return settings.supplyPeerTls(keys.requiredCertificate(), keys.trustStore());
+          BundleKeys keys = BundleKeys.of(bundles.get(), unquoted(name), /* listens= */ true);
+          return settings.supplyPeerTls(keys.certificate(), keys.trustStore());
         });
     return settings;
   }
@@ -191,7 +191,7 @@ final class BalsaProperties {
   /** The same for a client. */
   ClientSettings withBundle(ClientSettings settings, Supplier<SslBundles> bundles) {
     client
-        .get(BUNDLE, name -> BundleKeys.of(bundles.get(), unquoted(name)))
+        .get(BUNDLE, name -> BundleKeys.of(bundles.get(), unquoted(name), /* listens= */ false))
         .ifPresent(keys -> settings.supplyTls(keys.certificate(), keys.trustStore()));
     return settings;
   }

@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.net.TlsRules;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStore.PrivateKeyEntry;
@@ -16,31 +17,34 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Supplies Balsa with the private key and trust store of a Spring Boot SSL bundle, and reloads them
- * whenever Spring updates the bundle.
+ * Supplies Balsa with the private key, trust store, protocols and ciphers of a Spring Boot SSL
+ * bundle, and reloads them whenever Spring updates the bundle.
  */
 final class BundleKeys {
   private static final Logger LOG = LoggerFactory.getLogger(BundleKeys.class);
   // Deep enough to reach "keystore password was incorrect".
   private static final int CAUSES_MAX = 2;
 
-  /** The contents of a bundle. A component is null if the bundle lacks it. */
-  private record Stores(PrivateKeyEntry key, KeyStore trusted) {}
+  /** The contents of a bundle. The key or trust store is null if the bundle lacks it. */
+  private record Stores(PrivateKeyEntry key, KeyStore trusted, TlsRules rules) {}
 
   private final String name;
+  private final boolean listens;
   private volatile Stores current;
 
-  private BundleKeys(String name) {
+  private BundleKeys(String name, boolean listens) {
     this.name = name;
+    this.listens = listens;
   }
 
   /**
    * Reads a bundle.
    *
    * @param bundles null if the application has none
+   * @param listens whether the bundle is for a listening port, which needs a key
    * @throws IllegalArgumentException if the bundle is missing or unusable
    */
-  static BundleKeys of(SslBundles bundles, String name) {
+  static BundleKeys of(SslBundles bundles, String name, boolean listens) {
     if (bundles == null) {
       throw new IllegalArgumentException("found '" + name + "', but there is no SslBundles bean");
     }
@@ -51,10 +55,7 @@ final class BundleKeys {
       throw new IllegalArgumentException(
           "found '" + name + "', expected one of the SSL bundles " + bundles.getBundleNames(), e);
     }
-    if (bundle.getOptions().isSpecified()) {
-      LOG.warn("ignoring the ciphers and protocols of an SSL bundle name={}", name);
-    }
-    BundleKeys keys = new BundleKeys(name);
+    BundleKeys keys = new BundleKeys(name, listens);
     keys.current = keys.read(bundle);
     bundles.addBundleUpdateHandler(name, keys::update);
     return keys;
@@ -65,22 +66,16 @@ final class BundleKeys {
    * store.
    */
   Supplier<PrivateKeyEntry> certificate() {
-    return current.key() == null ? null : () -> current.key();
-  }
-
-  /**
-   * Works like {@link #certificate}, but throws if there is no key, which a listening port needs.
-   */
-  Supplier<PrivateKeyEntry> requiredCertificate() {
-    if (current.key() == null) {
-      throw refused("has no key store");
-    }
-    return certificate();
+    return current.key() == null ? null : withRules(() -> current.key());
   }
 
   /** Returns a supplier of the trust store, or null if the bundle has none. */
   Supplier<KeyStore> trustStore() {
-    return current.trusted() == null ? null : () -> current.trusted();
+    return current.trusted() == null ? null : withRules(() -> current.trusted());
+  }
+
+  private <T> Supplier<T> withRules(Supplier<T> value) {
+    return new TlsRules.Carrier<>(value, () -> current.rules());
   }
 
   /**
@@ -106,9 +101,13 @@ final class BundleKeys {
     }
     if (keys == null && trusted == null) {
       throw refused("has neither a key store nor a trust store");
+    } else if (keys == null && listens) {
+      throw refused("has no key store");
     }
     try {
-      return new Stores(keys == null ? null : key(bundle, keys), trusted);
+      PrivateKeyEntry key = keys == null ? null : key(bundle, keys);
+      String algorithm = listens ? key.getPrivateKey().getAlgorithm() : null;
+      return new Stores(key, trusted, BundleOptions.rules(bundle.getOptions(), algorithm));
     } catch (UnrecoverableEntryException e) {
       throw refused("has a key whose password is wrong or missing");
     } catch (GeneralSecurityException e) {

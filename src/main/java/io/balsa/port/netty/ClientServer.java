@@ -179,6 +179,7 @@ public final class ClientServer {
           .setTrustOptions(tls.getTrustOptions())
           .setClientAuth(tls.getClientAuth())
           .setEnabledSecureTransportProtocols(tls.getEnabledSecureTransportProtocols());
+      tls.getEnabledCipherSuites().forEach(server::addEnabledCipherSuite);
     }
     return server;
   }

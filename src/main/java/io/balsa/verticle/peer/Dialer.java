@@ -91,6 +91,7 @@ final class Dialer {
             .setTracingPolicy(TracingPolicy.IGNORE) // Streams belong to many requests.
             .setConnectTimeout(Math.toIntExact(connectTimeoutMillis));
     tls.ifPresent(own -> http.setKeyCertOptions(own.clientKey()).setTrustOptions(own.trust()));
+    tls.ifPresent(own -> own.rules().applyTo(http.getSslOptions()));
     if (guard != null) {
       http.setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL))
           .setSslHandshakeTimeout(HANDSHAKE_SECONDS_MAX);
@@ -267,7 +268,8 @@ final class Dialer {
 
   /** Replaces the certificates for new connections. */
   Future<?> renew(PeerOptions.Tls renewed) {
-    return client.updateSSLOptions(TlsMaterial.client(renewed.clientKey(), renewed.trust()));
+    return client.updateSSLOptions(
+        renewed.rules().applyTo(TlsMaterial.client(renewed.clientKey(), renewed.trust())));
   }
 
   /**

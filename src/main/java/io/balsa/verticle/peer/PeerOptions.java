@@ -2,6 +2,7 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.Checks;
 import io.balsa.data.Endpoint;
+import io.balsa.net.TlsRules;
 import io.balsa.wire.Frame;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
@@ -186,6 +187,7 @@ public record PeerOptions(
    * @param key the key and certificate of this member as a server
    * @param clientKey the same as a client
    * @param trust the authorities that sign certificates of members
+   * @param rules the allowed TLS versions and cipher suites
    * @param clientAuth whether a member that connects must show a certificate
    * @param names names that the certificate of a peer must have
    * @param isHttps whether this member's own URL is https
@@ -196,13 +198,14 @@ public record PeerOptions(
       KeyCertOptions key,
       KeyCertOptions clientKey,
       TrustOptions trust,
+      TlsRules rules,
       boolean clientAuth,
       AllowedNames names,
       boolean isHttps,
       Optional<SecretGuard> secret) {
     /** For an https URL, with one certificate. */
     public Tls(KeyCertOptions key, TrustOptions trust, boolean clientAuth, AllowedNames names) {
-      this(key, key, trust, clientAuth, names, true, Optional.empty());
+      this(key, key, trust, TlsRules.DEFAULT, clientAuth, names, true, Optional.empty());
     }
 
     /** Accepts certificates with any name. */

@@ -343,17 +343,20 @@ public final class PeerPort {
         .tls()
         .filter(PeerOptions.Tls::isHttps)
         .ifPresent(
-            tls ->
-                http.setSsl(true)
-                    .setUseAlpn(true)
-                    .setKeyCertOptions(tls.key())
-                    .setTrustOptions(tls.trust())
-                    .setClientAuth(clientAuth(tls)));
+            tls -> {
+              http.setSsl(true)
+                  .setUseAlpn(true)
+                  .setKeyCertOptions(tls.key())
+                  .setTrustOptions(tls.trust())
+                  .setClientAuth(clientAuth(tls));
+              tls.rules().applyTo(http.getSslOptions());
+            });
     return http;
   }
 
   private static ServerSSLOptions sslOptions(PeerOptions.Tls tls) {
-    return new ServerSSLOptions()
+    return tls.rules()
+        .applyTo(new ServerSSLOptions())
         .setUseAlpn(true)
         .setKeyCertOptions(tls.key())
         .setTrustOptions(tls.trust())

@@ -3,6 +3,7 @@ package io.balsa.verticle.peer;
 import io.balsa.engine.membership.identity.TlsTransition.Stage;
 import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
+import io.balsa.net.TlsRules;
 import io.balsa.port.netty.OptionalTlsServer;
 import io.balsa.port.netty.SecretClients;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -63,6 +64,7 @@ public final class SecretGuard implements OptionalTlsServer.Policy {
         certificates.key(),
         certificates.key(),
         certificates.trust(),
+        TlsRules.DEFAULT,
         true,
         AllowedNames.ANY,
         false,
