@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,7 @@ final class Batch {
 
   private final LeaseCopy leases;
   private final SourceKeys sourceKeys;
+  private final Consumer<ByteString> onLeftOut;
   private final ChainWriter writer;
   // The transactions ahead of the one that is being collected, and their keys.
   private final List<List<Change>> chain = new ArrayList<>();
@@ -33,7 +35,13 @@ final class Batch {
   private final Map<ByteString, Long> createRevisionByQueue = new HashMap<>();
   private long bytes; // With those of the chain.
 
-  Batch(EtcdStore to, LeaseCopy leases, SourceKeys sourceKeys) {
+  /**
+   * Creates an empty batch.
+   *
+   * @param onLeftOut gets each key that is not written, because its lease has ended in the source
+   */
+  Batch(EtcdStore to, LeaseCopy leases, SourceKeys sourceKeys, Consumer<ByteString> onLeftOut) {
+    this.onLeftOut = onLeftOut;
     this.leases = leases;
     this.sourceKeys = sourceKeys;
     this.writer = new ChainWriter(to);
@@ -112,6 +120,10 @@ final class Batch {
       return;
     }
     leases.copy(chain.stream().flatMap(List::stream).map(Change::lease).toList());
+    chain.stream()
+        .flatMap(List::stream)
+        .filter(change -> !leases.has(change.lease()))
+        .forEach(change -> onLeftOut.accept(change.key()));
     List<List<Change>> live =
         chain.stream()
             .map(all -> all.stream().filter(change -> leases.has(change.lease())).toList())

@@ -10,6 +10,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrantRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseKeepAliveRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseKeepAliveResponse;
+import io.balsa.api.etcd.proto.etcdserverpb.LeaseRevokeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
@@ -296,6 +297,24 @@ public final class EtcdStore implements AutoCloseable {
                 failure instanceof MigrationException refusal && refusal.is(FAILED_PRECONDITION)
                     ? Future.succeededFuture(false)
                     : Future.failedFuture(failure));
+  }
+
+  /** Revokes those of the leases that exist and have no keys, concurrently. */
+  void revokeIfEmpty(List<Long> leases) throws MigrationException {
+    callForEach(leases, 2 * SMALL_ANSWER_SECONDS_MAX, this::sendRevocationIfEmpty);
+  }
+
+  private Future<Boolean> sendRevocationIfEmpty(long lease) {
+    LeaseTimeToLiveRequest read =
+        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+    LeaseRevokeRequest revocation = LeaseRevokeRequest.newBuilder().setID(lease).build();
+    return send(small(LeaseGrpcClient.LeaseTimeToLive, read))
+        .compose(
+            found ->
+                found.getTTL() < 0 || found.getKeysCount() > 0
+                    ? Future.succeededFuture(false)
+                    : send(small(LeaseGrpcClient.LeaseRevoke, revocation)).map(true))
+        .otherwise(false); // The lease then expires by itself.
   }
 
   /** Renews leases concurrently. The result for a lease is false if the store does not have it. */

@@ -267,7 +267,8 @@ public final class Follower {
     // A key may have come and gone before a revision that was found unchanged.
     revisions.keySet().removeIf(revision -> revision <= followed);
     leases.copy(revisions.values().stream().flatMap(List::stream).map(Change::lease).toList());
-    Batch batch = new Batch(to, leases, keys);
+    Batch batch =
+        new Batch(to, leases, keys, _ -> {}); // A later event deletes or moves such a key.
     long added = followed;
     for (Map.Entry<Long, List<Change>> revision : revisions.entrySet()) {
       List<Change> live =

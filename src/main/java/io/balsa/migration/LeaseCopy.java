@@ -31,9 +31,15 @@ final class LeaseCopy {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final class Copy {
+  // An original can end long before its TTL, as when its expiring key is rewritten. To keep such
+  // copies from piling up, each is checked at this age, and again whenever its age has doubled.
+  private static final long FIRST_AUDIT_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private final class Copy {
     private final long lease;
     private final long ttlSeconds;
+    private final long createdNanos = System.nanoTime();
+    private long auditNanos;
     private long leftSeconds; // As of knownNanos.
     private long knownNanos;
     private long checkNanos;
@@ -55,6 +61,7 @@ final class LeaseCopy {
       long intervalNanos = leftNanos() / CHECKS_PER_TTL;
       checkNanos = System.nanoTime() + intervalNanos;
       lateNanos = checkNanos + intervalNanos;
+      auditNanos = System.nanoTime() + Math.max(firstAuditNanos, System.nanoTime() - createdNanos);
     }
 
     boolean isLate() {
@@ -74,12 +81,18 @@ final class LeaseCopy {
   private final EtcdStore from;
   private final EtcdStore to;
   private final Report report;
+  private final long firstAuditNanos;
   private final Map<Long, Copy> copies = new HashMap<>();
   private boolean hasLostCopy;
   private long nextRenewalNanos = System.nanoTime();
   private long nextWarningNanos = System.nanoTime();
 
   LeaseCopy(EtcdStore from, EtcdStore to, Report report) {
+    this(from, to, report, FIRST_AUDIT_NANOS);
+  }
+
+  LeaseCopy(EtcdStore from, EtcdStore to, Report report, long firstAuditNanos) {
+    this.firstAuditNanos = firstAuditNanos;
     this.from = from;
     this.to = to;
     this.report = report;
@@ -187,7 +200,8 @@ final class LeaseCopy {
     }
     List<Copy> due =
         copies.values().stream()
-            .filter(copy -> now - copy.checkNanos >= 0)
+            .filter(
+                copy -> now - copy.checkNanos >= 0 || (asksOriginals && now - copy.auditNanos >= 0))
             .sorted(Comparator.comparingLong(copy -> copy.lateNanos - now))
             .toList();
     for (List<Copy> step : EtcdStore.parts(due, RENEWALS_PER_STEP_MAX)) {
@@ -216,18 +230,22 @@ final class LeaseCopy {
   private List<Copy> endingTooEarly(List<Copy> due) throws MigrationException {
     List<LeaseTimeToLiveResponse> originals = from.timeToLive(ids(due));
     List<Copy> ending = new ArrayList<>();
+    List<Copy> orphans = new ArrayList<>();
     for (int i = 0; i < due.size(); i++) {
       Copy copy = due.get(i);
       copy.comparedNanos = System.nanoTime();
       long originalSeconds = originals.get(i).getTTL();
       if (originalSeconds < 0) {
-        copies.remove(copy.lease); // The copy expires by itself.
+        copies.remove(copy.lease);
+        orphans.add(copy);
       } else if (copy.endsTooEarly(originalSeconds)) {
         ending.add(copy);
       } else {
         copy.planCheck();
       }
     }
+    orphans.removeIf(copy -> copy.ttlSeconds <= SHORT_TTL_SECONDS_MAX); // They soon expire.
+    to.revokeIfEmpty(ids(orphans));
     return ending;
   }
 

@@ -5,6 +5,7 @@ import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.Set;
  */
 public final class Reconciliation {
   private static final int LEASES_TO_ADOPT_MAX = 1_000;
+  private static final int MOVED_KEYS_PER_STEP = 20; // Few, so that their new leases still exist.
   private static final int EXACT_WALKS_MAX = 3;
   private static final long NEWEST = 0; // As a revision: each page is read at the newest one.
 
@@ -67,7 +69,9 @@ public final class Reconciliation {
   private final LeaseCopy leases;
   private final SourceKeys sourceKeys;
   private final Set<Long> leasesToAdopt = new HashSet<>();
+  private final Set<ByteString> leftOut = new LinkedHashSet<>(); // Their leases have ended.
   private boolean hasSubfolders = true;
+  private boolean isFollowed = true; // Whether events will bring the changes after the walk.
 
   // Each walk begins these anew.
   private Batch batch;
@@ -121,6 +125,7 @@ public final class Reconciliation {
    */
   public Summary run(Extra onExtra) throws MigrationException {
     MachinePrefix.checkSource(from, prefix);
+    isFollowed = false;
     Summary summary = walkThroughCompactions(0, 0, onExtra);
     if (leases.hasLostCopy()) {
       throw new MigrationException(
@@ -192,7 +197,7 @@ public final class Reconciliation {
   }
 
   private Summary walk(long revision, long otherRevision, Extra onExtra) throws MigrationException {
-    batch = new Batch(to, leases, sourceKeys);
+    batch = new Batch(to, leases, sourceKeys, leftOut::add);
     queues = new Queues();
     missing = different = extra = kept = 0;
     long firstRevision = orPresent(from, revision);
@@ -246,6 +251,9 @@ public final class Reconciliation {
       queues.pairs().stream()
           .filter(pair -> leases.has(pair.getLease()))
           .forEach(pair -> sourceKeys.addPlaced(pair.getKey()));
+      if (!isFollowed) {
+        copyMovedKeys();
+      }
     }
     return new Summary(
         firstRevision,
@@ -259,6 +267,22 @@ public final class Reconciliation {
         kept,
         ours.sha256(),
         theirs.sha256());
+  }
+
+  /** Copies the keys that still exist, although the leases that the walk saw have ended since. */
+  private void copyMovedKeys() throws MigrationException {
+    queues.pairs().stream()
+        .filter(pair -> !leases.has(pair.getLease()))
+        .forEach(pair -> leftOut.add(pair.getKey()));
+    for (List<ByteString> step : EtcdStore.parts(List.copyOf(leftOut), MOVED_KEYS_PER_STEP)) {
+      for (ByteString key : step) {
+        for (KeyValue pair : from.range(key, ByteString.EMPTY, NEWEST, 1).getKvsList()) {
+          batch.add(Change.put(pair));
+        }
+      }
+      batch.flush();
+      leases.renew();
+    }
   }
 
   private static int order(KeyValue ours, KeyValue theirs) {

@@ -1,7 +1,9 @@
 package io.balsa.migration;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -10,6 +12,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnResponse;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.Http;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
@@ -27,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +120,49 @@ class ReconciliationTest {
     told.clear();
     reconciliation().compare(0, 0);
     assertThat(told).filteredOn(line -> line.contains("key=")).containsExactly("extra key=own");
+  }
+
+  @Test
+  void anImportCopiesAKeyThatHasMovedOffALeaseWhichHasEndedSince() throws Exception {
+    fill("k", 500);
+    List<String> moved = List.of("z", "sessions/ann");
+    writer.grant(List.of(new EtcdStore.Grant(LEASE, 600, 600), new EtcdStore.Grant(1, 600, 600)));
+    writer.apply(
+        Stream.of("z", "sessions/ann", "sessions/bob")
+            .map(key -> put(key, LEASE).operation())
+            .toList());
+    beforeLargestPages(
+        sourceCalls,
+        1,
+        () -> {
+          writer.apply(moved.stream().map(key -> put(key, 1).operation()).toList());
+          return Http.send("DELETE", source.url() + "/v1/leases/" + Long.toHexString(LEASE), "");
+        });
+
+    reconciliation().run(Extra.KEEP);
+
+    assertThat(reconciliation().compare(0, 0).isEqual()).isTrue();
+    assertThat(moved).allMatch(key -> await(copy.client().get(key)) != null);
+  }
+
+  @Test
+  void anEmptyCopyIsRevokedLongBeforeItsTimeIfItsOriginalHasEnded() throws Exception {
+    List<Long> all = List.of(1L, 2L, 3L);
+    writer.grant(all.stream().map(id -> new EtcdStore.Grant(id, 86_400, 86_400)).toList());
+    LeaseCopy leases = new LeaseCopy(from, to, told::add, /* firstAuditNanos= */ 0);
+    leases.copy(all);
+    to.apply(List.of(put("k", 2).operation()));
+    writer.revokeIfEmpty(List.of(1L, 2L));
+
+    until(
+        "only one copy is renewed",
+        () -> {
+          assertThatCode(leases::renew).doesNotThrowAnyException();
+          return leases.count() == 1;
+        });
+
+    assertThat(to.timeToLive(all).stream().map(lease -> lease.getTTL() > 0))
+        .containsExactly(false, true, true);
   }
 
   @Test
