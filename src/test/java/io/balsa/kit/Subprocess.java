@@ -172,10 +172,15 @@ public final class Subprocess {
    * Its exit code and all that it printed, one char for each byte. It is killed after the limit.
    */
   public CompletableFuture<Output> output() {
+    return output(LIMIT);
+  }
+
+  /** Works like {@link #output()}, with another limit. */
+  public CompletableFuture<Output> output(Duration limit) {
     return process
         .onExit()
         .thenCombine(printed, (ended, none) -> ended.exitValue())
-        .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(limit.toSeconds(), TimeUnit.SECONDS)
         .whenComplete((exitCode, late) -> kill(late))
         .thenApply(exitCode -> new Output(exitCode, out.toString(), err.toString()));
   }

@@ -6,6 +6,7 @@ import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,13 +61,15 @@ final class FleetClassArchive {
     String listed = Files.readString(classList); // The instance may be in the middle of a line.
     Path wholeLines = classList.resolveSibling("whole-lines");
     Files.writeString(wholeLines, listed.substring(0, listed.lastIndexOf('\n') + 1));
-    Subprocess.run(
+    ProcessBuilder dump =
+        new ProcessBuilder(
             System.getProperty("java.home") + "/bin/java",
             "-Xshare:dump",
             "-XX:SharedClassListFile=" + wholeLines,
             "-XX:SharedArchiveFile=" + archive,
             "-cp",
-            jars)
-        .ok();
+            jars);
+    // The dump has one thread, which competes with all threads of the running instances.
+    new Subprocess(dump).output(Duration.ofMinutes(10)).join().ok();
   }
 }
