@@ -3,7 +3,6 @@ package io.balsa.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
-import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
@@ -173,18 +172,18 @@ class MemberRolesTest {
   }
 
   @Test
-  void twoOfThreeFoundersAskForPatienceAndThenTakeAdditions() throws StorageException {
+  void twoOfThreeFoundersHoldAnAdditionUntilTheyHaveAVersion() throws StorageException {
     cluster = EngineCluster.of(3, seed);
     cluster.members.get(3L).crash(1);
     EngineMember leader = cluster.leader();
     cluster.ticks(5);
     Request add = new Request.Write(Op.Put.adding(Bytes.utf8("visits"), 1, false));
 
-    assertThat(cluster.call(leader, add))
-        .isEqualTo(
-            new Reply.Refused(
-                Refusal.NO_LEADER, "the new cluster has not agreed on its version yet"));
+    long call = cluster.ask(leader, add, 60_000);
+    cluster.ticks(5);
+    assertThat(cluster.reply(call)).isNull();
+
     cluster.ticks(30);
-    assertThat(cluster.call(leader, add)).isInstanceOf(Reply.Done.class);
+    assertThat(cluster.reply(call)).isInstanceOf(Reply.Done.class);
   }
 }
