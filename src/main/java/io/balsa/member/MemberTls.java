@@ -255,8 +255,7 @@ final class MemberTls {
   }
 
   private static ServerSSLOptions client(TlsMaterial pem) {
-    return pem.rules()
-        .applyTo(new ServerSSLOptions())
+    return TlsMaterial.restrict(new ServerSSLOptions(), pem.rules())
         .setUseAlpn(true)
         .setKeyCertOptions(pem.keyCert())
         .setTrustOptions(pem.trust())

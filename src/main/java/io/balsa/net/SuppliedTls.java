@@ -1,5 +1,6 @@
 package io.balsa.net;
 
+import io.balsa.names.tls.TlsRules;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;

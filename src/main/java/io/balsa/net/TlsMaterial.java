@@ -1,9 +1,11 @@
 package io.balsa.net;
 
+import io.balsa.names.tls.TlsRules;
 import io.balsa.net.TlsSource.Content;
 import io.balsa.net.TlsSource.Identity;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -11,6 +13,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -122,6 +125,13 @@ public final class TlsMaterial {
   /** The trusted CAs; null if none are configured. */
   public List<X509Certificate> authorities() {
     return authorities;
+  }
+
+  /** Limits the options to the rules' versions and cipher suites, and returns the options. */
+  public static <T extends SSLOptions> T restrict(T options, TlsRules rules) {
+    options.setEnabledSecureTransportProtocols(Set.copyOf(rules.protocols()));
+    rules.ciphers().forEach(options::addEnabledCipherSuite);
+    return options;
   }
 
   /** Returns the rules that came with the certificate, or else with the trusted CAs. */

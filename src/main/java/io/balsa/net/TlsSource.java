@@ -1,5 +1,6 @@
 package io.balsa.net;
 
+import io.balsa.names.tls.TlsRules;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.PrivateKey;

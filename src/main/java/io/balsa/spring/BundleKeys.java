@@ -1,6 +1,6 @@
 package io.balsa.spring;
 
-import io.balsa.net.TlsRules;
+import io.balsa.names.tls.TlsRules;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStore.PrivateKeyEntry;
@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslOptions;
 
 /**
  * Supplies Balsa with the private key, trust store, protocols and ciphers of a Spring Boot SSL
@@ -107,7 +108,10 @@ final class BundleKeys {
     try {
       PrivateKeyEntry key = keys == null ? null : key(bundle, keys);
       String algorithm = listens ? key.getPrivateKey().getAlgorithm() : null;
-      return new Stores(key, trusted, BundleOptions.rules(bundle.getOptions(), algorithm));
+      SslOptions options = bundle.getOptions();
+      TlsRules rules =
+          TlsRules.parse(options.getEnabledProtocols(), options.getCiphers(), algorithm);
+      return new Stores(key, trusted, rules);
     } catch (UnrecoverableEntryException e) {
       throw refused("has a key whose password is wrong or missing");
     } catch (GeneralSecurityException e) {

@@ -91,7 +91,7 @@ final class Dialer {
             .setTracingPolicy(TracingPolicy.IGNORE) // Streams belong to many requests.
             .setConnectTimeout(Math.toIntExact(connectTimeoutMillis));
     tls.ifPresent(own -> http.setKeyCertOptions(own.clientKey()).setTrustOptions(own.trust()));
-    tls.ifPresent(own -> own.rules().applyTo(http.getSslOptions()));
+    tls.ifPresent(own -> TlsMaterial.restrict(http.getSslOptions(), own.rules()));
     if (guard != null) {
       http.setEnabledSecureTransportProtocols(Set.of(SecretCertificates.PROTOCOL))
           .setSslHandshakeTimeout(HANDSHAKE_SECONDS_MAX);
@@ -269,7 +269,8 @@ final class Dialer {
   /** Replaces the certificates for new connections. */
   Future<?> renew(PeerOptions.Tls renewed) {
     return client.updateSSLOptions(
-        renewed.rules().applyTo(TlsMaterial.client(renewed.clientKey(), renewed.trust())));
+        TlsMaterial.restrict(
+            TlsMaterial.client(renewed.clientKey(), renewed.trust()), renewed.rules()));
   }
 
   /**

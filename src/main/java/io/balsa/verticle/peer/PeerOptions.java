@@ -2,7 +2,7 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.Checks;
 import io.balsa.data.Endpoint;
-import io.balsa.net.TlsRules;
+import io.balsa.names.tls.TlsRules;
 import io.balsa.wire.Frame;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;

@@ -10,6 +10,7 @@ import io.balsa.engine.membership.probe.JoinRequest;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;
+import io.balsa.net.TlsMaterial;
 import io.balsa.port.netty.HeapSockets;
 import io.balsa.port.netty.OptionalTlsServer;
 import io.balsa.port.netty.PeerRequest;
@@ -349,14 +350,13 @@ public final class PeerPort {
                   .setKeyCertOptions(tls.key())
                   .setTrustOptions(tls.trust())
                   .setClientAuth(clientAuth(tls));
-              tls.rules().applyTo(http.getSslOptions());
+              TlsMaterial.restrict(http.getSslOptions(), tls.rules());
             });
     return http;
   }
 
   private static ServerSSLOptions sslOptions(PeerOptions.Tls tls) {
-    return tls.rules()
-        .applyTo(new ServerSSLOptions())
+    return TlsMaterial.restrict(new ServerSSLOptions(), tls.rules())
         .setUseAlpn(true)
         .setKeyCertOptions(tls.key())
         .setTrustOptions(tls.trust())

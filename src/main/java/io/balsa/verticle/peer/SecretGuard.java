@@ -1,9 +1,9 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.membership.identity.TlsTransition.Stage;
+import io.balsa.names.tls.TlsRules;
 import io.balsa.net.SecretCertificates;
 import io.balsa.net.TlsFailure;
-import io.balsa.net.TlsRules;
 import io.balsa.port.netty.OptionalTlsServer;
 import io.balsa.port.netty.SecretClients;
 import io.netty.handler.ssl.NotSslRecordException;

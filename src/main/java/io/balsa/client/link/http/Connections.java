@@ -276,7 +276,7 @@ final class Connections {
 
   private Future<?> renew(TlsMaterial pem) {
     proveKey(pem.keyManagers());
-    return use(pem.rules().applyTo(TlsMaterial.client(pem.keyCert(), pem.trust())));
+    return use(TlsMaterial.restrict(TlsMaterial.client(pem.keyCert(), pem.trust()), pem.rules()));
   }
 
   private synchronized Future<?> use(ClientSSLOptions tls) {

@@ -1,30 +1,41 @@
-package io.balsa.spring;
+package io.balsa.names.tls;
 
-import io.balsa.net.TlsRules;
 import io.netty.handler.ssl.CipherSuiteConverter;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.springframework.boot.ssl.SslOptions;
 
 /**
- * Translates the protocols and ciphers of an SSL bundle. A web server may share the bundle, so
- * OpenSSL's names count too, and entries that Balsa cannot use are skipped if others remain.
+ * Limits the TLS versions and cipher suites that one end of a connection accepts.
+ *
+ * @param ciphers the JDK's names, in order of preference; empty for the default suites
  */
-final class BundleOptions {
-  private BundleOptions() {}
+public record TlsRules(List<String> protocols, List<String> ciphers) {
+  public static final TlsRules DEFAULT = new TlsRules(List.of("TLSv1.2", "TLSv1.3"), List.of());
+
+  /** Supplies a key or a trust store, and passes rules through the public API along with it. */
+  public record Carrier<T>(Supplier<T> value, Supplier<TlsRules> rules) implements Supplier<T> {
+    @Override
+    public T get() {
+      return value.get();
+    }
+  }
 
   /**
-   * Returns the rules, or throws {@link GeneralSecurityException} if they allow no connection.
+   * Translates the options of a Spring Boot SSL bundle. A web server may share the bundle, so
+   * OpenSSL's names count too, and entries that Balsa cannot use are skipped if others remain.
    *
    * @param keyAlgorithm the algorithm of a listening port's key; null for a client
+   * @throws GeneralSecurityException if the options allow no connection
    */
-  static TlsRules rules(SslOptions options, String keyAlgorithm) throws GeneralSecurityException {
-    List<String> known = TlsRules.DEFAULT.protocols();
-    List<String> given = split(options.getEnabledProtocols());
+  public static TlsRules parse(String[] protocolNames, String[] cipherNames, String keyAlgorithm)
+      throws GeneralSecurityException {
+    List<String> known = DEFAULT.protocols();
+    List<String> given = split(protocolNames);
     List<String> protocols =
         given.isEmpty() ? known : given.stream().filter(known::contains).toList();
     if (protocols.isEmpty()) {
@@ -41,7 +52,7 @@ final class BundleOptions {
     SSLContext jdk = SSLContext.getInstance("TLS");
     jdk.init(null, new TrustManager[0], null);
     List<String> suites = List.of(jdk.getSupportedSSLParameters().getCipherSuites());
-    List<String> names = split(options.getCiphers());
+    List<String> names = split(cipherNames);
     List<String> ciphers =
         names.stream()
             .map(name -> suites.contains(name) ? name : CipherSuiteConverter.toJava(name, "TLS"))
