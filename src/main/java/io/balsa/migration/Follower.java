@@ -40,6 +40,9 @@ public final class Follower {
   private final Set<ByteString> queuesToRepair = new LinkedHashSet<>(); // Their prefixes.
   private long followed; // All changes up to this revision are copied.
   private long present; // The revision of the source at the last probe.
+  // The source had countedKeys at countedRevision, which it may have compacted since.
+  private long countedRevision;
+  private long countedKeys;
   private long destinationStart; // The destination's revision when following began.
   private boolean mustStayAhead; // Whether that revision was raised above the source's.
   private long changes;
@@ -232,7 +235,10 @@ public final class Follower {
    * overtake events (etcd-io/etcd#15220).
    */
   private boolean isUnchanged(BooleanSupplier isIdle) throws MigrationException {
-    long copiedKeys = from.count(span.key(), span.end(), followed).getCount();
+    if (countedRevision != followed) {
+      countedKeys = from.count(span.key(), span.end(), followed).getCount();
+      countedRevision = followed;
+    }
     Walk walk = new Walk(from, prefix, true, present).withoutValues();
     while (walk.peek() != null) {
       leases.renew();
@@ -240,7 +246,11 @@ public final class Follower {
         return false;
       }
     }
-    return walk.keys() == copiedKeys;
+    if (walk.keys() != countedKeys) {
+      return false;
+    }
+    countedRevision = present;
+    return true;
   }
 
   /** A watch at a frozen member is only quiet. A read finds that out, and leaves the member. */

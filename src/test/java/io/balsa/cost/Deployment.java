@@ -123,6 +123,14 @@ final class Deployment implements AutoCloseable {
     return clients(1).get(0);
   }
 
+  /** Returns a new client over HTTP, whose request timeout is shorter than usual here. */
+  BalsaClient client(long timeoutMillis) {
+    BalsaClient client =
+        BalsaClient.create(vertx, clientOptions().setRequestTimeoutMillis(timeoutMillis));
+    clients.add(Holders.unawaited(client));
+    return client;
+  }
+
   List<BalsaClient> clients(int count) {
     List<BalsaClient> created = Stream.generate(this::newClient).limit(count).toList();
     Calls.concurrently(count, i -> created.get(i).get("k"));

@@ -33,6 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rows for reads and writes of keys, large values, and backups. */
 class KeyCostTest extends GrowthBenchmark {
+  // The cluster keeps a lease without keys for the client's request timeout.
+  private static final long EMPTY_LEASE_MILLIS = 15_000;
+
   @ParameterizedTest
   @EnumSource(names = {"EMBEDDED", "EVENT_BUS", "HTTP", "THREE_MEMBERS"})
   void putsAndGets(Setup setup) throws Exception {
@@ -57,17 +60,14 @@ class KeyCostTest extends GrowthBenchmark {
         });
   }
 
-  /**
-   * Each put has another TTL, and so takes a lease of its own, as puts over a long time do. The
-   * clients here have long timeouts, so each run waits 30 s for the drops.
-   */
+  /** Each put has another TTL, and so takes a lease of its own, as puts over a long time do. */
   @Test
   void rewritesOfAnExpiringKey() throws Exception {
     linear(
         HTTP,
         100,
         (cluster, n) -> {
-          BalsaClient client = cluster.client();
+          BalsaClient client = cluster.client(EMPTY_LEASE_MILLIS);
           return () -> {
             concurrently(n, i -> client.put("seen", VALUE, ttlOfDays(1 + i)));
             awaitLeaseCount(cluster, 1);
@@ -81,7 +81,7 @@ class KeyCostTest extends GrowthBenchmark {
         HTTP,
         100,
         (cluster, n) -> {
-          BalsaClient client = cluster.client();
+          BalsaClient client = cluster.client(EMPTY_LEASE_MILLIS);
           return () -> {
             concurrently(n, i -> client.put(key(i), VALUE, ttlOfDays(1 + i)));
             await(client.deletePrefix(Buffer.buffer("k/")));

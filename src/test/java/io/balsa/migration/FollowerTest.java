@@ -217,6 +217,22 @@ class FollowerTest {
   }
 
   @Test
+  void aQuietPrefixIsNotComparedAgainAfterACompaction() throws Exception {
+    source.put("quiet/a", 0);
+    FutureTask<Long> follower = follow(linkToSource(), "quiet/", copy);
+    source.put("other", 0);
+    awaitLine("[quiet/] copied up to revision 3 of 3");
+
+    source.put("other", 0);
+    source.post("kv/compaction", "{'revision':" + source.put("other", 0) + "}");
+
+    awaitLine("[quiet/] copied up to revision 5 of 5");
+    stop.countDown();
+    assertThat(follower.get(30, TimeUnit.SECONDS)).isEqualTo(5);
+    assertThat(told).noneMatch(line -> line.contains("compacted"));
+  }
+
+  @Test
   void claimsNoRevisionWhoseEventsAreStillOnTheirWay() throws Exception {
     for (String key : List.of("updated/a", "deleted/a", "swapped/a", "quiet/a")) {
       source.put(key, 0);

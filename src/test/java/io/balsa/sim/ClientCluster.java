@@ -108,6 +108,15 @@ public final class ClientCluster {
     return link;
   }
 
+  /** Returns a client behind a link with this rate, whose requests may take this long. */
+  public BalsaClient slowClient(long bytesPerSecond, long timeoutMillis) {
+    ClientLink link =
+        new ClientLink(timeline, scheduler, "client" + ++links, random.nextLong(), timeoutMillis);
+    link.shape(10, bytesPerSecond);
+    link.connectTo(cluster);
+    return client(link);
+  }
+
   /** Returns a link with the default request timeout, shaped by {@link ClientLink#shape}. */
   ClientLink link(long roundTripMillis, long bytesPerSecond) {
     long timeoutMillis = new BalsaClientOptions().getRequestTimeoutMillis();

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ExpiringKeys {
   private static final long SLACK_MILLIS = 1_000;
-  // A very long request timeout must not let empty leases pile up.
-  private static final long EMPTY_SECONDS_MAX = 30;
+  // An endless request timeout must not let empty leases pile up.
+  private static final long EMPTY_SECONDS_MAX = 3_600;
   private static final long TTL_SECONDS_MAX = TimeUnit.DAYS.toSeconds(36_500);
 
   private final Channel channel;
