@@ -196,6 +196,9 @@ class SslBundleTest {
     return List.of(
         Arguments.of("", "", SUITES),
         Arguments.of("TLSv1.3", "", List.of(AES128, AES256)),
+        Arguments.of("all-TLSv1.2", "", List.of(AES128, AES256)),
+        Arguments.of("all", "HIGH:!aNULL:!SHA1:@STRENGTH", List.of(AES256, OLD_AES256)),
+        Arguments.of("", "ECDHE+AESGCM:!ECDHE-ECDSA-AES256-GCM-SHA384", List.of(AES256)),
         Arguments.of("", AES256 + "," + OLD_AES128, List.of(AES256, OLD_AES128)),
         Arguments.of(
             "TLSv1.1+TLSv1.2",
@@ -291,7 +294,7 @@ class SslBundleTest {
   @ParameterizedTest
   @CsvSource({
     "TLSv1.1, '', 'options.enabled-protocols: found [TLSv1.1]'",
-    "'', HIGH, 'options.ciphers: found [HIGH]'",
+    "'', ECDHE-ECDSA-AES128-SHA:!SHA1, 'found [ECDHE-ECDSA-AES128-SHA, !SHA1]'",
     "TLSv1.3, " + OLD_AES128 + ", 'found [" + OLD_AES128 + "], expected at least one of [TLS_AES'",
     "TLSv1.2, " + AES128 + ", 'found [" + AES128 + "]'",
     "'', ECDHE-RSA-AES128-GCM-SHA256, 'found [ECDHE-RSA-AES128-GCM-SHA256]'" // The key is EC.

@@ -3,6 +3,7 @@ package io.balsa.names.tls;
 import io.netty.handler.ssl.CipherSuiteConverter;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,6 +18,14 @@ import javax.net.ssl.TrustManager;
 public record TlsRules(List<String> protocols, List<String> ciphers) {
   public static final TlsRules DEFAULT = new TlsRules(List.of("TLSv1.2", "TLSv1.3"), List.of());
 
+  private static final String GROUP = "[A-Za-z0-9][A-Za-z0-9+.]*"; // Such as HIGH or ECDHE+AESGCM.
+  private static final String MODERN = "TLS_(ECDHE_\\w+_WITH_)?(AES_\\d+_GCM|CHACHA20)_.*";
+  private static final List<String> STRONGEST =
+      List.of(
+          "TLS_AES_256_GCM_SHA384",
+          "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+          "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384");
+
   /** Supplies a key or a trust store, and passes rules through the public API along with it. */
   public record Carrier<T>(Supplier<T> value, Supplier<TlsRules> rules) implements Supplier<T> {
     @Override
@@ -27,21 +36,14 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
 
   /**
    * Translates the options of a Spring Boot SSL bundle. A web server may share the bundle, so
-   * OpenSSL's names count too, and entries that Balsa cannot use are skipped if others remain.
+   * Tomcat's syntax counts too, and entries that Balsa cannot use are skipped if others remain.
    *
    * @param keyAlgorithm the algorithm of a listening port's key; null for a client
    * @throws GeneralSecurityException if the options allow no connection
    */
   public static TlsRules parse(String[] protocolNames, String[] cipherNames, String keyAlgorithm)
       throws GeneralSecurityException {
-    List<String> known = DEFAULT.protocols();
-    List<String> given = split(protocolNames);
-    List<String> protocols =
-        given.isEmpty() ? known : given.stream().filter(known::contains).toList();
-    if (protocols.isEmpty()) {
-      throw new GeneralSecurityException(
-          "options.enabled-protocols: found " + given + ", expected at least one of " + known);
-    }
+    List<String> protocols = protocols(split(protocolNames, "[+ ]|(?=-)"));
     // Only the suites of TLS 1.2 have "WITH" in their names, and only they depend on the key.
     String signature = keyAlgorithm == null ? "" : keyAlgorithm.equals("RSA") ? "_RSA_" : "_ECDSA_";
     Predicate<String> fits =
@@ -51,28 +53,62 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
                 : protocols.contains("TLSv1.3") && !name.endsWith("_SCSV");
     SSLContext jdk = SSLContext.getInstance("TLS");
     jdk.init(null, new TrustManager[0], null);
-    List<String> suites = List.of(jdk.getSupportedSSLParameters().getCipherSuites());
-    List<String> names = split(cipherNames);
-    List<String> ciphers =
-        names.stream()
-            .map(name -> suites.contains(name) ? name : CipherSuiteConverter.toJava(name, "TLS"))
-            .filter(name -> name != null && suites.contains(name) && fits.test(name))
-            .toList();
+    List<String> usable =
+        Stream.of(jdk.getSupportedSSLParameters().getCipherSuites()).filter(fits).toList();
+    List<String> names = split(cipherNames, "[: ]");
+    List<String> ciphers = suites(names).filter(usable::contains).toList();
     if (ciphers.isEmpty() && !names.isEmpty()) {
       throw new GeneralSecurityException(
-          "options.ciphers: found "
-              + names
-              + ", expected at least one of "
-              + suites.stream().filter(fits).toList());
+          "options.ciphers: found " + names + ", expected at least one of " + usable);
     }
     return new TlsRules(protocols, ciphers);
   }
 
-  /** Tomcat also accepts lists such as {@code TLSv1.2+TLSv1.3}, and ciphers between colons. */
-  private static List<String> split(String[] values) {
+  private static List<String> protocols(List<String> given) throws GeneralSecurityException {
+    List<String> protocols =
+        DEFAULT.protocols().stream()
+            .filter(name -> given.isEmpty() || given.contains("all") || given.contains(name))
+            .filter(name -> !given.contains("-" + name))
+            .toList();
+    if (protocols.isEmpty()) {
+      throw new GeneralSecurityException(
+          "options.enabled-protocols: found "
+              + given
+              + ", expected at least one of "
+              + DEFAULT.protocols());
+    }
+    return protocols;
+  }
+
+  /**
+   * Returns the JDK's names of the suites. Only OpenSSL can evaluate its groups, so they are read
+   * narrowly: a group allows only the strongest suites, and excluding one leaves only modern
+   * suites.
+   */
+  private static Stream<String> suites(List<String> entries) {
+    List<String> excluded =
+        entries.stream()
+            .filter(entry -> entry.matches("[!-].+"))
+            .map(entry -> jdkName(entry.substring(1)))
+            .toList();
+    boolean excludesGroup = excluded.stream().anyMatch(name -> name.matches(GROUP));
+    return entries.stream()
+        .flatMap(entry -> entry.matches(GROUP) ? STRONGEST.stream() : Stream.of(jdkName(entry)))
+        .filter(name -> !excluded.contains(name) && (!excludesGroup || name.matches(MODERN)))
+        .distinct();
+  }
+
+  private static String jdkName(String name) {
+    return name.contains("-")
+        ? Objects.requireNonNullElse(CipherSuiteConverter.toJava(name, "TLS"), name)
+        : name;
+  }
+
+  private static List<String> split(String[] values, String separator) {
     return Stream.ofNullable(values)
         .flatMap(Stream::of)
-        .flatMap(value -> Stream.of(value.split("[:+]")))
+        .flatMap(value -> Stream.of(value.split(separator)))
+        .filter(entry -> !entry.isEmpty())
         .toList();
   }
 }
