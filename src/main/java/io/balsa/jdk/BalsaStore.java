@@ -798,7 +798,9 @@ public class BalsaStore implements AutoCloseable {
     EventLoops.refuseToBlock();
     boolean isCalledByWork = client.calls().noteClose();
     CompletableFuture<Void> closed = closer.get();
-    if (!isCalledByWork) {
+    if (isCalledByWork) {
+      closeDeadline.keepJvmAlive(closed);
+    } else {
       closeDeadline.join(closed);
       OpenLoops.awaitThreads();
     }
@@ -811,6 +813,9 @@ public class BalsaStore implements AutoCloseable {
     }
     boolean isCalledByWork = client.calls().noteClose();
     CompletableFuture<Void> closed = closer.get();
+    if (isCalledByWork) {
+      closeDeadline.keepJvmAlive(closed);
+    }
     return closeDeadline.stage(
         isCalledByWork ? CompletableFuture.completedFuture(null) : closed, loop.threads());
   }

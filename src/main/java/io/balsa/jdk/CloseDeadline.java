@@ -55,6 +55,24 @@ final class CloseDeadline {
     Call.join(closed);
   }
 
+  /**
+   * Keeps the JVM alive for a close that work has begun, and cannot wait for. A client has only
+   * daemon threads, so the JVM could exit before the work's success is recorded.
+   */
+  void keepJvmAlive(CompletableFuture<Void> closed) {
+    Runnable wait =
+        () -> {
+          var _ =
+              closed
+                  .copy()
+                  .exceptionally(_ -> null)
+                  .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
+                  .join();
+        };
+    // The last store to close would wait for a thread whose name begins with "balsa".
+    Thread.ofPlatform().name("close-keep-alive").daemon(false).start(wait);
+  }
+
   /** Returns the outcome as a stage for the application, which fails if the limit passes first. */
   @SuppressWarnings("FutureReturnValueIgnored") // The caller has the outcome.
   CompletionStage<Void> stage(CompletableFuture<Void> closed, CallbackThreads threads) {

@@ -182,8 +182,12 @@ public class Routine implements AutoCloseable {
   private CompletableFuture<Void> stop() {
     thread.noteClose();
     markClosed();
-    return loop.releaseAfterWork(
-        () -> running == null ? Future.succeededFuture() : running.close());
+    CompletableFuture<Void> closed =
+        loop.releaseAfterWork(() -> running == null ? Future.succeededFuture() : running.close());
+    if (thread.isCurrent()) {
+      CloseDeadline.STANDARD.keepJvmAlive(closed);
+    }
+    return closed;
   }
 
   private void markClosed() {

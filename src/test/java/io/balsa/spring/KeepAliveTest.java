@@ -12,6 +12,8 @@ import io.balsa.kit.Subprocess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,33 @@ class KeepAliveTest {
         });
 
     until(() -> keepers().isEmpty());
+  }
+
+  @Test
+  void aJobThatClosesItsContextKeepsTheJvmAliveUntilItsSuccessIsRecorded() {
+    CompletableFuture<ConfigurableApplicationContext> started = new CompletableFuture<>();
+    CompletableFuture<List<Thread>> afterClose = new CompletableFuture<>();
+    Supplier<Routine> job =
+        () ->
+            client
+                .job("last", Duration.ofDays(366))
+                .schedule(
+                    _ -> {
+                      started.join().close();
+                      afterClose.complete(keepers());
+                    });
+
+    empty
+        .withBean("work", Routine.class, job)
+        .run(
+            context -> {
+              started.complete(context);
+              until(afterClose::isDone);
+            });
+
+    assertThat(afterClose.join()).extracting(Thread::getName).contains("close-keep-alive");
+    until(() -> keepers().isEmpty());
+    assertThat(member.get("balsa/job/last/done")).isPresent();
   }
 
   @Test
