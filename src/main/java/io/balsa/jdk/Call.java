@@ -130,17 +130,22 @@ final class Call<T> {
    * needs a release, an expired {@code get}, or giving up on a derived stage, abandons it too.
    */
   CompletionStage<T> stage() {
+    return stage(() -> {});
+  }
+
+  /** Works like {@link #stage()}, and reports each thread that blocks for a result to release. */
+  CompletionStage<T> stage(Runnable onBlock) {
     if (MachineThreads.isCurrent()) {
       return CompletableFuture.failedFuture(MachineThreads.callRefused());
     }
     CompletableFuture<T> outcome =
         send(loop.threads()::complete, EventLoops.isCurrent() ? null : new Throwable());
-    return releaser == null ? outcome : withdrawable(outcome);
+    return releaser == null ? outcome : withdrawable(outcome, onBlock);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The returned stage gets the outcome.
-  private CompletionStage<T> withdrawable(CompletableFuture<T> outcome) {
-    Withdrawal withdrawal = withdrawal(outcome);
+  private CompletionStage<T> withdrawable(CompletableFuture<T> outcome, Runnable onBlock) {
+    Withdrawal withdrawal = withdrawal(outcome, onBlock);
     WithdrawableStage<T> stage = new WithdrawableStage<>(withdrawal, /* isResultLock= */ true);
     outcome.whenComplete(
         (result, failure) -> {
@@ -155,8 +160,8 @@ final class Call<T> {
   }
 
   /** Returns a withdrawal that abandons the call to which the given {@link #stage} belongs. */
-  static Withdrawal withdrawal(CompletableFuture<?> stage) {
-    return new Withdrawal(() -> stage.completeExceptionally(waitGivenUp()));
+  static Withdrawal withdrawal(CompletableFuture<?> stage, Runnable onBlock) {
+    return new Withdrawal(() -> stage.completeExceptionally(waitGivenUp()), onBlock);
   }
 
   private static BalsaException waitGivenUp() {

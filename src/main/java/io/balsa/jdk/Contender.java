@@ -78,7 +78,7 @@ class Contender<T extends Hold> {
         .waiting(waitNanos);
   }
 
-  private static <U> Future<U> ifTimeout(Throwable failure, Supplier<Future<U>> instead) {
+  static <U> Future<U> ifTimeout(Throwable failure, Supplier<Future<U>> instead) {
     return ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
         ? instead.get()
         : Future.failedFuture(failure);

@@ -177,13 +177,16 @@ public class FencedLock implements Lock {
    * when the work has thrown or its stage has completed. Cancelling the result, or a timeout on it,
    * gives up the place in the queue; it neither stops work that has begun nor leaks the lock.
    *
-   * <p>If the caller's Spring transaction keeps the lock, the work begins without waiting for that
-   * transaction, and so does not see what the transaction has written.
+   * <p>If the caller's Spring transaction keeps the lock, the work begins when that transaction has
+   * ended. It begins earlier if the transaction's thread calls {@code join} or {@code get} on the
+   * result, and then does not see what the transaction has written.
    */
   public <T> CompletionStage<T> callAsync(Function<Hold, ? extends CompletionStage<T>> work) {
     Objects.requireNonNull(work, "work");
-    CompletableFuture<Hold> acquired = acquireAsync(SCOPED).toCompletableFuture();
-    return HeldWork.runAsync(name(), acquired, loop.threads()::complete, work);
+    LockContender contender = contender(SCOPED);
+    Runnable onBlock = contender.followTransaction();
+    CompletableFuture<Hold> acquired = contender.acquire(ttlSeconds).stage().toCompletableFuture();
+    return HeldWork.runAsync(name(), acquired, onBlock, loop.threads()::complete, work);
   }
 
   /**
@@ -343,12 +346,7 @@ public class FencedLock implements Lock {
    * client is closed. {@link #callAsync} cannot leak the lock.
    */
   public CompletionStage<Hold> lockAsync() {
-    return acquireAsync(BARE);
-  }
-
-  private CompletionStage<Hold> acquireAsync(boolean isScoped) {
-    return takeKeptAsync(isScoped, hold -> hold)
-        .orElseGet(() -> contender(isScoped).acquire(ttlSeconds).stage());
+    return acquireAsync(hold -> hold, contender -> contender.acquire(ttlSeconds));
   }
 
   /**
@@ -357,17 +355,23 @@ public class FencedLock implements Lock {
    */
   public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
-    return takeKeptAsync(BARE, Optional::of)
-        .orElseGet(() -> contender(BARE).tryAcquire(nanos).stage());
+    return acquireAsync(Optional::of, contender -> contender.tryAcquire(nanos));
   }
 
-  private <T> Optional<CompletionStage<T>> takeKeptAsync(
-      boolean isScoped, Function<Hold, T> result) {
+  /** A kept lock gives a complete stage, whose callbacks run inside the caller's transaction. */
+  private <T> CompletionStage<T> acquireAsync(
+      Function<Hold, T> result, Function<LockContender, Call<T>> request) {
+    Optional<Hold> kept;
     try {
-      return takeKept(isScoped).map(result).map(CompletableFuture::completedFuture);
+      kept = takeKept(BARE);
     } catch (LockLostException | BalsaException e) {
-      return Optional.of(CompletableFuture.failedFuture(e));
+      return CompletableFuture.failedFuture(e);
     }
+    if (kept.isPresent()) {
+      return CompletableFuture.completedFuture(result.apply(kept.get()));
+    }
+    LockContender contender = contender(BARE);
+    return request.apply(contender).stage(contender.followTransaction());
   }
 
   private Optional<Hold> takeKept(boolean isScoped) {

@@ -3,17 +3,19 @@ package io.balsa.jdk;
 import io.balsa.client.scope.Acquisition;
 import io.balsa.client.scope.HoldRequest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
  * One call's wait for a {@link FencedLock}, which a transaction may keep after its unlock. If that
- * is the caller's own transaction, the call takes the lock from there. In the cluster's queue, it
- * would wait for itself.
+ * is the caller's own transaction, and the caller waits, the call takes the lock from there. In the
+ * cluster's queue, it would wait for itself.
  */
 final class LockContender extends Contender<Hold> {
   private final Thread caller = Thread.currentThread();
   private final ThreadHolds.Name name;
+  private Promise<Void> awaited; // Null if the caller waits from the start.
 
   LockContender(
       Loop loop,
@@ -34,6 +36,25 @@ final class LockContender extends Contender<Hold> {
     return kept().flatMap(lock -> lock.takeAgainAtOnce(name.isRead(), isScoped, site));
   }
 
+  /**
+   * Lets an asynchronous call queue behind the caller's transaction, whose writes its work could
+   * otherwise undo. Call this before the call is sent.
+   *
+   * @return the action to run on each thread that blocks on the call's stage
+   */
+  Runnable followTransaction() {
+    awaited = Promise.promise();
+    return () -> {
+      if (caller.equals(Thread.currentThread()) && own().isPresent()) {
+        awaited.tryComplete();
+      }
+    };
+  }
+
+  private Optional<TransactionalLock> own() {
+    return kept().filter(lock -> lock.isKeptBy(caller));
+  }
+
   private Optional<TransactionalLock> kept() {
     return Optional.ofNullable(loop.keptLocks().get(name.stored()));
   }
@@ -41,10 +62,19 @@ final class LockContender extends Contender<Hold> {
   /** The caller's transaction may have lent the lock to asynchronous work that is still running. */
   @Override
   Future<Hold> attempt(Future<?> giveUp) {
-    return kept()
-        .filter(lock -> lock.isKeptBy(caller))
-        .map(own -> own.inTurn(() -> attemptInTurn(own, giveUp), giveUp))
-        .orElseGet(() -> super.attempt(giveUp));
+    TransactionalLock own = own().orElse(null);
+    if (own == null) {
+      return super.attempt(giveUp);
+    }
+    if (awaited == null || awaited.future().isComplete()) {
+      return own.inTurn(() -> attemptInTurn(own, giveUp), giveUp);
+    }
+    return super.attempt(Future.any(giveUp, awaited.future()))
+        .recover(
+            failure ->
+                giveUp.isComplete()
+                    ? Future.failedFuture(failure)
+                    : ifTimeout(failure, () -> attempt(giveUp)));
   }
 
   private Optional<Future<Hold>> attemptInTurn(TransactionalLock own, Future<?> giveUp) {

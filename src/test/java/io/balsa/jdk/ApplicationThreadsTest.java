@@ -58,6 +58,7 @@ class ApplicationThreadsTest {
         HeldWork.runAsync(
             "l",
             acquired,
+            () -> {},
             task -> new Thread(task).start(),
             hold -> CompletableFuture.completedFuture(Thread.currentThread()));
 

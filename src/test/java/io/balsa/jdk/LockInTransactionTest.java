@@ -11,7 +11,6 @@ import io.balsa.kit.LogLines;
 import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaLockRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -274,53 +274,62 @@ class LockInTransactionTest {
     assertThat(done(seen)).containsExactly("commit under the lock");
   }
 
+  /** Work beside the transaction could undo its writes, as with two increments of one row. */
   @Test
-  void theCallsOfATransactionTakeTurnsWithItsAsynchronousWork() {
+  void asynchronousWorkThatTheTransactionDoesNotAwaitBeginsAfterTheCommit() {
+    List<CompletableFuture<List<String>>> calls = new CopyOnWriteArrayList<>();
+
+    inTransaction(
+        () -> {
+          lock.run(
+              _ ->
+                  calls.add(
+                      lock.lockAsync()
+                          .thenCompose(hold -> hold.closeAsync().thenApply(_ -> List.copyOf(ends)))
+                          .toCompletableFuture()));
+          calls.add(
+              lock.callAsync(_ -> CompletableFuture.completedFuture(List.copyOf(ends)))
+                  .toCompletableFuture());
+          Stores.run(() -> calls.getLast().join()); // Another thread's wait changes nothing.
+          Use.RUN.once();
+          never("a call ends", MOMENT, () -> calls.stream().anyMatch(CompletableFuture::isDone));
+        });
+
+    assertThat(calls.stream().map(Stores::done)).containsOnly(List.of("commit under the lock"));
+  }
+
+  @Test
+  void theCallsOfATransactionTakeTurnsWithTheAsynchronousWorkThatItHasAwaited() {
     List<String> steps = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> first = new CompletableFuture<>();
 
     inTransaction(
         () -> {
           Use.RUN.once();
-          CompletionStage<?> slow = lock.callAsync(hold -> first.thenRun(() -> steps.add("first")));
-          CompletionStage<?> next =
-              lock.callAsync(hold -> CompletableFuture.completedFuture(steps.add("second")));
+          CompletionStage<?> slow = beginWork(lock, first.thenRun(() -> steps.add("first")));
           assertThat(lock.tryLock()).isFalse();
-          never("the second work begins", MOMENT, () -> !steps.isEmpty());
+          var _ = first.completeOnTimeout(null, MOMENT.toMillis(), TimeUnit.MILLISECONDS);
 
-          first.complete(null);
-          lock.run(hold -> steps.add("third"));
-
+          done(lock.callAsync(_ -> CompletableFuture.completedFuture(steps.add("second"))));
+          lock.run(_ -> steps.add("third"));
           done(slow);
-          done(next);
         });
 
     assertThat(steps).containsExactly("first", "second", "third");
     assertThat(ends).containsExactly("commit under the lock");
   }
 
-  /** If each unlock woke all waiters, they would need 200 million attempts, and lose the lease. */
-  @Test
-  @Tag("extended")
-  void manyAsynchronousCallsBehindTheirOwnTransactionRunInOrder() {
-    int count = 20_000;
-    CompletableFuture<Void> first = new CompletableFuture<>();
-    List<Integer> order = new ArrayList<>(); // Guarded by the lock.
-
-    inTransaction(
-        () -> {
-          Use.RUN.once();
-          CompletionStage<?> last = lock.callAsync(_ -> first);
-          for (int i = 0; i < count; i++) {
-            int number = i;
-            last = lock.callAsync(_ -> CompletableFuture.completedFuture(order.add(number)));
-          }
-          first.complete(null);
-          done(last);
-        });
-
-    assertThat(order).hasSize(count).isSorted();
-    assertThat(ends).containsExactly("commit under the lock");
+  /** Waits for asynchronous work until it has begun, and returns the stage of its end. */
+  private static CompletionStage<Void> beginWork(FencedLock lock, CompletableFuture<Void> work) {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletionStage<Void> call =
+        lock.callAsync(
+            _ -> {
+              begun.complete(null);
+              return work;
+            });
+    done(call.acceptEither(begun, _ -> {}));
+    return call;
   }
 
   @Test
@@ -331,7 +340,7 @@ class LockInTransactionTest {
     inTransaction(
         () -> {
           Use.RUN.once();
-          calls.add(lock.callAsync(hold -> work));
+          calls.add(beginWork(lock, work));
           calls.add(lock.callAsync(hold -> CompletableFuture.completedFuture(null)));
         });
 
@@ -453,16 +462,9 @@ class LockInTransactionTest {
     inTransaction(
         () -> {
           own.run(hold -> {});
-          CompletableFuture<Hold> working = new CompletableFuture<>();
           CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-          CompletionStage<Void> running =
-              own.callAsync(
-                  hold -> {
-                    working.complete(hold);
-                    return mayEnd;
-                  });
+          CompletionStage<Void> running = beginWork(own, mayEnd);
           CompletionStage<Hold> queued = own.callAsync(CompletableFuture::completedFuture);
-          done(working);
           closed.complete(done(Stores.run(closing::closeAsync).result()));
 
           assertThat(Stores.failure(queued)).hasMessage("the client is closed");

@@ -62,7 +62,14 @@ public final class WithdrawableStage<T> extends CompletableFuture<T> {
   }
 
   @Override
+  public T join() {
+    withdrawal.noteBlocking();
+    return super.join();
+  }
+
+  @Override
   public T get() throws InterruptedException, ExecutionException {
+    withdrawal.noteBlocking();
     try {
       return super.get();
     } catch (InterruptedException e) {
@@ -73,6 +80,7 @@ public final class WithdrawableStage<T> extends CompletableFuture<T> {
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
+    withdrawal.noteBlocking();
     try {
       return super.get(timeout, unit);
     } catch (InterruptedException e) {
