@@ -264,7 +264,7 @@ final class StatusCommand implements Callable<Integer> {
   private static String mode(List<MemberStatus> reports) {
     return (reports.stream().anyMatch(MemberStatus::isManaged) ? ", managed" : "")
         + (reports.stream().anyMatch(MemberStatus::foundsAlways)
-            ? ", starts empty after a total loss (found=always)"
+            ? ", starts empty after a total loss (found=always or local)"
             : "");
   }
 

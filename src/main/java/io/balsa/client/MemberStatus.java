@@ -106,8 +106,8 @@ public final class MemberStatus {
   }
 
   /**
-   * Returns whether the member runs with {@code found=always}, and so starts empty after a total
-   * loss.
+   * Returns whether the member runs with {@code found=always} or {@code found=local}, and so starts
+   * empty after a total loss.
    */
   public boolean foundsAlways() {
     return json.getBoolean("foundsAlways", false);

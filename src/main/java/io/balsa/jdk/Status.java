@@ -128,8 +128,8 @@ public final class Status {
   }
 
   /**
-   * Returns whether the member runs with {@code found=always}, and so starts empty after a total
-   * loss.
+   * Returns whether the member runs with {@code found=always} or {@code found=local}, and so starts
+   * empty after a total loss.
    */
   public boolean foundsAlways() {
     return status.foundsAlways();

@@ -94,10 +94,10 @@ class ExpiringPutTest {
 
   @Test
   void aLeaseWaitsForAPutThatNeedsMostOfALongTimeoutToArrive() {
-    BalsaClient slow = cluster.slowClient(1_000, 55_000);
+    BalsaClient slow = cluster.slowClient(20_000, 55_000);
     long start = cluster.millis();
 
-    cluster.await(slow.put("balsa/k", "v".repeat(45_000), ttl(DAY_SECONDS)));
+    cluster.await(slow.put("balsa/k", "v".repeat(675_000), ttl(DAY_SECONDS)));
 
     assertThat(cluster.millis() - start).isBetween(45_000L, 55_000L);
   }
