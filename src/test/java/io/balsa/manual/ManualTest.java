@@ -204,6 +204,7 @@ class ManualTest {
     Stream.of(Flag.values()).forEach(flag -> known.add(flag.key()));
     known.addAll(List.of("help", "cert", "key")); // The last two with a prefix in the code.
     known.add("fail-with-body"); // An option of curl.
+    known.add("deployment-timeout-seconds"); // An option of Vert.x's launcher.
     for (String source :
         List.of("src/main/java/io/balsa/cli", "deploy/local", "src/test/run", ".ci")) {
       try (Stream<Path> files = Files.walk(Path.of(source))) {
