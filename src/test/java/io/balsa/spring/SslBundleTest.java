@@ -294,6 +294,8 @@ class SslBundleTest {
   @ParameterizedTest
   @CsvSource({
     "TLSv1.1, '', 'options.enabled-protocols: found [TLSv1.1]'",
+    "'', AES128, 'options.ciphers: found [AES128]'",
+    "'', HIGH:!AES256, 'excludes a group of modern suites'",
     "'', ECDHE-ECDSA-AES128-SHA:!SHA1, 'found [ECDHE-ECDSA-AES128-SHA, !SHA1]'",
     "TLSv1.3, " + OLD_AES128 + ", 'found [" + OLD_AES128 + "], expected at least one of [TLS_AES'",
     "TLSv1.2, " + AES128 + ", 'found [" + AES128 + "]'",

@@ -19,6 +19,10 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
   public static final TlsRules DEFAULT = new TlsRules(List.of("TLSv1.2", "TLSv1.3"), List.of());
 
   private static final String GROUP = "[A-Za-z0-9][A-Za-z0-9+.]*"; // Such as HIGH or ECDHE+AESGCM.
+  // These groups contain the strongest suites. They and the other groups here have modern suites.
+  private static final String WIDE =
+      "HIGH|ALL|DEFAULT|AES|AES256|AESGCM|k?ECDHE|k?EECDH|ECDH|TLSv1.2";
+  private static final String WITH_MODERN = WIDE + "|AES128|CHACHA20|a?ECDSA|aRSA";
   private static final String MODERN = "TLS_(ECDHE_\\w+_WITH_)?(AES_\\d+_GCM|CHACHA20)_.*";
   private static final List<String> STRONGEST =
       List.of(
@@ -59,7 +63,11 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
     List<String> ciphers = suites(names).filter(usable::contains).toList();
     if (ciphers.isEmpty() && !names.isEmpty()) {
       throw new GeneralSecurityException(
-          "options.ciphers: found " + names + ", expected at least one of " + usable);
+          "options.ciphers: found "
+              + names
+              + ", expected at least one of "
+              + usable
+              + "; an excluded group leaves only AES-GCM and ChaCha20");
     }
     return new TlsRules(protocols, ciphers);
   }
@@ -82,20 +90,31 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
 
   /**
    * Returns the JDK's names of the suites. Only OpenSSL can evaluate its groups, so they are read
-   * narrowly: a group allows only the strongest suites, and excluding one leaves only modern
-   * suites.
+   * narrowly. A group allows the strongest suites if it has them, and excluding a group of old
+   * suites leaves only modern suites.
    */
-  private static Stream<String> suites(List<String> entries) {
+  private static Stream<String> suites(List<String> entries) throws GeneralSecurityException {
     List<String> excluded =
         entries.stream()
             .filter(entry -> entry.matches("[!-].+"))
             .map(entry -> jdkName(entry.substring(1)))
             .toList();
+    if (excluded.stream().anyMatch(name -> isIntersectionOf(name, WITH_MODERN))) {
+      throw new GeneralSecurityException(
+          "options.ciphers: found "
+              + entries
+              + ", which excludes a group of modern suites: name the allowed suites instead");
+    }
     boolean excludesGroup = excluded.stream().anyMatch(name -> name.matches(GROUP));
     return entries.stream()
-        .flatMap(entry -> entry.matches(GROUP) ? STRONGEST.stream() : Stream.of(jdkName(entry)))
+        .flatMap(
+            entry -> isIntersectionOf(entry, WIDE) ? STRONGEST.stream() : Stream.of(jdkName(entry)))
         .filter(name -> !excluded.contains(name) && (!excludesGroup || name.matches(MODERN)))
         .distinct();
+  }
+
+  private static boolean isIntersectionOf(String entry, String groups) {
+    return Stream.of(entry.split("\\+", -1)).allMatch(group -> group.matches(groups));
   }
 
   private static String jdkName(String name) {
