@@ -140,7 +140,7 @@ public class Routine implements AutoCloseable {
 
   /** Cancels the work, and completes when the work has ended or its time is up. */
   CompletableFuture<Void> suspend() {
-    boolean isCalledByWork = thread.isCurrent();
+    boolean isCalledByWork = thread.noteShutdown();
     Thread caller = Thread.currentThread();
     return loop.releaseAfterWork(
         () -> {
@@ -148,7 +148,7 @@ public class Routine implements AutoCloseable {
             return Future.succeededFuture();
           }
           isSuspending = true;
-          if (isCalledByWork) { // An interrupt would cut short the shutdown that the work performs.
+          if (isCalledByWork) {
             return running.stopOtherWork(caller);
           }
           return running.stopWork();

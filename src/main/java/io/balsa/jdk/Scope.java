@@ -117,6 +117,10 @@ public class Scope {
     }
   }
 
+  Acquisition acquisition() {
+    return scope.acquisition();
+  }
+
   /** Notes that the current thread closes the routine that runs this scope's work. */
   void noteClose() {
     scope.acquisition().holder().noteCloseByWork();

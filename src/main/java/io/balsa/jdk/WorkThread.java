@@ -1,10 +1,13 @@
 package io.balsa.jdk;
 
+import io.balsa.client.scope.Shutdown;
 import io.balsa.watchdog.InterruptibleTask;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the blocking work of a {@link Routine}, such as a scheduled job, on a new thread for each
@@ -14,6 +17,7 @@ final class WorkThread {
   private final Loop loop;
   // The runs in progress, by their threads. Only a routine of partitions has several.
   private final Map<Thread, Scope> running = new ConcurrentHashMap<>();
+  private final Set<Thread> shuttingDown = ConcurrentHashMap.newKeySet(); // See noteShutdown.
 
   WorkThread(Loop loop) {
     this.loop = loop;
@@ -36,11 +40,19 @@ final class WorkThread {
     InterruptibleTask task = InterruptibleTask.begin();
     Thread thread = Thread.currentThread();
     running.put(thread, scope);
-    scope.onCancellation(
+    Runnable interrupt =
         () -> {
           // A scope is also cancelled when its work has ended.
           if (scope.equals(running.get(thread))) {
             task.interrupt(loop.threads()::deliver);
+          }
+        };
+    scope.onCancellation(
+        () -> {
+          if (shuttingDown.contains(thread) && scope.acquisition().state().isClosedByWork()) {
+            loop.run(() -> interruptWhenOverdue(scope, interrupt));
+          } else {
+            interrupt.run();
           }
         });
     try {
@@ -50,7 +62,28 @@ final class WorkThread {
       return e;
     } finally {
       running.remove(thread);
+      shuttingDown.remove(thread);
     }
+  }
+
+  private void interruptWhenOverdue(Scope scope, Runnable interrupt) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(Shutdown.WORK_MILLIS);
+    var _ =
+        loop.within(
+            nanos, scope.acquisition().lock().ended(), over -> over.andThen(_ -> interrupt.run()));
+  }
+
+  /**
+   * Notes that the current thread shuts the application down, as by closing its Spring context.
+   * Returns whether that thread runs the work. An interrupt would cut that shutdown short, so the
+   * close that follows interrupts the work only if it is overdue, or has lost its lock.
+   */
+  boolean noteShutdown() {
+    boolean isWork = isCurrent();
+    if (isWork) {
+      shuttingDown.add(Thread.currentThread());
+    }
+    return isWork;
   }
 
   /** Notes that the current thread closes the routine, which matters if it runs the work. */

@@ -8,6 +8,7 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.Scope;
+import io.balsa.kit.Await;
 import io.balsa.kit.Subprocess;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.springframework.context.annotation.Bean;
 /** Tests when an application that is only a client keeps its JVM alive. */
 @Tag("extended")
 class KeepAliveTest {
+  private static final Duration MOMENT = Duration.ofMillis(300);
+
   private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
   private final BalsaMember member =
       BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"));
@@ -68,7 +71,7 @@ class KeepAliveTest {
   }
 
   @Test
-  void aJobThatClosesItsContextKeepsTheJvmAliveUntilItsSuccessIsRecorded() {
+  void aJobThatClosesItsContextIsNotInterruptedAndKeepsTheJvmAliveUntilItsSuccessIsRecorded() {
     CompletableFuture<ConfigurableApplicationContext> started = new CompletableFuture<>();
     CompletableFuture<List<Thread>> afterClose = new CompletableFuture<>();
     Supplier<Routine> job =
@@ -78,6 +81,7 @@ class KeepAliveTest {
                 .schedule(
                     _ -> {
                       started.join().close();
+                      Await.never("an interrupt", MOMENT, Thread.currentThread()::isInterrupted);
                       afterClose.complete(keepers());
                     });
 

@@ -226,6 +226,11 @@ public record HoldState(
     return loss == null ? Verdict.DONE : Verdict.LOST;
   }
 
+  /** Returns whether the work was stopped by its own close of its routine or client. */
+  public boolean isClosedByWork() {
+    return stop == Stop.CLOSED_BY_WORK;
+  }
+
   /** Returns whether the holder may go on. */
   boolean isHeld() {
     return phase == Phase.HELD && stop == null;
