@@ -5,6 +5,7 @@ import io.balsa.client.scope.HoldRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -13,6 +14,8 @@ import java.util.function.Function;
  * cluster's queue, it would wait for itself.
  */
 final class LockContender extends Contender<Hold> {
+  private static final long TIME_TO_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Thread caller = Thread.currentThread();
   private final ThreadHolds.Name name;
   private Promise<Void> awaited; // Null if the caller waits from the start.
@@ -51,6 +54,11 @@ final class LockContender extends Contender<Hold> {
     };
   }
 
+  /** Extends a wait behind the caller's transaction, so that the caller has the time to block. */
+  long asynchronousWaitNanos(long nanos) {
+    return own().isPresent() ? Math.max(nanos, TIME_TO_BLOCK_NANOS) : nanos;
+  }
+
   private Optional<TransactionalLock> own() {
     return kept().filter(lock -> lock.isKeptBy(caller));
   }
@@ -65,6 +73,9 @@ final class LockContender extends Contender<Hold> {
     TransactionalLock own = own().orElse(null);
     if (own == null) {
       return super.attempt(giveUp);
+    }
+    if (own.state().loss() != null) {
+      return Future.failedFuture(new Call.ApplicationFailure(own.lostError()));
     }
     if (awaited == null || awaited.future().isComplete()) {
       return own.inTurn(() -> attemptInTurn(own, giveUp), giveUp);

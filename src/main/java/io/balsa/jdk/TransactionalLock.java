@@ -85,6 +85,10 @@ final class TransactionalLock extends Tenure {
     return isDue;
   }
 
+  LockLostException lostError() {
+    return lostError(name);
+  }
+
   /** Returns whether a transaction of the thread keeps the lock. */
   boolean isKeptBy(Thread thread) {
     return keepers.stream().anyMatch(keeper -> keeper.thread.equals(thread));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
+import io.balsa.kit.Await;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaLockRegistry;
@@ -289,6 +290,11 @@ class LockInTransactionTest {
                           .toCompletableFuture()));
           calls.add(
               lock.callAsync(_ -> CompletableFuture.completedFuture(List.copyOf(ends)))
+                  .toCompletableFuture());
+          calls.add(
+              lock.tryLockAsync(Await.LIMIT)
+                  .thenCompose(
+                      hold -> hold.orElseThrow().closeAsync().thenApply(_ -> List.copyOf(ends)))
                   .toCompletableFuture());
           Stores.run(() -> calls.getLast().join()); // Another thread's wait changes nothing.
           Use.RUN.once();
