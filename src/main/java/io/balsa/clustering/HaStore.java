@@ -134,6 +134,7 @@ record HaStore(InternalClient client, ExpiryLeases expiry, ClusterKeys keys, Str
     return expiry
         .write(
             NOTICE_MILLIS,
+            value.length(),
             lease ->
                 client.txn(
                     ifUnchanged(node)

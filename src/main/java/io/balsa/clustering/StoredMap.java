@@ -151,7 +151,9 @@ final class StoredMap {
     Buffer expiring =
         Buffer.buffer(EXPIRES + (System.currentTimeMillis() + ttlMillis) + ":").appendBuffer(value);
     return expiry.write(
-        ttlMillis, lease -> keys.put(key, expiring, new PutOptions(options).setLeaseId(lease)));
+        ttlMillis,
+        expiring.length(),
+        lease -> keys.put(key, expiring, new PutOptions(options).setLeaseId(lease)));
   }
 
   /** Returns leases that end at most a fifth of an entry's TTL late, or 4 s if that is more. */

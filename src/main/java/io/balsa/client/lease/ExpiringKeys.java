@@ -72,6 +72,7 @@ public final class ExpiringKeys {
             .setIfModRevision(options.getIfModRevision());
     return leases.write(
         TimeUnit.SECONDS.toMillis(seconds),
+        value.length(),
         id ->
             channel.send(
                 LinkCalls.put(key, value, new PutOptions(leased).setLeaseId(id)).until(deadline)));

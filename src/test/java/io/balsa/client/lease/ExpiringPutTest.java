@@ -103,6 +103,18 @@ class ExpiringPutTest {
   }
 
   @Test
+  void aLargeValueIsNotSentTwiceBecauseAnEarlierLeaseWasDropped() {
+    BalsaClient slow = cluster.slowClient(100_000, 7_000);
+    cluster.await(slow.put("balsa/k", "small", ttl(500)));
+    cluster.await(slow.delete("balsa/k"));
+    cluster.advance(5_000);
+
+    cluster.await(slow.put("balsa/k", "v".repeat(300_000), ttl(495))); // It takes 4 s.
+
+    assertThat(cluster.await(other.get("balsa/k")).value().length()).isEqualTo(300_000);
+  }
+
+  @Test
   void aUsersEmptyLeaseStays() {
     String lease = cluster.await(client.lease(3_600)).id();
 
