@@ -55,8 +55,10 @@ public final class ClusterService {
       add(call, add);
       return;
     }
-    members(
-        call,
+    // This member may not have applied the addition of a learner that another member has confirmed.
+    call.ask(
+        new Request.MemberList(/* linearizable= */ true),
+        Reply.Members.class,
         reply -> {
           if (reply.members().stream().anyMatch(Reply.Member::learner)) {
             throw Errors.error(GrpcCode.FAILED_PRECONDITION, "too many learner members in cluster");
