@@ -346,8 +346,7 @@ public class FencedLock implements Lock {
    * client is closed. {@link #callAsync} cannot leak the lock.
    */
   public CompletionStage<Hold> lockAsync() {
-    LockContender contender = contender(BARE);
-    return contender.acquire(ttlSeconds).stage(contender.followTransaction());
+    return acquireAsync(hold -> hold, contender -> contender.acquire(ttlSeconds));
   }
 
   /**
@@ -355,9 +354,24 @@ public class FencedLock implements Lock {
    * after the waiting time.
    */
   public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
+    long nanos = TimeUnit.NANOSECONDS.convert(wait);
+    return acquireAsync(Optional::of, contender -> contender.tryAcquire(nanos));
+  }
+
+  /** A kept lock gives a complete stage, whose callbacks run inside the caller's transaction. */
+  private <T> CompletionStage<T> acquireAsync(
+      Function<Hold, T> result, Function<LockContender, Call<T>> request) {
+    Optional<Hold> kept;
+    try {
+      kept = takeKept(BARE);
+    } catch (LockLostException | BalsaException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    if (kept.isPresent()) {
+      return CompletableFuture.completedFuture(result.apply(kept.get()));
+    }
     LockContender contender = contender(BARE);
-    long nanos = contender.asynchronousWaitNanos(TimeUnit.NANOSECONDS.convert(wait));
-    return contender.tryAcquire(nanos).stage(contender.followTransaction());
+    return request.apply(contender).stage(contender.followTransaction());
   }
 
   private Optional<Hold> takeKept(boolean isScoped) {

@@ -5,7 +5,6 @@ import io.balsa.client.scope.HoldRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -14,8 +13,6 @@ import java.util.function.Function;
  * cluster's queue, it would wait for itself.
  */
 final class LockContender extends Contender<Hold> {
-  private static final long TIME_TO_BLOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final Thread caller = Thread.currentThread();
   private final ThreadHolds.Name name;
   private Promise<Void> awaited; // Null if the caller waits from the start.
@@ -54,11 +51,6 @@ final class LockContender extends Contender<Hold> {
     };
   }
 
-  /** Extends a wait behind the caller's transaction, so that the caller has the time to block. */
-  long asynchronousWaitNanos(long nanos) {
-    return own().isPresent() ? Math.max(nanos, TIME_TO_BLOCK_NANOS) : nanos;
-  }
-
   private Optional<TransactionalLock> own() {
     return kept().filter(lock -> lock.isKeptBy(caller));
   }
@@ -95,7 +87,11 @@ final class LockContender extends Contender<Hold> {
     if (own.state().reason() != null) {
       return Optional.of(Future.failedFuture(own.reason()));
     }
-    return own.takeAgain(name.isRead(), isScoped, site).map(Future::succeededFuture);
+    Optional<Hold> again = own.takeAgain(name.isRead(), isScoped, site);
+    if (isScoped && awaited != null) {
+      again.ifPresent(own::lendToWork);
+    }
+    return again.map(Future::succeededFuture);
   }
 
   @Override

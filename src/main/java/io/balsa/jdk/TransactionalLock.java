@@ -35,6 +35,7 @@ final class TransactionalLock extends Tenure {
   private final String storedName;
   private volatile List<Keeper> keepers = List.of(); // Oldest first. Written while holding "this".
   private boolean hasQueue; // Whether a keeper's thread has had to wait. Guarded by this.
+  private volatile Hold lent; // See lendToWork.
   private SequencedSet<Waiter> waiters; // Null before the first. Confined to the loop.
 
   /** How long a thread's open transaction has kept the lock while the work had unlocked it. */
@@ -83,6 +84,24 @@ final class TransactionalLock extends Tenure {
     boolean isDue = super.requestDowngrade();
     updateClocks();
     return isDue;
+  }
+
+  /**
+   * Notes the hold of asynchronous work that runs beside the transaction. That work has not seen
+   * the transaction's writes, so it could undo them if they were committed before it ends.
+   */
+  void lendToWork(Hold hold) {
+    lent = hold;
+  }
+
+  private void checkNotLent() {
+    Hold hold = lent;
+    if (hold != null && !hold.isClosed()) {
+      throw new IllegalStateException(
+          "the transaction cannot commit, because the work of its callAsync on the lock '"
+              + name
+              + "' is still running, and could undo its writes: wait for that work without a timeout");
+    }
   }
 
   LockLostException lostError() {
@@ -254,6 +273,7 @@ final class TransactionalLock extends Tenure {
           acquisition.lose(ClientErrors.keyLost(key));
         }
         checkNotLost(name);
+        checkNotLent();
       };
     }
 

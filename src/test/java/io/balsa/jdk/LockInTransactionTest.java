@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
-import io.balsa.kit.Await;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Transactions;
 import io.balsa.spring.BalsaLockRegistry;
@@ -291,11 +290,6 @@ class LockInTransactionTest {
           calls.add(
               lock.callAsync(_ -> CompletableFuture.completedFuture(List.copyOf(ends)))
                   .toCompletableFuture());
-          calls.add(
-              lock.tryLockAsync(Await.LIMIT)
-                  .thenCompose(
-                      hold -> hold.orElseThrow().closeAsync().thenApply(_ -> List.copyOf(ends)))
-                  .toCompletableFuture());
           Stores.run(() -> calls.getLast().join()); // Another thread's wait changes nothing.
           Use.RUN.once();
           never("a call ends", MOMENT, () -> calls.stream().anyMatch(CompletableFuture::isDone));
@@ -339,20 +333,43 @@ class LockInTransactionTest {
   }
 
   @Test
-  void asynchronousWorkThatOutlastsTheTransactionKeepsTheLock() {
+  void workThatOutlastsTheTransactionsWaitFailsTheCommitAndKeepsTheLock() {
     CompletableFuture<Void> work = new CompletableFuture<>();
     List<CompletionStage<?>> calls = new CopyOnWriteArrayList<>();
-
-    inTransaction(
+    Runnable transaction =
         () -> {
           Use.RUN.once();
           calls.add(beginWork(lock, work));
           calls.add(lock.callAsync(hold -> CompletableFuture.completedFuture(null)));
-        });
+        };
 
+    assertThatThrownBy(() -> inTransaction(transaction))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("callAsync on the lock 'n' is still running");
+
+    assertThat(ends).singleElement().asString().startsWith("rollback");
     assertThat(member.lock("n").tryLock()).isFalse();
     work.complete(null);
     calls.forEach(Stores::done);
+  }
+
+  @Test
+  void theCallbackOfLockAsyncRunsInsideItsTransaction() {
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          done(
+              lock.lockAsync()
+                  .thenAccept(
+                      hold -> {
+                        threads.add(Thread.currentThread());
+                        hold.close();
+                      }));
+        });
+
+    assertThat(threads).containsExactly(Thread.currentThread());
   }
 
   @Test
