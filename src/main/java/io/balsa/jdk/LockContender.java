@@ -88,8 +88,8 @@ final class LockContender extends Contender<Hold> {
       return Optional.of(Future.failedFuture(own.reason()));
     }
     Optional<Hold> again = own.takeAgain(name.isRead(), isScoped, site);
-    if (isScoped && awaited != null) {
-      again.ifPresent(own::lendToWork);
+    if (again.isPresent() && isScoped && awaited != null) {
+      own.lendToWork();
     }
     return again.map(Future::succeededFuture);
   }

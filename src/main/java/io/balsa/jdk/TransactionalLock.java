@@ -35,7 +35,7 @@ final class TransactionalLock extends Tenure {
   private final String storedName;
   private volatile List<Keeper> keepers = List.of(); // Oldest first. Written while holding "this".
   private boolean hasQueue; // Whether a keeper's thread has had to wait. Guarded by this.
-  private volatile Hold lent; // See lendToWork.
+  private volatile boolean isLent; // From lendToWork until that work unlocks.
   private SequencedSet<Waiter> waiters; // Null before the first. Confined to the loop.
 
   /** How long a thread's open transaction has kept the lock while the work had unlocked it. */
@@ -72,6 +72,7 @@ final class TransactionalLock extends Tenure {
   @Override
   synchronized void letGo() {
     super.letGo();
+    isLent = false;
     if (!keepers.isEmpty()) {
       updateClocks();
       loop.run(this::offerTurn);
@@ -87,16 +88,15 @@ final class TransactionalLock extends Tenure {
   }
 
   /**
-   * Notes the hold of asynchronous work that runs beside the transaction. That work has not seen
-   * the transaction's writes, so it could undo them if they were committed before it ends.
+   * Notes that asynchronous work has the lock beside the transaction. That work has not seen the
+   * transaction's writes, so it could undo them if they were committed before it ends.
    */
-  void lendToWork(Hold hold) {
-    lent = hold;
+  void lendToWork() {
+    isLent = true;
   }
 
   private void checkNotLent() {
-    Hold hold = lent;
-    if (hold != null && !hold.isClosed()) {
+    if (isLent) {
       throw new IllegalStateException(
           "the transaction cannot commit, because the work of its callAsync on the lock '"
               + name
