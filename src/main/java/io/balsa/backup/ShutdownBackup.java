@@ -120,7 +120,7 @@ public final class ShutdownBackup {
       BackupName backup;
       try {
         backup = found.isPresent() ? found.get() : slot.fill(request, source, job);
-      } catch (BucketException e) { // Unlike a scheduled backup, this one has no later turn.
+      } catch (BucketException e) { // The member is about to stop, so no later backup will follow.
         job.reached(0, 0);
         LOG.info("writing the shutdown backup once more reason=\"{}\"", e.getMessage());
         source.restart();

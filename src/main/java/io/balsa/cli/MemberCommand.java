@@ -131,12 +131,12 @@ final class MemberCommand {
           throw failure;
         }
         Membership members = cluster.await(() -> admin.members().otherwiseEmpty());
-        Optional<MemberInfo> found = Optional.ofNullable(members).flatMap(all -> all.find(member));
-        if (found.filter(MemberInfo::learner).isEmpty()) {
-          if (found.isPresent() && unknown != null) {
-            return members;
-          }
+        MemberInfo found = members == null ? null : members.find(member).orElse(null);
+        if (found == null || (!found.learner() && unknown == null)) {
           throw failure;
+        }
+        if (!found.learner()) { // The attempt with the unknown outcome has taken effect.
+          return members;
         }
         lines.reached(e.getMessage());
         cluster.pause(ASK_AGAIN_MILLIS);

@@ -113,6 +113,18 @@ final class Batch {
     }
   }
 
+  private List<Change> withoutEndedLeases(List<Change> transaction) {
+    List<Change> live = new ArrayList<>();
+    for (Change change : transaction) {
+      if (leases.has(change.lease())) {
+        live.add(change);
+      } else {
+        onLeftOut.accept(change.key());
+      }
+    }
+    return live;
+  }
+
   /** Writes the collected changes, except for the keys whose leases have ended in the source. */
   void flush() throws MigrationException {
     endTransaction();
@@ -120,15 +132,8 @@ final class Batch {
       return;
     }
     leases.copy(chain.stream().flatMap(List::stream).map(Change::lease).toList());
-    chain.stream()
-        .flatMap(List::stream)
-        .filter(change -> !leases.has(change.lease()))
-        .forEach(change -> onLeftOut.accept(change.key()));
     List<List<Change>> live =
-        chain.stream()
-            .map(all -> all.stream().filter(change -> leases.has(change.lease())).toList())
-            .filter(transaction -> !transaction.isEmpty())
-            .toList();
+        chain.stream().map(this::withoutEndedLeases).filter(left -> !left.isEmpty()).toList();
     // Before the calls, because a call that fails may still write.
     live.forEach(transaction -> transaction.forEach(change -> sourceKeys.add(change.key())));
     for (int written = 0; written < live.size(); ) {

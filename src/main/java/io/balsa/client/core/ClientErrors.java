@@ -259,6 +259,11 @@ public final class ClientErrors {
     return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, "not acquired: another holder is ahead");
   }
 
+  /** Extends a permission error with the key prefix that a lock needs, and keeps other errors. */
+  public static Throwable explainDenial(Throwable failure, String prefix) {
+    return isDenied(failure) ? deniedOn(failure, prefix) : failure;
+  }
+
   /** Extends a permission error with the key prefix that a lock needs access to. */
   public static BalsaException deniedOn(Throwable denial, String prefix) {
     String advice = ": the user must be allowed to read and write the prefix ";

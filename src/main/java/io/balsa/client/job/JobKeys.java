@@ -161,8 +161,7 @@ public final class JobKeys {
    * Returns a failed future. A permission error is extended with the prefix that the user needs.
    */
   public <T> Future<T> explainDenial(Throwable failure) {
-    return Future.failedFuture(
-        ClientErrors.isDenied(failure) ? ClientErrors.deniedOn(failure, prefix) : failure);
+    return Future.failedFuture(ClientErrors.explainDenial(failure, prefix));
   }
 
   private Future<JobState> read(Deadline deadline) {

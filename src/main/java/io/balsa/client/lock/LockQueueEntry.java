@@ -213,10 +213,9 @@ final class LockQueueEntry {
     if (clientContext.isClosed()) {
       return clientContext.closedError();
     }
-    if (ClientErrors.isDenied(failure)) {
-      return ClientErrors.deniedOn(failure, request.prefix());
-    }
-    return ClientErrors.isLeaseNotFound(failure) ? ClientErrors.lockLost() : failure;
+    return ClientErrors.isLeaseNotFound(failure)
+        ? ClientErrors.lockLost()
+        : ClientErrors.explainDenial(failure, request.prefix());
   }
 
   private void decide() {

@@ -141,12 +141,10 @@ final class PartitionRoutine implements ClientRoutine {
     return holder
         .map(options::setHolder)
         .compose(named -> partitions.locks().lock(() -> prefix, holders, named, call.cancelled()))
-        .recover(
-            failure -> // The prefix of one lock would not be enough.
-            Future.failedFuture(
-                    ClientErrors.isDenied(failure)
-                        ? ClientErrors.deniedOn(failure, partitions.keys().prefix())
-                        : failure));
+        .recover( // The prefix of one lock would not be enough.
+            failure ->
+                Future.failedFuture(
+                    ClientErrors.explainDenial(failure, partitions.keys().prefix())));
   }
 
   private void follow(BitSet next) {

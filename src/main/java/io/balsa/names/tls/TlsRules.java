@@ -48,6 +48,10 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
   public static TlsRules parse(String[] protocolNames, String[] cipherNames, String keyAlgorithm)
       throws GeneralSecurityException {
     List<String> protocols = protocols(split(protocolNames, "[+ ]|(?=-)"));
+    List<String> names = split(cipherNames, "[: ]");
+    if (names.isEmpty()) {
+      return new TlsRules(protocols, List.of());
+    }
     // Only the suites of TLS 1.2 have "WITH" in their names, and only they depend on the key.
     String signature = keyAlgorithm == null ? "" : keyAlgorithm.equals("RSA") ? "_RSA_" : "_ECDSA_";
     Predicate<String> fits =
@@ -59,9 +63,8 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
     jdk.init(null, new TrustManager[0], null);
     List<String> usable =
         Stream.of(jdk.getSupportedSSLParameters().getCipherSuites()).filter(fits).toList();
-    List<String> names = split(cipherNames, "[: ]");
     List<String> ciphers = suites(names).filter(usable::contains).toList();
-    if (ciphers.isEmpty() && !names.isEmpty()) {
+    if (ciphers.isEmpty()) {
       throw new GeneralSecurityException(
           "options.ciphers: found "
               + names

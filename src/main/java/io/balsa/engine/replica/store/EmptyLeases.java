@@ -19,17 +19,17 @@ final class EmptyLeases {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final LeaseClock clock; // Its TTLs are the leases' emptySeconds.
-  private final int dueMax;
+  private final int checksPerTickMax;
 
   /**
    * Creates an instance without leases.
    *
    * @param retryNanos the time after which a drop is due again, if it was not applied
-   * @param dueMax the most leases that one call of {@link #due} checks
+   * @param checksPerTickMax the most leases that one call of {@link #due} checks
    */
-  EmptyLeases(long retryNanos, int dueMax) {
+  EmptyLeases(long retryNanos, int checksPerTickMax) {
     this.clock = new LeaseClock(new LeaseClock.Periods(retryNanos, NEVER, NEVER));
-    this.dueMax = dueMax;
+    this.checksPerTickMax = checksPerTickMax;
   }
 
   /** Forgets a lease that has ended. */
@@ -43,7 +43,7 @@ final class EmptyLeases {
       clock.renewed(new Lease(lease.id(), lease.emptySeconds(), 0), nowNanos, nowNanos);
     }
     List<Command> drops = new ArrayList<>();
-    for (LeaseClock.Due due : clock.due(nowNanos, dueMax)) {
+    for (LeaseClock.Due due : clock.due(nowNanos, checksPerTickMax)) {
       if (store.isDroppable(due.id())) {
         drops.add(new Command.LeaseDrop(due.id()));
       } else {
