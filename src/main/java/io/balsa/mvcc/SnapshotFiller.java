@@ -178,7 +178,8 @@ public final class SnapshotFiller {
         reader.fixed64();
         passNumbers(reader, 2);
       }
-      case StoreSnapshot.OWNER, StoreSnapshot.REMAINING -> passNumbers(reader, 1);
+      case StoreSnapshot.MARK, StoreSnapshot.OWNER, StoreSnapshot.REMAINING ->
+          passNumbers(reader, 1);
       case StoreSnapshot.LEASE -> passNumbers(reader, 3);
       case StoreSnapshot.SESSION -> passNumbers(reader, 4);
       case StoreSnapshot.ANSWER -> {

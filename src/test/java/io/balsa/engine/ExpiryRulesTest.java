@@ -137,6 +137,23 @@ class ExpiryRulesTest {
   }
 
   @Test
+  void aNewMemberGetsAMarkedLeaseInItsSnapshot() throws StorageException {
+    cluster.start();
+    grant(MARKED, 5);
+    put("k", MARKED);
+
+    Request add = new Request.MemberAdd("m4", List.of("http://m4"), true);
+    EngineMember joiner = engines.join(((Reply.Members) cluster.call(add)).changed(), "m4");
+    engines.ticks(100);
+
+    assertThat(engines.value(joiner, "k", true)).isEqualTo("5");
+    put("k", 0);
+    engines.ticks(60);
+    assertThat(((Reply.Leases) engines.call(joiner, new Request.LeaseList(true))).leases())
+        .noneMatch(lease -> lease.id() == MARKED);
+  }
+
+  @Test
   void aNewLeaderDropsTheLease() throws StorageException {
     cluster.start();
     grant(MARKED, 2);

@@ -26,10 +26,12 @@ public final class RandomCommands {
   public Command command(long revision) {
     int kind = random.nextInt(100);
     if (kind < 4) {
-      return new Command.LeaseGrant(lease(), 1 + random.nextInt(20));
+      return new Command.LeaseGrant(lease(), 1 + random.nextInt(20), random.nextInt(3));
     }
     if (kind < 6) {
-      return new Command.LeaseRevoke(lease());
+      return random.nextInt(3) > 0
+          ? new Command.LeaseRevoke(lease())
+          : new Command.LeaseDrop(lease());
     }
     if (kind < 9) {
       return new Command.LeaseKeepAlive(lease());

@@ -166,16 +166,23 @@ final class StoreModel {
     }
     if (command instanceof Command.LeaseGrant grant) {
       refuse(leases.containsKey(grant.id()), Refusal.LEASE_EXISTS);
-      leases.put(grant.id(), new Lease(grant.id(), grant.ttlSeconds(), ++leaseSequence));
+      long ttl = grant.ttlSeconds();
+      leases.put(
+          grant.id(), new Lease(grant.id(), ttl, ++leaseSequence, ttl, 0, grant.emptySeconds()));
       return new Result.Lease(grant.id(), grant.ttlSeconds());
     }
     if (command instanceof Command.LeaseKeepAlive keepAlive) {
       Lease lease = existing(keepAlive.id());
-      leases.put(lease.id(), new Lease(lease.id(), lease.ttlSeconds(), ++leaseSequence));
+      setTime(lease, ++leaseSequence, lease.ttlSeconds());
       return new Result.Lease(lease.id(), lease.ttlSeconds());
     }
     if (command instanceof Command.LeaseRevoke revoke) {
       return end(existing(revoke.id()));
+    }
+    if (command instanceof Command.LeaseDrop(long id)) {
+      boolean isMarked = leases.containsKey(id) && leases.get(id).emptySeconds() != 0;
+      refuse(!isMarked || !leaseKeys(id).isEmpty(), Refusal.CONFLICT);
+      return end(leases.get(id));
     }
     if (command instanceof Command.LeaseCheckpoint checkpoint) {
       return new Result.Recorded(checkpoint.leases().stream().filter(this::record).count());
@@ -221,9 +228,15 @@ final class StoreModel {
         || left.seconds() >= lease.remainingSeconds()) {
       return false;
     }
-    leases.put(
-        left.id(), new Lease(left.id(), lease.ttlSeconds(), lease.renewals(), left.seconds()));
+    setTime(lease, lease.renewals(), left.seconds());
     return true;
+  }
+
+  private void setTime(Lease lease, long renewals, long remainingSeconds) {
+    leases.put(
+        lease.id(),
+        new Lease(
+            lease.id(), lease.ttlSeconds(), renewals, remainingSeconds, 0, lease.emptySeconds()));
   }
 
   private Lease existing(long id) {
