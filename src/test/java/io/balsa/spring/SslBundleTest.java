@@ -198,6 +198,8 @@ class SslBundleTest {
         Arguments.of("TLSv1.3", "", List.of(AES128, AES256)),
         Arguments.of("all-TLSv1.2", "", List.of(AES128, AES256)),
         Arguments.of("all", "HIGH:!aNULL:!SHA1:@STRENGTH", List.of(AES256, OLD_AES256)),
+        Arguments.of("ALL", "EECDH+ECDSA+AESGCM", List.of(AES256, OLD_AES256)),
+        Arguments.of("", "ECDHE+aRSA", List.of(AES256)),
         Arguments.of("", "ECDHE+AESGCM:!ECDHE-ECDSA-AES256-GCM-SHA384", List.of(AES256)),
         Arguments.of("", AES256 + "," + OLD_AES128, List.of(AES256, OLD_AES128)),
         Arguments.of(
@@ -246,6 +248,25 @@ class SslBundleTest {
               assertThat(whileStarting.get()).isEqualTo(expected);
               assertThat(offerSuitesAt(otherPort).get()).isEqualTo(expected);
             });
+  }
+
+  @Test
+  void aMemberWithAnRsaKeyReachesAPeerWithAnEcKey(@TempDir Path own) throws Exception {
+    TestIdentity rsa = ca.leaf("rsa", "RSA");
+    TestIdentity.writePem(own.resolve("rsa.pem"), rsa);
+    rsa.writeKey(own.resolve("rsa.key"));
+    int peerPort = Ports.free();
+    int otherPort = Ports.free();
+    FutureTask<List<String>> taken = offerSuitesAt(otherPort);
+    memberWithBundle(own.resolve("data"), Ports.free(), peerPort)
+        .withPropertyValues(options("pem", "TLSv1.2", "ECDHE+AESGCM"))
+        .withPropertyValues(
+            PEM + "pem.keystore.certificate=file:" + own.resolve("rsa.pem"),
+            PEM + "pem.keystore.private-key=file:" + own.resolve("rsa.key"),
+            "balsa.member.name=a",
+            "balsa.member.initial-cluster=a=https://127.0.0.1:%d,b=https://127.0.0.1:%d"
+                .formatted(peerPort, otherPort))
+        .run(_ -> assertThat(taken.get()).containsExactly(OLD_AES256));
   }
 
   @ParameterizedTest

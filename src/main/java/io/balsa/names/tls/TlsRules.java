@@ -21,8 +21,8 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
   private static final String GROUP = "[A-Za-z0-9][A-Za-z0-9+.]*"; // Such as HIGH or ECDHE+AESGCM.
   // These groups contain the strongest suites. They and the other groups here have modern suites.
   private static final String WIDE =
-      "HIGH|ALL|DEFAULT|AES|AES256|AESGCM|k?ECDHE|k?EECDH|ECDH|TLSv1.2";
-  private static final String WITH_MODERN = WIDE + "|AES128|CHACHA20|a?ECDSA|aRSA";
+      "HIGH|ALL|DEFAULT|AES|AES256|AESGCM|k?ECDHE|k?EECDH|ECDH|TLSv1.2|a?ECDSA|aRSA";
+  private static final String WITH_MODERN = WIDE + "|AES128|CHACHA20";
   private static final String MODERN = "TLS_(ECDHE_\\w+_WITH_)?(AES_\\d+_GCM|CHACHA20)_.*";
   private static final List<String> STRONGEST =
       List.of(
@@ -61,10 +61,11 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
                 : protocols.contains("TLSv1.3") && !name.endsWith("_SCSV");
     SSLContext jdk = SSLContext.getInstance("TLS");
     jdk.init(null, new TrustManager[0], null);
-    List<String> usable =
-        Stream.of(jdk.getSupportedSSLParameters().getCipherSuites()).filter(fits).toList();
-    List<String> ciphers = suites(names).filter(usable::contains).toList();
-    if (ciphers.isEmpty()) {
+    List<String> supported = List.of(jdk.getSupportedSSLParameters().getCipherSuites());
+    List<String> usable = supported.stream().filter(fits).toList();
+    // Suites for other kinds of key stay, because a member also connects to its peers' ports.
+    List<String> ciphers = suites(names).filter(supported::contains).toList();
+    if (ciphers.stream().noneMatch(usable::contains)) {
       throw new GeneralSecurityException(
           "options.ciphers: found "
               + names
@@ -76,9 +77,10 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
   }
 
   private static List<String> protocols(List<String> given) throws GeneralSecurityException {
+    boolean isAll = given.isEmpty() || given.stream().anyMatch("all"::equalsIgnoreCase);
     List<String> protocols =
         DEFAULT.protocols().stream()
-            .filter(name -> given.isEmpty() || given.contains("all") || given.contains(name))
+            .filter(name -> isAll || given.contains(name))
             .filter(name -> !given.contains("-" + name))
             .toList();
     if (protocols.isEmpty()) {
@@ -111,9 +113,15 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
     boolean excludesGroup = excluded.stream().anyMatch(name -> name.matches(GROUP));
     return entries.stream()
         .flatMap(
-            entry -> isIntersectionOf(entry, WIDE) ? STRONGEST.stream() : Stream.of(jdkName(entry)))
+            entry -> isIntersectionOf(entry, WIDE) ? strongestOf(entry) : Stream.of(jdkName(entry)))
         .filter(name -> !excluded.contains(name) && (!excludesGroup || name.matches(MODERN)))
         .distinct();
+  }
+
+  private static Stream<String> strongestOf(String group) {
+    return STRONGEST.stream()
+        .filter(name -> !(group.contains("aRSA") && name.contains("_ECDSA_")))
+        .filter(name -> !(group.contains("ECDSA") && name.contains("_RSA_")));
   }
 
   private static boolean isIntersectionOf(String entry, String groups) {
