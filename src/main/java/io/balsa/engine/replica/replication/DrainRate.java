@@ -49,6 +49,8 @@ final class DrainRate {
   // A round lasts until a proposal that was sent in it is applied. A stall affects only one round.
   private long roundStartNanos;
   private long roundLatencyNanos;
+  // Of this round. A large batch commits in parts, so its first proposal understates the latency.
+  private long slowestNanos;
   private long expectedNanos;
 
   /** Creates the limit for a new leader. The base latency adapts by itself, and so is passed on. */
@@ -98,10 +100,15 @@ final class DrainRate {
     }
     lastLatencyNanos = latencyNanos;
     appliedNanos = nowNanos;
-    if (isFirst || sentNanos - roundStartNanos >= 0) {
-      expectedNanos = Math.min(roundLatencyNanos, latencyNanos);
-      roundLatencyNanos = latencyNanos;
+    boolean endsRound = isFirst || sentNanos - roundStartNanos >= 0;
+    if (endsRound || sentNanos - stallEndNanos >= 0) {
+      slowestNanos = Math.max(slowestNanos, latencyNanos);
+    }
+    if (endsRound) {
+      expectedNanos = Math.min(roundLatencyNanos, slowestNanos);
+      roundLatencyNanos = slowestNanos;
       roundStartNanos = nowNanos;
+      slowestNanos = 0;
     }
 
     boolean wasProbing = base.isProbing();

@@ -231,6 +231,21 @@ class ProposalsTest {
   }
 
   @Test
+  void theFastFirstProposalOfABatchDoesNotHideTheLatencyOfTheOthers() {
+    addLarge(300);
+    rounds(1, 1);
+    for (int i = 0; i < 3; i++) {
+      advance(20);
+      proposals.applied(++applied, nowNanos);
+      applyAfter(500);
+      send();
+    }
+
+    assertThat(proposals.isHopeless(add(10, 600), nowNanos)).isTrue();
+    assertThat(proposals.isHopeless(add(10, 2_000), nowNanos)).isFalse();
+  }
+
+  @Test
   void anIdleMemberTriesAWriteHoweverSlowEarlierWritesWere() {
     for (int i = 0; i < 3; i++) {
       add(10, TIMEOUT_MILLIS);
