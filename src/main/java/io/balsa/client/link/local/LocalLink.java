@@ -12,6 +12,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.link.Effect;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
@@ -108,6 +109,12 @@ public final class LocalLink implements Link {
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
+    return call.effect() == Effect.READ // It has no effect, even if the member does not respond.
+        ? ask(call).recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "")))
+        : ask(call);
+  }
+
+  private <T> Future<T> ask(LinkCall<T> call) {
     Function<Fields, Requests.Asked> reader =
         fields -> Requests.read(call.kind(), fields, name(call.once()), limits);
     LinkCall.Local<T> local = call.local();

@@ -7,8 +7,10 @@ import io.balsa.client.Condition;
 import io.balsa.client.Consistency;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.GetOptions;
+import io.balsa.client.KeyValue;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.Operation;
+import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RangeOptions;
@@ -27,6 +29,7 @@ import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
@@ -98,6 +101,26 @@ class LocalLinkTest {
         422,
         "idempotency-key-reused");
     assertThat(await(link.send(LinkCalls.get(key, new GetOptions())))).isNotNull();
+  }
+
+  @Test
+  void aCloseRefusesAnOpenReadAndLeavesAnOpenWriteUnknown() {
+    LocalLink closing =
+        await(LocalLink.open(vertx, member.addresses(), new ApiMemoryUsage(), 7_000, 1_000));
+    Promise<KeyValue> read = Promise.promise();
+    Promise<PutResult> write = Promise.promise();
+
+    closing
+        .context()
+        .runOnContext(
+            _ -> {
+              closing.send(LinkCalls.get(VALUE, new GetOptions())).onComplete(read);
+              closing.send(LinkCalls.put(VALUE, VALUE, new PutOptions())).onComplete(write);
+              closing.close();
+            });
+
+    assertRefused(read.future(), 409, "client-closed");
+    assertThat(Await.failure(write.future())).isInstanceOf(OutcomeUnknownException.class);
   }
 
   @Test
