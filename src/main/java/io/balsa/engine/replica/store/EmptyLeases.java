@@ -25,7 +25,7 @@ final class EmptyLeases {
    * Creates an instance without leases.
    *
    * @param retryNanos the time after which a drop is due again, if it was not applied
-   * @param checksPerTickMax the most leases that one call of {@link #due} checks
+   * @param checksPerTickMax limits how many leases are checked in one tick
    */
   EmptyLeases(long retryNanos, int checksPerTickMax) {
     this.clock = new LeaseClock(new LeaseClock.Periods(retryNanos, NEVER, NEVER));
