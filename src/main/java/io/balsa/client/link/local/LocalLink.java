@@ -109,20 +109,16 @@ public final class LocalLink implements Link {
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
-    return call.effect() == Effect.READ // It has no effect, even if the member does not respond.
-        ? ask(call).recover(failure -> Future.failedFuture(ClientErrors.beforeSending(failure, "")))
-        : ask(call);
-  }
-
-  private <T> Future<T> ask(LinkCall<T> call) {
     Function<Fields, Requests.Asked> reader =
         fields -> Requests.read(call.kind(), fields, name(call.once()), limits);
     LinkCall.Local<T> local = call.local();
     return local == null
-        ? administer(call.remote().document().get(), reader).map(call.remote().result())
+        ? administer(call.remote().document().get(), reader, call.effect())
+            .map(call.remote().result())
         : ask(
             local.fields().get(),
             reader,
+            call.effect(),
             call.deadline(),
             local.origin(),
             (asked, reply) -> local.result().apply(reply));
@@ -136,7 +132,7 @@ public final class LocalLink implements Link {
   @Override
   public Future<Membership> updateMember(String member, List<String> peerUrls) {
     JsonObject document = new JsonObject().put("member", member).put("peerUrls", peerUrls);
-    return administer(document, Requests::memberUpdate).map(Membership::new);
+    return administer(document, Requests::memberUpdate, Effect.WRITE).map(Membership::new);
   }
 
   @Override
@@ -161,15 +157,18 @@ public final class LocalLink implements Link {
   private Future<Reply> ask(Request request) {
     Context caller = Vertx.currentContext();
     Promise<Reply> promise = Promise.promise();
-    toHome.execute(() -> send(request, Deadline.NEVER, null, Function.identity(), caller, promise));
+    toHome.execute(
+        () ->
+            send(request, Effect.READ, Deadline.NEVER, null, Function.identity(), caller, promise));
     return promise.future();
   }
 
   private Future<JsonObject> administer(
-      JsonObject document, Function<Fields, Requests.Asked> reader) {
+      JsonObject document, Function<Fields, Requests.Asked> reader, Effect effect) {
     return ask(
         Fields.local(document),
         reader,
+        effect,
         Deadline.NEVER,
         CallOrigin.ofCaller(),
         (asked, reply) -> JsonTree.local(json -> asked.write(reply, json)));
@@ -178,6 +177,7 @@ public final class LocalLink implements Link {
   private <T> Future<T> ask(
       Fields fields,
       Function<Fields, Requests.Asked> reader,
+      Effect effect,
       Deadline deadline,
       CallOrigin origin,
       BiFunction<Requests.Asked, Reply, T> result) {
@@ -190,6 +190,7 @@ public final class LocalLink implements Link {
             fields.end();
             send(
                 asked.request(),
+                effect,
                 deadline,
                 origin,
                 reply -> result.apply(asked, reply),
@@ -212,6 +213,7 @@ public final class LocalLink implements Link {
   /** Sends at home, and makes the result on the caller's context. */
   private <T> void send(
       Request request,
+      Effect effect,
       Deadline deadline,
       CallOrigin origin,
       Function<Reply, T> result,
@@ -229,7 +231,9 @@ public final class LocalLink implements Link {
         action -> on(caller, action),
         reply -> {
           if (reply instanceof Reply.Refused refused) {
-            promise.fail(fault(refused).asException());
+            Fault fault = fault(refused);
+            // A read has no effect, even if the member does not respond.
+            promise.fail(effect == Effect.READ ? fault.asRefused() : fault.asException());
           } else {
             Future.succeededFuture(reply).map(result).onComplete(promise);
           }
