@@ -20,6 +20,7 @@ import io.balsa.kit.TestUsers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -185,6 +186,14 @@ final class Deployment implements AutoCloseable {
     closers.push(other::stop);
     other.awaitReady();
     return other.url();
+  }
+
+  /**
+   * Keeps held locks from the garbage collector until the close. A client would otherwise log a
+   * stack trace for each of them as a leak, and that would add to the measured cost.
+   */
+  void keepReachable(List<?> locks) {
+    closers.push(() -> Reference.reachabilityFence(locks));
   }
 
   /** Returns the path of a file in this run's directory. */

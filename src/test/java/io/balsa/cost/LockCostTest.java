@@ -100,7 +100,7 @@ class LockCostTest extends GrowthBenchmark {
         100,
         (cluster, n) -> {
           BalsaClient client = cluster.client();
-          concurrently(n, i -> client.lock("held" + i, LONG_TTL));
+          cluster.keepReachable(concurrently(n, i -> client.lock("held" + i, LONG_TTL)));
           return () ->
               concurrently(300, i -> client.lock("name" + i, LONG_TTL).compose(BalsaLock::unlock));
         });
@@ -126,7 +126,7 @@ class LockCostTest extends GrowthBenchmark {
         HTTP,
         30,
         (cluster, n) -> {
-          concurrently(n, i -> cluster.local().readLock("name", LONG_TTL));
+          cluster.keepReachable(concurrently(n, i -> cluster.local().readLock("name", LONG_TTL)));
           BalsaClient client = cluster.client();
           return () ->
               inTurn(50, i -> client.readLock("name", LONG_TTL).compose(BalsaLock::unlock));
@@ -139,7 +139,8 @@ class LockCostTest extends GrowthBenchmark {
         HTTP,
         30,
         (cluster, n) -> {
-          concurrently(n, i -> cluster.local().permit("name", n + 1, LONG_TTL));
+          cluster.keepReachable(
+              concurrently(n, i -> cluster.local().permit("name", n + 1, LONG_TTL)));
           FencedSemaphore semaphore = cluster.store().semaphore("name", n + 1);
           return () -> {
             for (int i = 0; i < 25; i++) {

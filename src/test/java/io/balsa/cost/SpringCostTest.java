@@ -88,7 +88,7 @@ class SpringCostTest extends GrowthBenchmark {
         20,
         (cluster, n) -> {
           LockProvider provider = new BalsaLockProvider(cluster.store());
-          lockTasks(provider, "running", n);
+          cluster.keepReachable(lockTasks(provider, "running", n));
           return () -> lockTasks(provider, "task", 20).forEach(SimpleLock::unlock);
         });
   }
@@ -114,7 +114,7 @@ class SpringCostTest extends GrowthBenchmark {
             HTTP,
             20,
             (cluster, n) -> {
-              lockTasks(new BalsaLockProvider(cluster.store()), "task", 1);
+              cluster.keepReachable(lockTasks(new BalsaLockProvider(cluster.store()), "task", 1));
               LockProvider other = new BalsaLockProvider(cluster.store());
               return () ->
                   IntStream.range(0, n)
