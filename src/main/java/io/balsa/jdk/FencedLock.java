@@ -344,6 +344,9 @@ public class FencedLock implements Lock {
    * <p>Cancelling a stage that has already completed releases nothing. A Kotlin coroutine that is
    * cancelled in {@code await()} can therefore drop the hold, and the lock stays held until the
    * client is closed. {@link #callAsync} cannot leak the lock.
+   *
+   * <p>If the caller's Spring transaction has already used this exclusive lock, close the hold
+   * before the commit, or the commit fails.
    */
   public CompletionStage<Hold> lockAsync() {
     return acquireAsync(hold -> hold, contender -> contender.acquire(ttlSeconds));
@@ -361,16 +364,17 @@ public class FencedLock implements Lock {
   /** A kept lock gives a complete stage, whose callbacks run inside the caller's transaction. */
   private <T> CompletionStage<T> acquireAsync(
       Function<Hold, T> result, Function<LockContender, Call<T>> request) {
+    LockContender contender = contender(BARE);
     Optional<Hold> kept;
     try {
-      kept = takeKept(BARE);
+      kept = contender.takeKept();
     } catch (LockLostException | BalsaException e) {
       return CompletableFuture.failedFuture(e);
     }
     if (kept.isPresent()) {
+      contender.lend();
       return CompletableFuture.completedFuture(result.apply(kept.get()));
     }
-    LockContender contender = contender(BARE);
     return request.apply(contender).stage(contender.followTransaction());
   }
 

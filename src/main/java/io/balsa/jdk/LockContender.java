@@ -36,6 +36,13 @@ final class LockContender extends Contender<Hold> {
     return kept().flatMap(lock -> lock.takeAgainAtOnce(name.isRead(), isScoped, site));
   }
 
+  /** Notes that an asynchronous call has taken the lock from the caller's transaction. */
+  void lend() {
+    if (isScoped || !name.isRead()) { // A bare read hold may outlast the transaction.
+      own().ifPresent(TransactionalLock::lendToWork);
+    }
+  }
+
   /**
    * Lets an asynchronous call queue behind the caller's transaction, whose writes its work could
    * otherwise undo. Call this before the call is sent.
@@ -88,8 +95,8 @@ final class LockContender extends Contender<Hold> {
       return Optional.of(Future.failedFuture(own.reason()));
     }
     Optional<Hold> again = own.takeAgain(name.isRead(), isScoped, site);
-    if (again.isPresent() && isScoped && awaited != null) {
-      own.lendToWork();
+    if (again.isPresent() && awaited != null) {
+      lend();
     }
     return again.map(Future::succeededFuture);
   }

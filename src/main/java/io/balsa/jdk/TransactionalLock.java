@@ -98,9 +98,9 @@ final class TransactionalLock extends Tenure {
   private void checkNotLent() {
     if (isLent) {
       throw new IllegalStateException(
-          "the transaction cannot commit, because the work of its callAsync on the lock '"
+          "the transaction cannot commit, because it took the lock '"
               + name
-              + "' is still running, and could undo its writes: wait for that work without a timeout");
+              + "' again asynchronously, and that hold is still open. Another thread could use it to overwrite what the transaction wrote: close the hold before the commit, or use callAsync and do not wait for it");
     }
   }
 

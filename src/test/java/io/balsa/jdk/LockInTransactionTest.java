@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -345,12 +346,84 @@ class LockInTransactionTest {
 
     assertThatThrownBy(() -> inTransaction(transaction))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("callAsync on the lock 'n' is still running");
+        .hasMessageContaining("took the lock 'n' again asynchronously");
 
     assertThat(ends).singleElement().asString().startsWith("rollback");
     assertThat(member.lock("n").tryLock()).isFalse();
     work.complete(null);
     calls.forEach(Stores::done);
+  }
+
+  /** The other thread may have read a row before the commit, and would then write over it. */
+  @ParameterizedTest
+  @EnumSource
+  void aHoldThatAnotherThreadStillHasFailsTheCommit(HandOver handOver) {
+    CompletableFuture<Hold> received = new CompletableFuture<>();
+
+    assertThatThrownBy(() -> inTransaction(() -> handOver.start(lock, received::complete)))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("took the lock 'n' again asynchronously");
+
+    assertThat(ends).singleElement().asString().startsWith("rollback");
+    assertThat(member.lock("n").tryLock()).isFalse();
+    done(received).close();
+    Use.RUN.once();
+  }
+
+  /** The ways in which a transaction that has used the lock passes it to another thread. */
+  private enum HandOver {
+    LOCK_ASYNC,
+    TRY_LOCK_ASYNC,
+    COMPOSED,
+    JOINED,
+    REQUESTED_UNDER_THE_LOCK;
+
+    void start(FencedLock lock, Consumer<Hold> receiver) {
+      Use.RUN.once();
+      done(
+          switch (this) {
+            case LOCK_ASYNC -> lock.lockAsync().thenAcceptAsync(receiver);
+            case TRY_LOCK_ASYNC ->
+                lock.tryLockAsync(Duration.ZERO)
+                    .thenApply(Optional::orElseThrow)
+                    .thenAcceptAsync(receiver, Thread::startVirtualThread);
+            case COMPOSED ->
+                CompletableFuture.completedFuture(lock)
+                    .thenCompose(FencedLock::lockAsync)
+                    .thenAcceptAsync(receiver);
+            case JOINED ->
+                CompletableFuture.completedFuture(lock.lockAsync().toCompletableFuture().join())
+                    .thenAcceptAsync(receiver);
+            case REQUESTED_UNDER_THE_LOCK ->
+                lock.call(_ -> lock.lockAsync().thenAcceptAsync(receiver));
+          });
+    }
+  }
+
+  @Test
+  void aTransactionCommitsAfterAnotherThreadHasClosedItsHold() {
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          done(lock.lockAsync().thenAcceptAsync(Hold::close));
+        });
+
+    assertThat(ends).containsExactly("commit under the lock");
+  }
+
+  @Test
+  void aReadHoldMayOutlastTheTransactionThatWrote() {
+    CompletableFuture<Hold> reader = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          Use.WRITE_LOCK.once();
+          done(store.readWriteLock("n").readLock().lockAsync().thenAccept(reader::complete));
+        });
+
+    try (Hold hold = done(reader)) {
+      assertThat(hold.isHeld()).isTrue();
+    }
   }
 
   @Test
@@ -373,20 +446,30 @@ class LockInTransactionTest {
   }
 
   @Test
-  void aClosedHoldDoesNotReleaseTheHoldThatItsTransactionTakesNext() {
-    List<Hold> holds = new CopyOnWriteArrayList<>();
+  void aHoldThatIsTheTransactionsFirstUseMayOutlastIt() {
+    CompletableFuture<Hold> first = new CompletableFuture<>();
 
+    inTransaction(() -> first.complete(done(lock.lockAsync())));
+
+    try (Hold hold = done(first)) {
+      assertThat(hold.isHeld()).isTrue();
+    }
+  }
+
+  @Test
+  void aClosedHoldDoesNotReleaseTheHoldThatItsTransactionTakesNext() {
     inTransaction(
         () -> {
           Hold first = done(lock.lockAsync());
           first.close();
-          holds.add(done(lock.lockAsync()));
+          lock.lock();
           first.close();
           assertThat(first.isHeld()).isFalse();
         });
 
-    assertThat(holds.getFirst().isHeld()).isTrue();
-    holds.getFirst().close();
+    assertThat(lock.isHeldByCurrentThread()).isTrue();
+    assertThat(member.lock("n").tryLock()).isFalse();
+    lock.unlock();
   }
 
   /** Runs all cases together, because each takes over 20 s. */
