@@ -372,6 +372,7 @@ public class FencedLock implements Lock {
       return CompletableFuture.failedFuture(e);
     }
     if (kept.isPresent()) {
+      kept.get().tenure().joinTransaction(); // The caller's may be a nested one.
       contender.lend();
       return CompletableFuture.completedFuture(result.apply(kept.get()));
     }

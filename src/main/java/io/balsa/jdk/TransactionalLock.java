@@ -100,7 +100,7 @@ final class TransactionalLock extends Tenure {
       throw new IllegalStateException(
           "the transaction cannot commit, because it took the lock '"
               + name
-              + "' again asynchronously, and that hold is still open. Another thread could use it to overwrite what the transaction wrote: close the hold before the commit, or use callAsync and do not wait for it");
+              + "' again asynchronously, and that hold is still open. Another thread could use it to overwrite what the transaction wrote: close the hold before the transaction's method returns, or use callAsync and do not wait for it");
     }
   }
 

@@ -370,6 +370,24 @@ class LockInTransactionTest {
     Use.RUN.once();
   }
 
+  @Test
+  void anOpenHoldFailsTheCommitOfTheInnerTransactionThatTookItAgain() {
+    CompletableFuture<Hold> again = new CompletableFuture<>();
+
+    inTransaction(
+        () -> {
+          Use.RUN.once();
+          try {
+            assertThatThrownBy(() -> inTransaction(() -> again.complete(done(lock.lockAsync()))))
+                .hasMessageContaining("took the lock 'n' again asynchronously");
+          } finally {
+            done(again).close();
+          }
+        });
+
+    assertThat(ends).containsExactly("rollback under the lock", "commit under the lock");
+  }
+
   /** The ways in which a transaction that has used the lock passes it to another thread. */
   private enum HandOver {
     LOCK_ASYNC,
