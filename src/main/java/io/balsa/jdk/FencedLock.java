@@ -2,9 +2,11 @@ package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.LockOptions;
+import io.balsa.client.core.WithdrawableStage;
 import io.balsa.client.scope.Acquisition;
 import io.balsa.client.scope.HoldRequest;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.transaction.SpringTransaction;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -349,7 +351,7 @@ public class FencedLock implements Lock {
    * before the commit, or the commit fails.
    */
   public CompletionStage<Hold> lockAsync() {
-    return acquireAsync(hold -> hold, contender -> contender.acquire(ttlSeconds));
+    return acquireAsync(hold -> hold, Optional::of, contender -> contender.acquire(ttlSeconds));
   }
 
   /**
@@ -358,12 +360,14 @@ public class FencedLock implements Lock {
    */
   public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
     long nanos = TimeUnit.NANOSECONDS.convert(wait);
-    return acquireAsync(Optional::of, contender -> contender.tryAcquire(nanos));
+    return acquireAsync(Optional::of, hold -> hold, contender -> contender.tryAcquire(nanos));
   }
 
   /** A kept lock gives a complete stage, whose callbacks run inside the caller's transaction. */
   private <T> CompletionStage<T> acquireAsync(
-      Function<Hold, T> result, Function<LockContender, Call<T>> request) {
+      Function<Hold, T> result,
+      Function<T, Optional<Hold>> holdOf,
+      Function<LockContender, Call<T>> request) {
     LockContender contender = contender(BARE);
     Optional<Hold> kept;
     try {
@@ -376,7 +380,13 @@ public class FencedLock implements Lock {
       contender.lend();
       return CompletableFuture.completedFuture(result.apply(kept.get()));
     }
-    return request.apply(contender).stage(contender.followTransaction());
+    CompletionStage<T> stage = request.apply(contender).stage(contender.followTransaction());
+    if (SpringTransaction.isOpen() && stage instanceof WithdrawableStage<T> waited) {
+      // A transaction that waits for the hold keeps it as after lock(), whoever closes it.
+      waited.onReceipt(
+          value -> holdOf.apply(value).map(Hold::tenure).ifPresent(Tenure::joinTransaction));
+    }
+    return stage;
   }
 
   private Optional<Hold> takeKept(boolean isScoped) {

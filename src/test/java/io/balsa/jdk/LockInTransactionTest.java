@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.balsa.client.RefusedException;
 import io.balsa.kit.LogLines;
@@ -13,6 +14,7 @@ import io.balsa.spring.BalsaLockRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -464,10 +466,34 @@ class LockInTransactionTest {
   }
 
   @Test
+  void aTransactionKeepsAHoldThatItHasAwaitedAndAnotherThreadCloses() {
+    List<Callable<Hold>> waits =
+        List.of(
+            () -> lock.lockAsync().toCompletableFuture().join(),
+            () -> lock.lockAsync().toCompletableFuture().get(),
+            () ->
+                lock.tryLockAsync(Duration.ZERO)
+                    .toCompletableFuture()
+                    .get(1, TimeUnit.MINUTES)
+                    .orElseThrow());
+
+    for (Callable<Hold> wait : waits) {
+      inTransaction(
+          () -> {
+            Hold hold = assertDoesNotThrow(wait::call);
+            done(CompletableFuture.runAsync(hold::close));
+          });
+      assertThat(member.lock("n").tryRun(Duration.ZERO, _ -> {})).isTrue();
+    }
+
+    assertThat(ends).hasSize(waits.size()).containsOnly("commit under the lock");
+  }
+
+  @Test
   void aHoldThatIsTheTransactionsFirstUseMayOutlastIt() {
     CompletableFuture<Hold> first = new CompletableFuture<>();
 
-    inTransaction(() -> first.complete(done(lock.lockAsync())));
+    inTransaction(() -> first.complete(lock.lockAsync().toCompletableFuture().join()));
 
     try (Hold hold = done(first)) {
       assertThat(hold.isHeld()).isTrue();
