@@ -20,7 +20,6 @@ import io.balsa.kit.TestUsers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -193,7 +192,8 @@ final class Deployment implements AutoCloseable {
    * stack trace for each of them as a leak, and that would add to the measured cost.
    */
   void keepReachable(List<?> locks) {
-    closers.push(() -> Reference.reachabilityFence(locks));
+    List<?> kept = new ArrayList<>(locks);
+    closers.push(kept::clear);
   }
 
   /** Returns the path of a file in this run's directory. */

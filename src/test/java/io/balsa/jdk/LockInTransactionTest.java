@@ -391,7 +391,7 @@ class LockInTransactionTest {
   }
 
   /** The ways in which a transaction that has used the lock passes it to another thread. */
-  private enum HandOver {
+  enum HandOver {
     LOCK_ASYNC,
     TRY_LOCK_ASYNC,
     COMPOSED,
