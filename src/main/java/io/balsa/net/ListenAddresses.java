@@ -42,6 +42,8 @@ public final class ListenAddresses implements AutoCloseable {
 
   // Peers retry during a long start, and a full backlog would look like a machine that is off.
   private static final int BACKLOG = 4096;
+  // With SO_REUSEADDR, Linux lets a server listen on a port that is still bound to reserve it.
+  private static final boolean KEEPS_CHOSEN_PORTS = System.getProperty("os.name").equals("Linux");
 
   private final String owner;
   private final List<Endpoint> urls = new ArrayList<>();
@@ -107,6 +109,7 @@ public final class ListenAddresses implements AutoCloseable {
   private int reserve(InetAddress ip) throws IOException {
     Socket reservation = new Socket(Proxy.NO_PROXY);
     try {
+      reservation.setReuseAddress(KEEPS_CHOSEN_PORTS);
       reservation.bind(new InetSocketAddress(ip, Endpoint.ANY_PORT));
     } catch (IOException e) {
       reservation.close();
@@ -170,6 +173,7 @@ public final class ListenAddresses implements AutoCloseable {
           .flatMap(taken -> taken.reservations.entrySet().stream())
           .filter(reserved -> reserved.getKey().getPort() == port)
           .filter(reserved -> ip.isAnyLocalAddress() || ip.equals(reserved.getKey().getAddress()))
+          .filter(reserved -> !(KEEPS_CHOSEN_PORTS && reserved.getValue() instanceof Socket))
           .forEach(reserved -> release(reserved.getValue()));
     }
   }
