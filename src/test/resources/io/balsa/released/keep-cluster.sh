@@ -50,7 +50,13 @@ if [ -n "$has_machines" ]; then
   await has_sum 111
 fi
 status=$(curl -sSf -H "Authorization: $token" $url/v1/status)
-if [ "$(grep -oE '"clusterVersion":[0-9]+' <<<"$status" | cut -d: -f2)" -ge 7 ]; then # Raises the revision, as import does.
+version=$(grep -oE '"clusterVersion":[0-9]+' <<<"$status" | cut -d: -f2)
+if [ "$version" -ge 8 ]; then # Adds to an expiring key, which keeps its lease.
+  lease=$(post /v1/leases '{"ttlSeconds":8000000000,"emptySeconds":600}' | sed -E 's/.*"id":"([^"]+)".*/\1/')
+  put "calls?lease=$lease" 1
+  post /v1/add '{"key":"calls","delta":1}' >/dev/null
+fi
+if [ "$version" -ge 7 ]; then # Raises the revision, as import does.
   revision=$(post /v3/kv/put '{"key":"YmVmb3Jl"}' | sed -E 's/.*"revision":"([0-9]+)".*/\1/')
   post /v3/kv/compaction "{\"revision\":\"$((revision + 2000000000))\"}" -H 'Grpc-Metadata-balsa-raise-revision: true' >/dev/null
   put raised "above the raised revision"

@@ -28,7 +28,8 @@ public enum Release {
   V0_8_0("21f1b6f9", 6),
   V0_9_0("328068c9", 6),
   V0_10_0("6c9465ec", 6),
-  V0_11_0("c74f80c3", 7);
+  V0_11_0("c74f80c3", 7),
+  V0_12_0("d99aad08", 8);
 
   private final String commit;
   private final int clusterVersion;

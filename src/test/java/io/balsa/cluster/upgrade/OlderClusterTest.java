@@ -66,7 +66,7 @@ class OlderClusterTest {
   @ParameterizedTest
   @Tag("slow")
   @Tag("upgrade")
-  @CsvSource({"0.5.0, 5", "0.10.0, 6", "0.11.0, 7"})
+  @CsvSource({"0.5.0, 5", "0.10.0, 6", "0.11.0, 7", "0.12.0, 8"})
   void aManagedClusterKeepsItsVersionUntilTheUpgradeDelayHasPassed(String release, int version)
       throws IOException {
     recorded = RecordedCluster.unpack(release + "-managed", directory);
@@ -95,11 +95,11 @@ class OlderClusterTest {
     until("it is managed", () -> status(members.get(0)).getBoolean("managed"));
   }
 
-  /** 0.5.0 is the first managed release, and the cluster of 0.11.0 has a raised revision. */
+  /** 0.5.0 is the first managed release, 0.11.0 adds a raised revision, and 0.12.0 expiring keys. */
   @ParameterizedTest
   @Tag("slow")
   @Tag("upgrade")
-  @ValueSource(strings = {"0.5.0", "0.11.0"})
+  @ValueSource(strings = {"0.5.0", "0.11.0", "0.12.0"})
   void theScheduledBackupsOfAManagedClusterAreRestored(String release) throws IOException {
     recorded = RecordedCluster.unpack(release + "-managed", directory);
     NAMES.forEach(name -> Servers.deleteAll(recorded.directory().resolve(name)));
