@@ -46,8 +46,8 @@ public final class ClusterVersion {
   /** From this version on, a grant can mark its lease to be dropped when it has no keys. */
   public static final int DROPPED_LEASES = 8;
 
-  /** The cluster version of 0.10.0, which is the oldest release that can be a peer. */
-  public static final int OLDEST_PEER = 6;
+  /** The lowest version that a peer must support. Earlier releases do not say what they support. */
+  public static final int OLDEST_PEER = 7;
 
   /** Of this release. */
   public static final int LATEST = 8;

@@ -43,7 +43,7 @@ public record LogSummary(
     outgoing = List.copyOf(outgoing);
   }
 
-  /** Encodes the summary. Later releases may append fields. */
+  /** Encodes the summary. Other releases may append fields. */
   public Bytes encode() {
     ByteWriter writer = new ByteWriter(128).fixed64(clusterId);
     lineage.encode(writer);
@@ -51,12 +51,7 @@ public record LogSummary(
       writer.varint(ids.size());
       ids.forEach(writer::fixed64);
     }
-    return writer
-        .fixed64(revision)
-        .fixed64(pendingIndex)
-        .fixed64(wroteMillis)
-        .bool(true) // Tells release 0.10.0 that this member can recover from a backup.
-        .toBytes();
+    return writer.fixed64(revision).fixed64(pendingIndex).fixed64(wroteMillis).toBytes();
   }
 
   public static LogSummary decode(Bytes bytes) throws MalformedException {

@@ -220,7 +220,7 @@ public final class EtcdStore implements AutoCloseable {
 
   /**
    * Raises the store's revision, unless it is that high, and compacts the history below it. etcd
-   * and Balsa 0.10.0 take the call for a compaction, and refuse it as one of a future revision.
+   * takes the call for a compaction, and refuses it as one of a future revision.
    */
   void raiseRevision(long revision) throws MigrationException {
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();

@@ -105,7 +105,7 @@ public final class Preparation {
     if (failure.is(Refusal.FUTURE_REVISION)) {
       return new MigrationException(
           Text.format(
-              "%1$s: cannot raise its revision to %2$d while it runs: upgrade a Balsa cluster to 0.11.0, or restore an etcd with etcdutl snapshot restore --bump-revision %2$d --mark-compacted, %3$s",
+              "%1$s: cannot raise its revision to %2$d while it runs: restore an etcd with etcdutl snapshot restore --bump-revision %2$d --mark-compacted, %3$s",
               to.name(), target, KEEP_ADVICE));
     }
     return failure.is(GrpcStatus.FAILED_PRECONDITION.code) // The cluster version is too low.

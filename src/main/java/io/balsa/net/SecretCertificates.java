@@ -44,11 +44,7 @@ import javax.security.auth.x500.X500Principal;
  *
  * <p>In detail, the subject is {@code CN=} followed by the HMAC in hexadecimal. The HMAC's key is
  * the secret in UTF-8. Its input is {@code balsa peer key v1}, a zero byte, and the public key in
- * DER.
- *
- * <p>The certificate's issuer holds the same HMAC, and either field is accepted as proof. A member
- * of release 0.10.0 has the proof only in the issuer if the text of its secret has quotes or
- * comments. All other fields are ignored.
+ * DER. All other fields of the certificate are ignored.
  *
  * <p>This class is thread-safe.
  */
@@ -86,8 +82,8 @@ public final class SecretCertificates {
   public SecretCertificates(List<String> secrets) throws GeneralSecurityException {
     this.secrets = List.copyOf(secrets);
     KeyPair pair = newKey();
-    String proof = subject(secrets.get(0), pair.getPublic());
-    KeyManagerFactory keys = keys(pair, certificate(pair, proof, proof));
+    KeyManagerFactory keys =
+        keys(pair, certificate(pair, subject(secrets.get(0), pair.getPublic())));
     TrustManager verifier = new Verifier();
     this.key = KeyCertOptions.wrap(keys);
     this.trust = TrustOptions.wrap(verifier);
@@ -129,15 +125,9 @@ public final class SecretCertificates {
   }
 
   private boolean accepts(X509Certificate certificate) {
-    PublicKey peer = certificate.getPublicKey();
-    return proves(certificate.getSubjectX500Principal(), peer)
-        || proves(certificate.getIssuerX500Principal(), peer);
-  }
-
-  private boolean proves(X500Principal name, PublicKey key) {
-    byte[] shown = name.getName().getBytes(UTF_8);
+    byte[] shown = certificate.getSubjectX500Principal().getName().getBytes(UTF_8);
     return secrets.stream()
-        .map(secret -> subject(secret, key).getBytes(UTF_8))
+        .map(secret -> subject(secret, certificate.getPublicKey()).getBytes(UTF_8))
         .anyMatch(expected -> MessageDigest.isEqual(expected, shown));
   }
 
@@ -159,19 +149,20 @@ public final class SecretCertificates {
   }
 
   /** Creates a self-signed version 1 certificate that never expires (RFC 5280 §4.1). */
-  public static X509Certificate certificate(KeyPair pair, String subject, String issuer)
+  public static X509Certificate certificate(KeyPair pair, String subject)
       throws GeneralSecurityException {
+    byte[] name = new X500Principal(subject).getEncoded();
     byte[] signed =
         der(
             SEQUENCE,
             der(INTEGER, new byte[] {1}),
             ECDSA_WITH_SHA256,
-            new X500Principal(issuer).getEncoded(),
+            name,
             der(
                 SEQUENCE,
                 der(UTC_TIME, "700101000000Z".getBytes(US_ASCII)),
                 der(GENERALIZED_TIME, "99991231235959Z".getBytes(US_ASCII))),
-            new X500Principal(subject).getEncoded(),
+            name,
             pair.getPublic().getEncoded());
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(pair.getPrivate());

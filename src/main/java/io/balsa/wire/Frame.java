@@ -117,9 +117,6 @@ public sealed interface Frame {
 
     /** The release that is assumed if a hello names none. */
     static final Release UNNAMED = new Release("0.10.0 or earlier", 6);
-
-    /** The release that is assumed if a hello also lacks the directory history. */
-    static final Release WITHOUT_HISTORY = new Release("0.4.0 or earlier", 4);
   }
 
   /**

@@ -118,7 +118,6 @@ public final class Wire {
       out.text(10, hello.release().name());
       out.text(9, hello.listenAddress());
       write(hello.directoryHistory(), out);
-      out.bool(7, true); // reads_signals
       for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
         out.text(6, hello.peerUrls().get(i));
       }
@@ -292,7 +291,7 @@ public final class Wire {
 
   private static Frame.Release release(Hello hello) throws MalformedException {
     if (hello.getClusterVersionMax() == 0) {
-      return hello.hasProvenance() ? Frame.Release.UNNAMED : Frame.Release.WITHOUT_HISTORY;
+      return Frame.Release.UNNAMED;
     }
     return new Frame.Release(text("release", hello.getRelease()), hello.getClusterVersionMax());
   }

@@ -9,7 +9,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
-import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Message;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
@@ -122,31 +121,6 @@ class RestoredVolumesTest {
     assertThat(status(newest).counters().snapshotsInstalled()).isEqualTo(1);
     assertThat(status(newest).stateHash()).isEqualTo(status(cluster.leader()).stateHash());
     assertThat(status(newest).ready()).isEmpty();
-  }
-
-  /** The test plays the newest copy, which acknowledges its commit index as release 0.7.0 does. */
-  @Test
-  void leaderIgnoresAnEarlierReleaseThatAcknowledgesBeyondItsLog() throws StorageException {
-    restoreOlderCopies(false);
-    EngineMember leader = cluster.leader();
-    long claimed = leader.view.last().index() + 5;
-    RaftInput acknowledgement =
-        new RaftInput.FromPeer(
-            List.of(
-                new Message.AppendResponse(
-                    NEWEST, leader.id, leader.view.term(), claimed, false, EntryId.ZERO)));
-    leader.toRaft(acknowledgement);
-
-    cluster.cutOff(1 + 2 - leader.id);
-    List<Long> calls = new ArrayList<>();
-    for (int i = 0; i < 10; i++) {
-      calls.add(cluster.ask(leader, put("alone" + i), 5_000));
-    }
-    cluster.settle();
-    leader.toRaft(acknowledgement);
-    cluster.ticks(60);
-
-    assertThat(calls).extracting(cluster::reply).hasOnlyElementsOfType(Reply.Refused.class);
   }
 
   private void restoreOlderCopies(boolean isManaged) throws StorageException {

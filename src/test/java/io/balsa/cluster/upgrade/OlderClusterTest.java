@@ -95,7 +95,7 @@ class OlderClusterTest {
     until("it is managed", () -> status(members.get(0)).getBoolean("managed"));
   }
 
-  /** 0.5.0 is the first managed release, 0.11.0 adds a raised revision, and 0.12.0 expiring keys. */
+  /** 0.5.0 is the first managed release, and the later clusters have raised revisions. */
   @ParameterizedTest
   @Tag("slow")
   @Tag("upgrade")

@@ -85,8 +85,8 @@ final class Caller {
             .setFrom(1)
             .setName("stranger")
             .setTo(2)
-            .setRelease("0.11.0")
-            .setClusterVersionMax(7);
+            .setRelease("0.12.0")
+            .setClusterVersionMax(8);
     return Frame.newBuilder().setHello(change.apply(hello)).build();
   }
 

@@ -18,7 +18,6 @@ import io.balsa.wire.LaterRelease;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.Hello;
 import io.balsa.wire.proto.InstallSnapshot;
-import io.balsa.wire.proto.Origin;
 import io.balsa.wire.proto.PeerGrpcClient;
 import io.balsa.wire.proto.RaftMessage;
 import io.balsa.wire.proto.Refusal;
@@ -68,15 +67,14 @@ class PeerReleasesTest {
   @Test
   void acceptsTheLastReleaseAndNamesItsOwn() {
     TestPeer two = TestPeer.start(vertx, 2);
-    two.knowsClusterVersion(6);
+    two.knowsClusterVersion(8);
     Caller earlier = new Caller(vertx, two);
 
-    earlier.write(hello(PeerReleasesTest::ofLastRelease));
+    earlier.write(hello(hello -> hello));
     earlier.write(batch(Caller.beat(1, 2)));
 
     until("delivered", () -> two.receivedCount() == 1 && !earlier.answers.isEmpty());
     Hello own = earlier.answers.get(0).getHello();
-    assertThat(own.getReadsSignals()).as("0.10.0 needs it").isTrue();
     assertThat(own.getRelease()).isEqualTo(Version.TEXT);
     assertThat(own.getClusterVersionMax()).isEqualTo(ClusterVersion.LATEST);
   }
@@ -84,33 +82,32 @@ class PeerReleasesTest {
   @Test
   void refusesTheLastReleaseOnceTheClusterVersionHasRisen() {
     TestPeer two = TestPeer.start(vertx, 2);
-    two.knowsClusterVersion(7);
+    two.knowsClusterVersion(9);
     Caller earlier = new Caller(vertx, two);
 
-    earlier.write(hello(PeerReleasesTest::ofLastRelease));
+    earlier.write(hello(hello -> hello));
 
     earlier.awaitRefusal(
-        "release too old: the peer runs 0.10.0 or earlier, which does not support cluster version 7: start it on "
+        "release too old: the peer runs 0.12.0, which does not support cluster version 9: start it on "
             + Version.TEXT);
   }
 
   @Test
-  void refusesACallerThatSendsNoDirectoryHistory() {
-    Caller earlier = new Caller(vertx, TestPeer.start(vertx, 2));
+  void refusesACallerThatNamesNoRelease() {
+    TestPeer two = TestPeer.start(vertx, 2);
+    two.knowsClusterVersion(6);
+    Caller earlier = new Caller(vertx, two);
 
-    earlier.write(hello(hello -> ofLastRelease(hello).clearProvenance()));
+    earlier.write(hello(PeerReleasesTest::withoutRelease));
 
-    earlier.awaitRefusal("release too old: the peer runs 0.4.0 or earlier, which cannot share");
+    earlier.awaitRefusal("release too old: the peer runs 0.10.0 or earlier, which cannot share");
   }
 
   @Test
   void sendsNothingToACalleeThatIsTooOld() {
     try (LogLines log = LogLines.warningsOf(MessageLink.class.getName())) {
       TestPeer one =
-          serve(
-              () ->
-                  List.of(
-                      hello(hello -> ofLastRelease(hello).clearProvenance().setFrom(2).setTo(1))));
+          serve(() -> List.of(hello(hello -> withoutRelease(hello).setFrom(2).setTo(1))));
       one.send(FULL);
 
       until("refused", () -> log.count("WARN", "release too old", "stop all members") > 0);
@@ -118,12 +115,8 @@ class PeerReleasesTest {
     }
   }
 
-  private static Hello.Builder ofLastRelease(Hello.Builder hello) {
-    return hello
-        .clearRelease()
-        .clearClusterVersionMax()
-        .setReadsSignals(true)
-        .setProvenance(Origin.newBuilder().setDirectory(1).setStarts(1).addRuns(1));
+  private static Hello.Builder withoutRelease(Hello.Builder hello) {
+    return hello.clearRelease().clearClusterVersionMax();
   }
 
   @Test

@@ -79,7 +79,7 @@ class PeerSecretTest {
 
   private static KeyCertOptions key(KeyPair pair, String subject) throws Exception {
     return KeyCertOptions.wrap(
-        SecretCertificates.keys(pair, SecretCertificates.certificate(pair, subject, subject)));
+        SecretCertificates.keys(pair, SecretCertificates.certificate(pair, subject)));
   }
 
   private static Map<String, HttpClientOptions> strangers() throws Exception {
@@ -98,7 +98,7 @@ class PeerSecretTest {
         showing(
             KeyCertOptions.wrap(
                 SecretCertificates.keys(
-                    own, SecretCertificates.certificate(member, subject, subject)))));
+                    own, SecretCertificates.certificate(member, subject)))));
     all.put(
         "TLS 1.2",
         showing(key(member, subject)).setEnabledSecureTransportProtocols(Set.of("TLSv1.2")));

@@ -32,8 +32,7 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     return endpoint
         + " responds with "
         + contentType
-        + ", but this client needs Balsa's binary format: let a proxy pass on the header Accept,"
-        + " or upgrade a member of 0.10.0 or earlier";
+        + ", but this client needs Balsa's binary format: let a proxy pass on the header Accept";
   }
 
   boolean isOfPeerPort() {
