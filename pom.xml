@@ -4,7 +4,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>jar</packaging>
   <name>Balsa</name>
   <description>A strongly consistent key-value store for the JVM: an etcd you can embed.</description>

@@ -1,4 +1,4 @@
-# docker build --pull -f deploy/docker/Dockerfile -t balsa:0.12.0 .
+# docker build --pull -f deploy/docker/Dockerfile -t balsa:0.13.0 .
 FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 COPY pom.xml LICENSE ./
@@ -11,7 +11,7 @@ RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -Pserver package \
 # The tag follows the security updates of Java 25. Older ones may miss a container's memory limit on
 # Linux 6.12 and later.
 FROM eclipse-temurin:25-jre-noble
-ARG VERSION=0.12.0
+ARG VERSION=0.13.0
 LABEL org.opencontainers.image.title="Balsa" \
       org.opencontainers.image.description="A strongly consistent replicated key-value store" \
       org.opencontainers.image.version="${VERSION}" \

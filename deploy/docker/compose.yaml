@@ -4,7 +4,7 @@
 name: balsa
 
 x-member: &member
-  image: balsa:0.12.0
+  image: balsa:0.13.0
   pull_policy: never
   environment:
     BALSA_MEMBERSHIP: managed

@@ -9,4 +9,4 @@ resources:
   - networkpolicy.yaml
 images:
   - name: balsa
-    newTag: 0.12.0
+    newTag: 0.13.0

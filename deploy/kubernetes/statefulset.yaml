@@ -57,7 +57,7 @@ spec:
               app.kubernetes.io/name: balsa
       containers:
         - name: balsa
-          image: balsa:0.12.0
+          image: balsa:0.13.0
           args:
             - server
             - --membership=managed

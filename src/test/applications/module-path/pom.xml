@@ -14,7 +14,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>${balsa.artifact}</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -23,7 +23,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-shaded</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
     </dependency>
     <dependency>
       <!-- Balsa supports ShedLock 6 and 7. The application spring-mocks has version 7. -->

@@ -28,7 +28,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-shaded</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>

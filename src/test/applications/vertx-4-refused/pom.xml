@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
       <exclusions>
         <exclusion>
           <!-- The repository does not have its dependencies in the version of this BOM. -->

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
