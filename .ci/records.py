@@ -9,12 +9,16 @@ from dataclasses import dataclass
 from pathlib import Path
 
 SUITES = Path("src/test/suites")
+CANDIDATE = Path("src/test/candidate")
 
 # What users get, and what builds it. The launcher is in src/main.
 PRODUCT = ["pom.xml", "src/main", "deploy"]
 
-# A small fix adds and removes at most this many lines of the product in all.
-SMALL_FIX_LINES_MAX = 100
+
+def rows_of(path: Path) -> list[list[str]]:
+    """Returns the words of each line that is no comment."""
+    lines = path.read_text().splitlines() if path.exists() else []
+    return [line.split() for line in lines if line.strip() and not line.startswith("#")]
 
 
 @dataclass(frozen=True)
@@ -26,8 +30,7 @@ class Record:
     columns: tuple[str, ...]
 
     def read(self) -> dict[str, dict[str, str]]:
-        lines = self.path.read_text().splitlines() if self.path.exists() else []
-        rows = [line.split() for line in lines if line.strip() and not line.startswith("#")]
+        rows = rows_of(self.path)
         for row in rows:
             if len(row) != 1 + len(self.columns):
                 raise SystemExit(f"{self.path}: expected a suite and its {', '.join(self.columns)}: {' '.join(row)}")
@@ -82,22 +85,45 @@ def files_changed_since(commit: str) -> list[str]:
     return [file for file in changed if Path(file) not in (PASSED.path, FAILED.path)]
 
 
-def product_change(commit: str) -> tuple[int, str]:
-    """Compares the working tree's product with the commit.
+def has_commit(commit: str) -> bool:
+    return subprocess.call(["git", "cat-file", "-e", commit + "^{commit}"], stderr=subprocess.DEVNULL) == 0
 
-    Returns the number of added and removed lines, and why that is more than a small fix, or "" if it is not.
-    """
-    counts = [line.split("\t") for line in git("diff", "--numstat", commit, "--", *PRODUCT).splitlines()]
-    lines = sum(int(added) + int(removed) for added, removed, _ in counts if added != "-")
-    lines += sum(len(Path(file).read_bytes().splitlines()) for file in untracked_files(*PRODUCT))
-    if lines > SMALL_FIX_LINES_MAX:
-        return lines, f"more than {SMALL_FIX_LINES_MAX} lines of the product have changed"
-    if binaries := [file for added, _, file in counts if added == "-"]:
-        return lines, f"the binary file {binaries[0]} has changed"
-    # One such line can replace a whole library.
+
+def is_at_or_after(commit: str, earlier: str) -> bool:
+    return subprocess.call(["git", "merge-base", "--is-ancestor", earlier, commit]) == 0
+
+
+def product_commits_since(commit: str) -> list[str]:
+    """Lists the later commits that change the product, each with its subject, the oldest first."""
+    return git("log", "--reverse", "--abbrev=8", "--format=%h %s", f"{commit}..HEAD", "--", *PRODUCT).splitlines()
+
+
+def uncommitted_product_files() -> list[str]:
+    return git("diff", "-z", "--name-only", "HEAD", "--", *PRODUCT).split("\0")[:-1] + untracked_files(*PRODUCT)
+
+
+@dataclass(frozen=True)
+class Candidate:
+    """The release candidate. If it cannot stand, problem says why, and no pass counts."""
+
+    commit: str = ""
+    problem: str = ""
+
+
+def candidate() -> Candidate:
+    words = [word for row in rows_of(CANDIDATE) for word in row]
+    if not words:
+        return Candidate(problem="there is no release candidate")
+    # A name such as HEAD or main would move.
+    if len(words) > 1 or not re.fullmatch("[0-9a-f]{7,64}", words[0]):
+        raise SystemExit(f"{CANDIDATE}: found {' '.join(words)}, expected the hash of one commit")
+    commit = words[0]
+    if not has_commit(commit) or not is_at_or_after("HEAD", commit):
+        return Candidate(commit, f"the candidate {commit} is not in this branch")
+    # One such line replaces a whole library, or begins the next release.
     if re.search(r"^[-+].*(<[\w.-]*(version|oldest)>)", git("diff", commit, "--", "pom.xml"), re.MULTILINE):
-        return lines, "a version in pom.xml has changed"
-    return lines, ""
+        return Candidate(commit, f"a version in pom.xml has changed since the candidate {commit}")
+    return Candidate(commit)
 
 
 @dataclass(frozen=True)
@@ -105,25 +131,25 @@ class Status:
     """A suite's last pass. If the suite must run again, why_due says why."""
 
     commit: str = "-"
-    changed_lines: str = "-"
     why_due: str = ""
 
 
 def statuses() -> dict[str, Status]:
-    passed, failed = PASSED.read(), FAILED.read()
-    since = {commit: status_of_pass(commit) for commit in {row["commit"] for row in passed.values()}}
+    passed, failed, named = PASSED.read(), FAILED.read(), candidate()
+    of_pass = {commit: Status(commit, why_void(commit, named)) for commit in {row["commit"] for row in passed.values()}}
     found = {}
     for suite in suites():
-        status = since[passed[suite]["commit"]] if suite in passed else Status(why_due=f"no line in {PASSED.path}")
+        status = of_pass[passed[suite]["commit"]] if suite in passed else Status(why_due=f"no line in {PASSED.path}")
         if suite in failed:
-            failure = "it failed on {commit} with the seed {seed}".format(**failed[suite])
-            status = Status(status.commit, status.changed_lines, failure)
+            status = Status(status.commit, "it failed on {commit} with the seed {seed}".format(**failed[suite]))
         found[suite] = status
     return found
 
 
-def status_of_pass(commit: str) -> Status:
-    if subprocess.call(["git", "cat-file", "-e", commit + "^{commit}"], stderr=subprocess.DEVNULL) != 0:
-        return Status(commit, why_due="this clone does not have that commit")
-    lines, why_due = product_change(commit)
-    return Status(commit, str(lines), why_due)
+def why_void(commit: str, named: Candidate) -> str:
+    """Returns why a pass on the commit does not count, or "" if it counts."""
+    if named.problem:
+        return "there is no valid candidate"
+    if not has_commit(commit) or not is_at_or_after("HEAD", commit):
+        return "that commit is not in this branch"
+    return "" if is_at_or_after(commit, named.commit) else "it passed before the candidate"

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -79,7 +80,7 @@ class ReleaseScriptsTest {
     write(".gitignore", "work/\ntarget/\n__pycache__/\n");
     write("pom.xml", "<netty.version>4.2.1</netty.version>\n");
     run("git", "init").ok();
-    commit();
+    nameCandidate();
   }
 
   @Test
@@ -216,43 +217,69 @@ class ReleaseScriptsTest {
     part("1", "first", "second").ok();
     write("src/test/passed", read("src/test/passed").replace(commit, "0badc0de"));
 
-    assertRefused("left .* this clone does not have that commit");
+    assertRefused("left .* that commit is not in this branch");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"src/main/java/B.java", "src/main/sh/balsa", "deploy/balsa.service"})
-  void theReleaseAddsUpSmallChangesOfTheProduct(String file) throws IOException {
-    write("src/main/java/A.java", "old\n".repeat(20));
-    commit();
+  @ValueSource(strings = {"src/main/java/A.java", "src/main/sh/balsa", "deploy/balsa.service"})
+  void theReleaseListsTheCommitsOfTheProductSinceEachPass(String file) throws IOException {
+    String first = commit();
     part("1", "first", "second").ok();
-    write("src/main/java/A.java", "new\n".repeat(20));
-    commit();
-    write("pom.xml", read("pom.xml") + "<plugin/>\n".repeat(60));
-    write("docs/manual.md", "words\n".repeat(500));
-    write("src/test/ATest.java", "test\n".repeat(500));
-    commit();
+    write(file, "fixed\n".repeat(5_000));
 
-    assertThat(release().ok()).containsPattern("left +first +\\w+ +100\n");
+    assertRefused(file + " is not committed");
 
-    write(file, "one more line\n");
-
-    assertRefused("left +first +\\w+ +101  more than 100 lines");
+    String fix = commit();
+    write("docs/manual.md", "words\n");
+    write("src/test/ATest.java", "test\n");
     commit();
-    assertRefused("left +first +\\w+ +101  more than 100 lines");
+    part("1", "left").ok();
+
+    assertThat(release().ok())
+        .containsOnlyOnce("the product's commits")
+        .contains("the pass on " + first + " of alone right other:\n  " + fix + " change\nall 4");
   }
 
   @Test
-  void aNewLibraryOrBinaryFileIsNoSmallFix() throws IOException {
+  void aNewCandidateVoidsEarlierPasses() throws IOException {
     part("1", "first", "second").ok();
+    commit();
+    nameCandidate();
+
+    assertRefused("left .* it passed before the candidate");
+
+    Files.delete(checkout.resolve("work/started"));
+    part("2", "second").ok();
+
+    assertThat(read("work/started")).isEqualTo("other -Dseed=2\n");
+    assertRefused("3 of 4 suites must run: .ci/part first\n");
+  }
+
+  @Test
+  void aNewLibraryNeedsANewCandidate() throws IOException {
     write("pom.xml", "<netty.version>4.2.2</netty.version>\n");
-
-    assertRefused("a version in pom.xml has changed");
-
-    run("git", "checkout", "pom.xml").ok();
-    write("src/main/resources/tool", "\0");
     commit();
 
-    assertRefused("the binary file src/main/resources/tool has changed");
+    assertThat(part("1", "first", "second").ok()).contains("will not count for a release");
+    assertRefused("a version in pom.xml has changed since the candidate");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "# A comment., there is no release candidate",
+    "0badc0de, the candidate 0badc0de is not in this branch",
+    "HEAD, expected the hash of one commit"
+  })
+  void theReleaseNeedsACandidate(String text, String refusal) throws IOException {
+    part("1", "first", "second").ok();
+    write("src/test/candidate", text + "\n");
+
+    assertRefused(refusal);
+  }
+
+  private void nameCandidate() throws IOException {
+    write("src/test/candidate", "# A comment.\n" + commit() + "\n");
+    commit();
   }
 
   private static String passInAnotherClass() {
