@@ -48,8 +48,10 @@ public final class ListenAddresses implements AutoCloseable {
   private final String owner;
   private final List<Endpoint> urls = new ArrayList<>();
   private final List<InetSocketAddress> addresses = new ArrayList<>();
-  // Bound, so that no other program gets the port before its server listens. Guarded by TAKEN.
-  private final Map<InetSocketAddress, Closeable> reservations = new HashMap<>();
+  // Both are bound, so that no other program gets a port before its server listens. Guarded by
+  // TAKEN.
+  private final Map<InetSocketAddress, Socket> chosen = new HashMap<>();
+  private final Map<InetSocketAddress, ServerSocket> occupied = new HashMap<>();
 
   private ListenAddresses(String owner) {
     this.owner = owner;
@@ -115,7 +117,7 @@ public final class ListenAddresses implements AutoCloseable {
       reservation.close();
       throw e;
     }
-    reservations.put(new InetSocketAddress(ip, reservation.getLocalPort()), reservation);
+    chosen.put(new InetSocketAddress(ip, reservation.getLocalPort()), reservation);
     return reservation.getLocalPort();
   }
 
@@ -129,12 +131,12 @@ public final class ListenAddresses implements AutoCloseable {
 
   private void occupy(InetSocketAddress address) {
     synchronized (TAKEN) {
-      if (reservations.containsKey(address)) {
+      if (chosen.containsKey(address) || occupied.containsKey(address)) {
         return; // Nobody knows a port that was just chosen.
       }
       try {
         ServerSocket waiting = new ServerSocket();
-        reservations.put(address, waiting);
+        occupied.put(address, waiting);
         waiting.bind(address, BACKLOG);
       } catch (IOException e) {
         // The server meets the same failure, and reports it.
@@ -163,19 +165,31 @@ public final class ListenAddresses implements AutoCloseable {
   public void close() {
     synchronized (TAKEN) {
       TAKEN.remove(this);
-      reservations.values().forEach(ListenAddresses::release);
+      chosen.values().forEach(ListenAddresses::release);
+      occupied.values().forEach(ListenAddresses::release);
     }
   }
 
   private static void release(InetAddress ip, int port) {
     synchronized (TAKEN) {
-      TAKEN.stream()
-          .flatMap(taken -> taken.reservations.entrySet().stream())
-          .filter(reserved -> reserved.getKey().getPort() == port)
-          .filter(reserved -> ip.isAnyLocalAddress() || ip.equals(reserved.getKey().getAddress()))
-          .filter(reserved -> !(KEEPS_CHOSEN_PORTS && reserved.getValue() instanceof Socket))
-          .forEach(reserved -> release(reserved.getValue()));
+      for (ListenAddresses taken : TAKEN) {
+        release(taken.occupied, ip, port);
+        if (!KEEPS_CHOSEN_PORTS) {
+          release(taken.chosen, ip, port);
+        }
+      }
     }
+  }
+
+  private static void release(
+      Map<InetSocketAddress, ? extends Closeable> reservations, InetAddress ip, int port) {
+    reservations.forEach(
+        (address, reservation) -> {
+          if (address.getPort() == port
+              && (ip.isAnyLocalAddress() || ip.equals(address.getAddress()))) {
+            release(reservation);
+          }
+        });
   }
 
   private static void release(Closeable reservation) {

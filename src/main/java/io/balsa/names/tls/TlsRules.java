@@ -4,7 +4,6 @@ import io.netty.handler.ssl.CipherSuiteConverter;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -52,17 +51,10 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
     if (names.isEmpty()) {
       return new TlsRules(protocols, List.of());
     }
-    // Only the suites of TLS 1.2 have "WITH" in their names, and only they depend on the key.
-    String signature = keyAlgorithm == null ? "" : keyAlgorithm.equals("RSA") ? "_RSA_" : "_ECDSA_";
-    Predicate<String> fits =
-        name ->
-            name.contains("_WITH_")
-                ? protocols.contains("TLSv1.2") && name.contains(signature)
-                : protocols.contains("TLSv1.3") && !name.endsWith("_SCSV");
     SSLContext jdk = SSLContext.getInstance("TLS");
     jdk.init(null, new TrustManager[0], null);
     List<String> supported = List.of(jdk.getSupportedSSLParameters().getCipherSuites());
-    List<String> usable = supported.stream().filter(fits).toList();
+    List<String> usable = usable(supported, protocols, keyAlgorithm);
     // Suites for other kinds of key stay, because a member also connects to its peers' ports.
     List<String> ciphers = suites(names).filter(supported::contains).toList();
     if (ciphers.stream().noneMatch(usable::contains)) {
@@ -74,6 +66,20 @@ public record TlsRules(List<String> protocols, List<String> ciphers) {
               + "; an excluded group leaves only AES-GCM and ChaCha20");
     }
     return new TlsRules(protocols, ciphers);
+  }
+
+  /** Returns the suites with which the protocols and a key of the algorithm allow a connection. */
+  private static List<String> usable(
+      List<String> suites, List<String> protocols, String keyAlgorithm) {
+    // Only the suites of TLS 1.2 have "WITH" in their names, and only they depend on the key.
+    String signature = keyAlgorithm == null ? "" : keyAlgorithm.equals("RSA") ? "_RSA_" : "_ECDSA_";
+    return suites.stream()
+        .filter(
+            name ->
+                name.contains("_WITH_")
+                    ? protocols.contains("TLSv1.2") && name.contains(signature)
+                    : protocols.contains("TLSv1.3") && !name.endsWith("_SCSV"))
+        .toList();
   }
 
   private static List<String> protocols(List<String> given) throws GeneralSecurityException {

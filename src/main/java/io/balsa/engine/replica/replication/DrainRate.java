@@ -100,6 +100,19 @@ final class DrainRate {
     }
     lastLatencyNanos = latencyNanos;
     appliedNanos = nowNanos;
+    advanceRound(isFirst, sentNanos, latencyNanos, nowNanos);
+
+    boolean wasProbing = base.isProbing();
+    base.applied(proposal, laterBytes, sentNanos - firstAppliedNanos < 0, nowNanos);
+    if (wasProbing) {
+      measuredNanos = nowNanos; // The limit outlasts a probe.
+    } else {
+      adjustLimit(proposal.backlogBytes, proposal.backlogSinceNanos, nowNanos);
+    }
+  }
+
+  /** Counts a proposal towards its round. The end of a round sets the expected latency. */
+  private void advanceRound(boolean isFirst, long sentNanos, long latencyNanos, long nowNanos) {
     boolean endsRound = isFirst || sentNanos - roundStartNanos >= 0;
     if (endsRound || sentNanos - stallEndNanos >= 0) {
       slowestNanos = Math.max(slowestNanos, latencyNanos);
@@ -109,14 +122,6 @@ final class DrainRate {
       roundLatencyNanos = slowestNanos;
       roundStartNanos = nowNanos;
       slowestNanos = 0;
-    }
-
-    boolean wasProbing = base.isProbing();
-    base.applied(proposal, laterBytes, sentNanos - firstAppliedNanos < 0, nowNanos);
-    if (wasProbing) {
-      measuredNanos = nowNanos; // The limit outlasts a probe.
-    } else {
-      adjustLimit(proposal.backlogBytes, proposal.backlogSinceNanos, nowNanos);
     }
   }
 
