@@ -35,7 +35,11 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
+    <!-- The latest complete releases of the Vert.x modules that lag behind. -->
+    <vertx-grpc.version>5.2.3</vertx-grpc.version>
+    <vertx-bridge.version>5.2.3</vertx-bridge.version>
+    <vertx-opentelemetry.version>5.2.3</vertx-opentelemetry.version>
     <!-- Older than Vert.x; only the clients that it generates are used. -->
     <vertx-grpc-plugin.version>5.0.7</vertx-grpc-plugin.version>
     <protobuf.version>4.37.1</protobuf.version>
@@ -166,7 +170,27 @@
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-stack-depchain</artifactId>
+        <artifactId>vertx-grpc-server</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-client</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-common</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-opentelemetry</artifactId>
+        <version>${vertx-opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-dependencies</artifactId>
         <version>${vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
@@ -186,6 +210,12 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Declared, because the release that vertx-web asks for does not resolve. -->
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-eventbus-bridge-common</artifactId>
+      <version>${vertx-bridge.version}</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -279,7 +309,7 @@
     </dependency>
     <dependency>
       <!-- For bcrypt; it needs nothing else of Spring. The version of Spring Boot 3.5, so that it
-           upgrades no application's Spring Security. -->
+           upgrades no application's Spring Security. The profile checkout has the bundled one. -->
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-crypto</artifactId>
       <version>6.5.11</version>
@@ -549,7 +579,7 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
+      <version>0.8.8</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -708,7 +738,7 @@
           <dependency>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>extra-enforcer-rules</artifactId>
-            <version>1.14.0</version>
+            <version>1.15.0</version>
           </dependency>
         </dependencies>
       </plugin>
@@ -990,7 +1020,7 @@
               <artifactItems>
                 <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>4.5.27</version></artifactItem>
                 <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>5.0.7</version></artifactItem>
-                <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>5.2.5</version></artifactItem>
+                <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>5.2.3</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.135.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>4.2.15.Final</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></artifactItem>
@@ -1057,6 +1087,9 @@
             </goals>
             <configuration>
               <flattenMode>ossrh</flattenMode>
+              <pomElements>
+                <profiles>remove</profiles>
+              </pomElements>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
@@ -1780,6 +1813,23 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Active in Balsa's own build, but not where an application reads this POM. -->
+      <id>checkout</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/build</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- For the jars that bundle it. -->
+          <groupId>org.springframework.security</groupId>
+          <artifactId>spring-security-crypto</artifactId>
+          <version>7.2.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- All tests, on two processors. Most tests wait more than they compute and run for seconds,
            so the C1 compiler is faster. Named tests run one at a time, without a time limit. -->

@@ -244,8 +244,8 @@ class GuestTest {
   }
 
   @Test
-  void aMemberOnVertx525ServesTheHttpClientOfTheJdk() throws IOException {
-    List<Path> libraries = older("vertx-core-5.2.5.*", libraries(MEMBER + LOGGING));
+  void aMemberOnVertx523ServesTheHttpClientOfTheJdk() throws IOException {
+    List<Path> libraries = older("vertx-core-5.2.3.*", libraries(MEMBER + LOGGING));
 
     assertThat(run(classPath(libraries), GuestPrograms.JdkHttpClient.class, memberArguments()))
         .containsExactly("read welcome", "PUT 200", "GET 200", "PUT 200", "GET 200");

@@ -86,6 +86,12 @@ class DependenciesTest {
         .isBetween(1_000_000L, 28_000_000L);
   }
 
+  @Test
+  void anApplicationKeepsTheSpringSecurityOfSpringBoot3() {
+    assertThat(everything)
+        .anyMatch(jar -> jar.getFileName().toString().startsWith("spring-security-crypto-6."));
+  }
+
   /** A signature breaks a fat jar, and a provider could displace that of the application. */
   @Test
   void noJarIsSignedOrProvidesACacheAClusterManagerOrALogger() throws IOException {

@@ -90,7 +90,7 @@ class PublishingTest {
           .contains("<groupId>org.example</groupId>", "<name>Balsa", "<description>A strongly")
           .contains("<url>https://example.org/b</url>", "<name>Apache-2.0</name>")
           .contains("<name>Example</name>", "<connection>scm:git:https://example.org/b<")
-          .doesNotContain("${", "SNAPSHOT", "<repositories>");
+          .doesNotContain("${", "SNAPSHOT", "<repositories>", "<profiles>");
       assertThat(entry(name + "-sources.jar", "io/balsa/jdk/BalsaStore.java")).isNotEmpty();
       assertThat(entry(name + "-javadoc.jar", "io/balsa/jdk/BalsaStore.html")).isNotEmpty();
       if (artifact.equals("balsa-shaded")) {
