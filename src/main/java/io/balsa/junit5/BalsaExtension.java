@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * it in {@code @BeforeAll} or the constructor. Tests may run in parallel. If the member cannot
  * start, parameter resolution fails.
  *
- * <p>The extension needs only {@code io.balsa:balsa} in test scope, and {@code junit-jupiter} 5.12
+ * <p>The extension needs only {@code io.balsa:balsa} in test scope, and {@code junit-jupiter} 5.8
  * or later. With {@code balsa-shaded}, use a temporary {@code BalsaMember} instead.
  */
 public final class BalsaExtension implements ParameterResolver {

@@ -97,8 +97,7 @@ class PeerSecretTest {
         "a member's certificate",
         showing(
             KeyCertOptions.wrap(
-                SecretCertificates.keys(
-                    own, SecretCertificates.certificate(member, subject)))));
+                SecretCertificates.keys(own, SecretCertificates.certificate(member, subject)))));
     all.put(
         "TLS 1.2",
         showing(key(member, subject)).setEnabledSecureTransportProtocols(Set.of("TLSv1.2")));
