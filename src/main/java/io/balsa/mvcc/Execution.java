@@ -1,6 +1,7 @@
 package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.InvariantException;
 import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
@@ -143,14 +144,15 @@ final class Execution implements Store.Applying {
 
   /** The result of a leaf without its items; null if it is not finished. */
   private OpResult run(Op leaf, Effort effort) {
-    if (leaf instanceof Put put) {
-      return put(put, effort);
-    }
-    if (leaf instanceof DeleteRange delete) {
-      return delete(delete, effort);
-    }
-    lookUp((Range) leaf);
-    return OpResult.Ranged.NONE;
+    return switch (leaf) {
+      case Put put -> put(put, effort);
+      case DeleteRange delete -> delete(delete, effort);
+      case Range range -> {
+        lookUp(range);
+        yield OpResult.Ranged.NONE;
+      }
+      case Txn _ -> throw new InvariantException("a transaction is not a leaf of its path");
+    };
   }
 
   private OpResult put(Put put, Effort effort) {

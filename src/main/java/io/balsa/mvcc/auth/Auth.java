@@ -3,6 +3,7 @@ package io.balsa.mvcc.auth;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Fnv1a;
+import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.mvcc.auth.AuthState.User;
@@ -113,37 +114,21 @@ public final class Auth {
   }
 
   private Refusal change(AuthCommand command) {
-    if (command instanceof AuthCommand.Enable) {
-      return enable(command);
-    }
-    if (command instanceof AuthCommand.Disable) {
-      return disable(command);
-    }
-    if (command instanceof AuthCommand.UserAdd add) {
-      return addUser(add);
-    }
-    if (command instanceof AuthCommand.UserDelete delete) {
-      return deleteUser(delete);
-    }
-    if (command instanceof AuthCommand.UserChangePassword change) {
-      return changePassword(change);
-    }
-    if (command instanceof AuthCommand.UserGrantRole grant) {
-      return grantRole(grant);
-    }
-    if (command instanceof AuthCommand.UserRevokeRole revoke) {
-      return revokeRole(revoke);
-    }
-    if (command instanceof AuthCommand.RoleAdd add) {
-      return addRole(add);
-    }
-    if (command instanceof AuthCommand.RoleDelete delete) {
-      return deleteRole(delete);
-    }
-    if (command instanceof AuthCommand.RoleGrant grant) {
-      return grant(grant);
-    }
-    return revoke((AuthCommand.RoleRevoke) command);
+    return switch (command) {
+      case AuthCommand.Enable _ -> enable(command);
+      case AuthCommand.Disable _ -> disable(command);
+      case AuthCommand.UserAdd add -> addUser(add);
+      case AuthCommand.UserDelete delete -> deleteUser(delete);
+      case AuthCommand.UserChangePassword change -> changePassword(change);
+      case AuthCommand.UserGrantRole grant -> grantRole(grant);
+      case AuthCommand.UserRevokeRole revoke -> revokeRole(revoke);
+      case AuthCommand.RoleAdd add -> addRole(add);
+      case AuthCommand.RoleDelete delete -> deleteRole(delete);
+      case AuthCommand.RoleGrant grant -> grant(grant);
+      case AuthCommand.RoleRevoke revoke -> revoke(revoke);
+      case AuthCommand.AddToken _ ->
+          throw new InvariantException("a login changes no user or role");
+    };
   }
 
   /** As in etcd, enabling takes no revision. */
@@ -350,35 +335,29 @@ public final class Auth {
 
   /** Answers; a refusal where who asks may not know. */
   public AuthAnswer answer(AuthQuery query, Credentials by) {
-    if (query instanceof AuthQuery.Password password) {
-      return password(password.user());
-    }
-    Refusal refusal = checkAdmin(by);
+    Refusal refusal = query instanceof AuthQuery.Password ? null : checkAdmin(by);
     if (refusal != null && !isOwn(query, by)) {
       return new AuthAnswer.Refused(refusal);
     }
-    if (query instanceof AuthQuery.Status) {
-      return new AuthAnswer.Status(enabled, revision);
-    }
-    if (query instanceof AuthQuery.Users) {
-      return new AuthAnswer.Names(List.copyOf(users.keySet()));
-    }
-    if (query instanceof AuthQuery.Roles) {
-      return new AuthAnswer.Names(List.copyOf(roles.keySet()));
-    }
-    if (query instanceof AuthQuery.User of) {
-      User user = users.get(of.name());
-      return user == null
-          ? new AuthAnswer.Refused(Refusal.USER_NOT_FOUND)
-          : new AuthAnswer.Names(user.roles());
-    }
-    if (query instanceof AuthQuery.Role of) {
-      List<Permission> permissions = roles.get(of.name());
-      return permissions == null
-          ? new AuthAnswer.Refused(Refusal.ROLE_NOT_FOUND)
-          : new AuthAnswer.Permissions(permissions);
-    }
-    return DONE;
+    return switch (query) {
+      case AuthQuery.Password password -> password(password.user());
+      case AuthQuery.Status _ -> new AuthAnswer.Status(enabled, revision);
+      case AuthQuery.Users _ -> new AuthAnswer.Names(List.copyOf(users.keySet()));
+      case AuthQuery.Roles _ -> new AuthAnswer.Names(List.copyOf(roles.keySet()));
+      case AuthQuery.User of -> {
+        User user = users.get(of.name());
+        yield user == null
+            ? new AuthAnswer.Refused(Refusal.USER_NOT_FOUND)
+            : new AuthAnswer.Names(user.roles());
+      }
+      case AuthQuery.Role of -> {
+        List<Permission> permissions = roles.get(of.name());
+        yield permissions == null
+            ? new AuthAnswer.Refused(Refusal.ROLE_NOT_FOUND)
+            : new AuthAnswer.Permissions(permissions);
+      }
+      case AuthQuery.Admin _ -> DONE;
+    };
   }
 
   /** The heap that an answer takes for itself. It shares names and permissions with the state. */

@@ -42,19 +42,22 @@ final class AuthBytes {
    * of memory use.
    */
   static long growth(AuthCommand command) {
-    if (command instanceof AuthCommand.UserAdd add) {
-      return ENTRY_BYTES + of(add.name()) + of(add.hash());
-    }
-    if (command instanceof AuthCommand.UserChangePassword change) {
+    return switch (command) {
+      case AuthCommand.UserAdd add -> ENTRY_BYTES + of(add.name()) + of(add.hash());
       // A bcrypt hash has 60 characters, so an ordinary password change is always accepted.
-      return change.hash().length() > ENTRY_BYTES ? of(change.hash()) : 0;
-    }
-    if (command instanceof AuthCommand.UserGrantRole grant) {
-      return of(grant.role());
-    }
-    if (command instanceof AuthCommand.RoleAdd add) {
-      return ofRole(add.name(), List.of());
-    }
-    return command instanceof AuthCommand.RoleGrant grant ? of(grant.permission()) : 0;
+      case AuthCommand.UserChangePassword change ->
+          change.hash().length() > ENTRY_BYTES ? of(change.hash()) : 0;
+      case AuthCommand.UserGrantRole grant -> of(grant.role());
+      case AuthCommand.RoleAdd add -> ofRole(add.name(), List.of());
+      case AuthCommand.RoleGrant grant -> of(grant.permission());
+      case AuthCommand.Enable _,
+          AuthCommand.Disable _,
+          AuthCommand.UserDelete _,
+          AuthCommand.UserRevokeRole _,
+          AuthCommand.RoleDelete _,
+          AuthCommand.RoleRevoke _,
+          AuthCommand.AddToken _ ->
+          0;
+    };
   }
 }

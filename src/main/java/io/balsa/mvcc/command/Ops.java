@@ -101,16 +101,12 @@ public final class Ops {
   }
 
   private static Violation checkOne(Op op, int opsMax, int depth) {
-    if (op instanceof Put put) {
-      return checkPut(put);
-    }
-    if (op instanceof DeleteRange delete) {
-      return checkKeys(delete, delete.keys());
-    }
-    if (op instanceof Range range) {
-      return checkKeys(range, range.keys());
-    }
-    return checkTxn((Txn) op, opsMax, depth + 1);
+    return switch (op) {
+      case Put put -> checkPut(put);
+      case DeleteRange delete -> checkKeys(delete, delete.keys());
+      case Range range -> checkKeys(range, range.keys());
+      case Txn txn -> checkTxn(txn, opsMax, depth + 1);
+    };
   }
 
   private static Violation checkPut(Put put) {
