@@ -11,6 +11,9 @@ import java.util.List;
 
 /** All inputs of the replica, in one total order. */
 public sealed interface ReplicaInput {
+  /** An input that concerns the files of snapshots or values. */
+  sealed interface OfFiles extends ReplicaInput {}
+
   /** Time has passed: checks deadlines, leases and retries. */
   record Tick() implements ReplicaInput {}
 
@@ -64,14 +67,14 @@ public sealed interface ReplicaInput {
    * A snapshot from another member is durable, with its values in these new segments. Consensus may
    * never have it installed.
    */
-  record SnapshotReceived(long index, List<Long> segments) implements ReplicaInput {
+  record SnapshotReceived(long index, List<Long> segments) implements OfFiles {
     public SnapshotReceived {
       segments = List.copyOf(segments);
     }
   }
 
   /** A snapshot from the leader is durable and marked in the log: restore it. */
-  record Install(Snapshot snapshot) implements ReplicaInput {}
+  record Install(Snapshot snapshot) implements OfFiles {}
 
   /**
    * The leader's log lacks the entry that this member has committed at {@code index}. The member
@@ -80,32 +83,32 @@ public sealed interface ReplicaInput {
   record LogContradicted(long index) implements ReplicaInput {}
 
   /** The newest snapshot is damaged: take another, even of the same state. */
-  record SnapshotLost() implements ReplicaInput {}
+  record SnapshotLost() implements OfFiles {}
 
   /**
    * A snapshot was marked in the log, and older ones were deleted.
    *
    * @param oldest the index of the oldest one that the member may still start from
    */
-  record SnapshotsKept(long oldest) implements ReplicaInput {}
+  record SnapshotsKept(long oldest) implements OfFiles {}
 
   /** The answer to a {@link DiskInput.ReadSnapshot}. */
-  record SnapshotRead(SnapshotIo answer) implements ReplicaInput {}
+  record SnapshotRead(SnapshotIo answer) implements OfFiles {}
 
   /** The answer to a {@link DiskInput.WriteSnapshot}. */
-  record SnapshotWritten(SnapshotIo answer) implements ReplicaInput {}
+  record SnapshotWritten(SnapshotIo answer) implements OfFiles {}
 
   /** The disk is full, and a log segment can go when all kept snapshots have reached this index. */
-  record SnapshotWanted(long index) implements ReplicaInput {}
+  record SnapshotWanted(long index) implements OfFiles {}
 
   /** What the log writer did since start. */
   record WalReport(Reply.Wal wal) implements ReplicaInput {}
 
   /** The value keeper has written, read or forced values. */
-  record Values(ValueIo answer) implements ReplicaInput {}
+  record Values(ValueIo answer) implements OfFiles {}
 
   /** Another member asks for the values of these puts; the answer is {@link PeerInput.Lent}. */
-  record Lend(long ticket, List<PlaceSearch.Put> puts) implements ReplicaInput {
+  record Lend(long ticket, List<PlaceSearch.Put> puts) implements OfFiles {
     public Lend {
       puts = List.copyOf(puts);
     }
@@ -117,8 +120,7 @@ public sealed interface ReplicaInput {
    * @param values in the order of the puts, empty where the member has none; no values at all if it
    *     did not answer
    */
-  record Borrowed(long member, List<PlaceSearch.Put> puts, List<Bytes> values)
-      implements ReplicaInput {
+  record Borrowed(long member, List<PlaceSearch.Put> puts, List<Bytes> values) implements OfFiles {
     public Borrowed {
       puts = List.copyOf(puts);
       values = List.copyOf(values);

@@ -93,27 +93,43 @@ public final class ValueKeeper {
    * @throws StorageException final: values are lost or cannot be kept; the member must stop
    */
   public void handle(ValueInput input) throws StorageException {
-    if (input instanceof ValueInput.Write write) {
-      writes.add(write);
-    } else if (input instanceof ValueInput.Read read) {
-      reads.add(read);
-    } else if (input instanceof ValueInput.Repair repair) {
-      repairs.add(repair);
-    } else if (input instanceof ValueInput.Delete delete) {
-      List<SnapshotExport> readers = reading();
-      delete.segments().forEach(segment -> dead.put(segment, readers));
-    }
-    doWhatWaits();
-    if (input instanceof ValueInput.Force force) {
-      force(force.ticket());
-    } else if (input instanceof ValueInput.Export export) {
-      exports.read(export);
-    } else if (input instanceof ValueInput.Trusted trusted) {
-      exports.trust(trusted.index());
-    } else if (input instanceof ValueInput.Lend lend) {
-      lend(lend);
-    } else if (input instanceof ValueInput.Repair && exports != null) {
-      exports.resume();
+    switch (input) {
+      case ValueInput.Write write -> {
+        writes.add(write);
+        doWhatWaits();
+      }
+      case ValueInput.Read read -> {
+        reads.add(read);
+        doWhatWaits();
+      }
+      case ValueInput.Repair repair -> {
+        repairs.add(repair);
+        doWhatWaits();
+        if (exports != null) {
+          exports.resume();
+        }
+      }
+      case ValueInput.Delete delete -> {
+        List<SnapshotExport> readers = reading();
+        delete.segments().forEach(segment -> dead.put(segment, readers));
+        doWhatWaits();
+      }
+      case ValueInput.Force force -> {
+        doWhatWaits();
+        force(force.ticket());
+      }
+      case ValueInput.Export export -> {
+        doWhatWaits();
+        exports.read(export);
+      }
+      case ValueInput.Trusted trusted -> {
+        doWhatWaits();
+        exports.trust(trusted.index());
+      }
+      case ValueInput.Lend lend -> {
+        doWhatWaits();
+        lend(lend);
+      }
     }
   }
 

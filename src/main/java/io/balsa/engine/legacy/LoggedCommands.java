@@ -122,9 +122,11 @@ public final class LoggedCommands {
 
   private static Task task(MachineEntry.Work entry) {
     MachineEntry.Stamp stamp = entry.stamp();
-    return entry instanceof MachineEntry.Call call
-        ? new Task.Command(call.command(), stamp.millis(), stamp.seed())
-        : new Task.Timer(((MachineEntry.Timer) entry).due(), stamp.millis(), stamp.seed(), false);
+    return switch (entry) {
+      case MachineEntry.Call call -> new Task.Command(call.command(), stamp.millis(), stamp.seed());
+      case MachineEntry.Timer timer ->
+          new Task.Timer(timer.due(), stamp.millis(), stamp.seed(), false);
+    };
   }
 
   /**

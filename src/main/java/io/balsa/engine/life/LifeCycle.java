@@ -160,7 +160,7 @@ public final class LifeCycle {
         become(State.RECOVERING);
         run.recover(recovery.step(), () -> resumeOrEnroll(startup));
       }
-      case null, default -> resumeOrEnroll(startup);
+      case null -> resumeOrEnroll(startup);
     }
   }
 
@@ -359,11 +359,17 @@ public final class LifeCycle {
 
   private void restartFor(JoinStep step) {
     Optional<RestartCause> next =
-        step instanceof JoinStep.Recover recover
-            ? Optional.of(new RestartCause.Recovery(recover))
-            : step instanceof JoinStep.Replaced replaced
-                ? Optional.of(new RestartCause.Replacement(replaced))
-                : Optional.empty();
+        switch (step) {
+          case JoinStep.Recover recover -> Optional.of(new RestartCause.Recovery(recover));
+          case JoinStep.Replaced replaced -> Optional.of(new RestartCause.Replacement(replaced));
+          case JoinStep.Forgotten _,
+              JoinStep.ProbeRound _,
+              JoinStep.Outdated _,
+              JoinStep.Restore _,
+              JoinStep.Admitted _,
+              JoinStep.Refused _ ->
+              Optional.empty();
+        };
     String reason =
         next.map(RestartCause::explain)
             .orElse("the cluster has forgotten this member, which enrolls again");

@@ -79,7 +79,7 @@ record StartupSequence(LifeCycle lifeCycle, Run run) {
       case JoinStep.Replaced replaced -> lifeCycle.replaced(replaced);
       case JoinStep.Outdated outdated -> run.disqualify(outdated);
       case JoinStep.Refused refused -> run.refuse(refused);
-      default ->
+      case JoinStep.ProbeRound _, JoinStep.Forgotten _, JoinStep.Recover _ ->
           throw new InvariantException("life cycle: unexpected step before admission: " + step);
     }
   }

@@ -180,22 +180,24 @@ public final class MachineRun {
 
   private OpResult.Answered perform(Attempt attempt) {
     attempt.checkOpen();
-    if (task instanceof Task.Park park) {
-      return TimerParking.park(park, program.keys(), attempt);
-    }
-    if (task instanceof Task.Unpark unpark) {
-      return TimerParking.unpark(unpark, program.keys(), attempt);
-    }
-    TimerAhead ahead = null;
-    if (task instanceof Task.Timer timer) {
-      ahead = TimerAhead.read(timer.due(), program.keys(), attempt);
-      if (ahead != null
-          && ahead.isPremature(program.keys().millisOf(timer.due()), timer.millis())) {
-        ahead.postpone(timer.due(), program.keys(), attempt);
-        return TimerParking.DONE;
+    return switch (task) {
+      case Task.Query query -> answer(query(program, query, attempt), attempt);
+      case Task.Command command -> answer(command(program, command, attempt), attempt);
+      case Task.Timer timer -> {
+        TimerAhead ahead = TimerAhead.read(timer.due(), program.keys(), attempt);
+        if (ahead != null
+            && ahead.isPremature(program.keys().millisOf(timer.due()), timer.millis())) {
+          ahead.postpone(timer.due(), program.keys(), attempt);
+          yield TimerParking.DONE;
+        }
+        yield answer(fire(program, timer, attempt, ahead), attempt);
       }
-    }
-    Object result = call(program, attempt, ahead);
+      case Task.Park park -> TimerParking.park(park, program.keys(), attempt);
+      case Task.Unpark unpark -> TimerParking.unpark(unpark, program.keys(), attempt);
+    };
+  }
+
+  private OpResult.Answered answer(Object result, Attempt attempt) {
     Bytes encoded;
     try {
       encoded = Bytes.copyOf(program.type().codec().encode(result));
@@ -206,15 +208,16 @@ public final class MachineRun {
     return new OpResult.Answered(null, encoded);
   }
 
-  private <C, R> R call(Program<C, R> of, Attempt attempt, TimerAhead ahead) {
-    if (task instanceof Task.Query query) {
-      return of.code().query(decode(of.type(), query.input()), new MachineView(of, attempt));
-    }
-    if (task instanceof Task.Command command) {
-      MachineState state = new MachineState(of, attempt, command.millis(), command.seed());
-      return apply(of, decode(of.type(), command.input()), state);
-    }
-    Task.Timer timer = (Task.Timer) task;
+  private <C, R> R query(Program<C, R> of, Task.Query query, Attempt attempt) {
+    return of.code().query(decode(of.type(), query.input()), new MachineView(of, attempt));
+  }
+
+  private <C, R> R command(Program<C, R> of, Task.Command command, Attempt attempt) {
+    MachineState state = new MachineState(of, attempt, command.millis(), command.seed());
+    return apply(of, decode(of.type(), command.input()), state);
+  }
+
+  private <C, R> R fire(Program<C, R> of, Task.Timer timer, Attempt attempt, TimerAhead ahead) {
     Bytes name = of.keys().timerOf(timer.due());
     Bytes stored = attempt.get(timer.due());
     attempt.delete(timer.due());
@@ -263,19 +266,18 @@ public final class MachineRun {
   /** For the log; not every user may read its input. */
   @Override
   public String toString() {
-    if (task instanceof Task.Query query) {
-      return Text.format("query of machine %s (%s)", name(), shown(query.input()));
-    }
-    if (task instanceof Task.Command command) {
-      return Text.format("command of machine %s (%s)", name(), shown(command.input()));
-    }
-    Bytes timer;
-    if (task instanceof Task.Unpark unpark) {
-      timer = unpark.timer();
-    } else {
-      Bytes due = task instanceof Task.Park park ? park.due() : ((Task.Timer) task).due();
-      timer = program.keys().timerOf(due);
-    }
+    return switch (task) {
+      case Task.Query query ->
+          Text.format("query of machine %s (%s)", name(), shown(query.input()));
+      case Task.Command command ->
+          Text.format("command of machine %s (%s)", name(), shown(command.input()));
+      case Task.Timer timer -> describeTimer(program.keys().timerOf(timer.due()));
+      case Task.Park park -> describeTimer(program.keys().timerOf(park.due()));
+      case Task.Unpark unpark -> describeTimer(unpark.timer());
+    };
+  }
+
+  private String describeTimer(Bytes timer) {
     return Text.format("timer %s of machine %s", shown(timer), name());
   }
 

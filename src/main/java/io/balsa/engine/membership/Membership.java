@@ -262,19 +262,18 @@ public final class Membership {
    * effect.
    */
   public boolean apply(long origin, RosterEntry entry) {
-    if (entry instanceof RosterEntry.Mark mark) {
-      if (mark.basis() != fingerprint() || !members.keySet().containsAll(mark.members())) {
-        return false;
+    boolean isValid =
+        entry instanceof RosterEntry.Mark mark
+            ? mark.basis() == fingerprint() && members.keySet().containsAll(mark.members())
+            : members.containsKey(origin);
+    if (isValid) {
+      switch (entry) {
+        case RosterEntry.Mark mark -> roster.mark(mark);
+        case RosterEntry.Presence presence -> roster.register(origin, presence);
+        case RosterEntry.Withdrawal _ -> roster.forget(origin);
       }
-      roster.mark(mark);
-    } else if (!members.containsKey(origin)) {
-      return false;
-    } else if (entry instanceof RosterEntry.Presence presence) {
-      roster.register(origin, presence);
-    } else {
-      roster.forget(origin);
     }
-    return true;
+    return isValid;
   }
 
   /** Records the addresses that a member has published, unless it has been removed meanwhile. */

@@ -106,53 +106,46 @@ public final class Replica {
     if (!isRoutine(input)) {
       wake();
     }
-    if (input instanceof ReplicaInput.Calls calls) {
-      for (Call call : calls.calls()) {
-        requests.take(calls, call);
+    switch (input) {
+      case ReplicaInput.Calls calls -> {
+        for (Call call : calls.calls()) {
+          requests.take(calls, call);
+        }
       }
-    } else if (input instanceof ReplicaInput.Committed committed) {
-      applier.add(committed.batch());
-    } else if (input instanceof ReplicaInput.ReadReady ready) {
-      parts.rounds.confirmed(ready);
-      parts.contact.confirmed(ready.index());
-    } else if (input instanceof ReplicaInput.Tick) {
-      tick();
-    } else if (input instanceof ReplicaInput.RaftChanged changed) {
-      raftChanged(changed.view());
-    } else if (input instanceof ReplicaInput.Refused refused) {
-      refused(refused);
-    } else if (input instanceof ReplicaInput.Submitted submitted) {
-      parts.machines.submitted(submitted);
-    } else if (input instanceof ReplicaInput.DiskWaited waited) {
-      parts.slow.diskWaited(waited.nanos(), nowNanos);
-    } else if (input instanceof ReplicaInput.WalReport report) {
-      parts.status.setWal(report.wal());
-    } else if (input instanceof ReplicaInput.Looked looked) {
-      state.setSurroundings(looked.surroundings());
-      parts.status.looked();
-    } else if (input instanceof ReplicaInput.AddressesChecked checked) {
-      parts.status.addressesChecked(checked.warning());
-    } else if (input instanceof ReplicaInput.LeaderPaused paused) {
-      parts.status.leaderPaused(paused.nanos());
-    } else if (input instanceof ReplicaInput.LogContradicted contradicted) {
-      parts.checks.logContradicted(contradicted.index());
-      followVerdict();
-    } else if (input instanceof ReplicaInput.ClientGone gone) {
-      parts.clientGone(gone.answerTo());
-    } else if (input instanceof ReplicaInput.Leave) {
-      managed.leave();
-    } else if (input instanceof ReplicaInput.WayOut way) {
-      state.setWayOut(way.advice());
-    } else if (input instanceof ReplicaInput.Stop) {
-      stop();
-    } else if (input instanceof ReplicaInput.StopInOrder) {
-      boolean wasStopped = state.isStopped(); // By a failure or a removal.
-      stop();
-      if (!wasStopped && !diverged) {
-        parts.files.oweLastSnapshot();
+      case ReplicaInput.Committed committed -> applier.add(committed.batch());
+      case ReplicaInput.ReadReady ready -> {
+        parts.rounds.confirmed(ready);
+        parts.contact.confirmed(ready.index());
       }
-    } else {
-      parts.files.handle(input);
+      case ReplicaInput.Tick _ -> tick();
+      case ReplicaInput.OfFiles ofFiles -> parts.files.handle(ofFiles);
+      case ReplicaInput.RaftChanged changed -> raftChanged(changed.view());
+      case ReplicaInput.Refused refused -> refused(refused);
+      case ReplicaInput.Submitted submitted -> parts.machines.submitted(submitted);
+      case ReplicaInput.DiskWaited waited -> parts.slow.diskWaited(waited.nanos(), nowNanos);
+      case ReplicaInput.WalReport report -> parts.status.setWal(report.wal());
+      case ReplicaInput.Looked looked -> {
+        state.setSurroundings(looked.surroundings());
+        parts.status.looked();
+      }
+      case ReplicaInput.AddressesChecked checked ->
+          parts.status.addressesChecked(checked.warning());
+      case ReplicaInput.LeaderPaused paused -> parts.status.leaderPaused(paused.nanos());
+      case ReplicaInput.LogContradicted contradicted -> {
+        parts.checks.logContradicted(contradicted.index());
+        followVerdict();
+      }
+      case ReplicaInput.ClientGone gone -> parts.clientGone(gone.answerTo());
+      case ReplicaInput.Leave _ -> managed.leave();
+      case ReplicaInput.WayOut way -> state.setWayOut(way.advice());
+      case ReplicaInput.Stop _ -> stop();
+      case ReplicaInput.StopInOrder _ -> {
+        boolean wasStopped = state.isStopped(); // By a failure or a removal.
+        stop();
+        if (!wasStopped && !diverged) {
+          parts.files.oweLastSnapshot();
+        }
+      }
     }
   }
 

@@ -47,12 +47,14 @@ public final class SelfPromotion {
         promotion
             .decide(membership, state.cluster().version(), state.view().term(), state.nowNanos())
             .orElse(null);
-    if (changeDecision instanceof ChangeDecision.Refuse refuse) {
-      notPromoted(refuse.refusal().detail());
-    } else if (changeDecision instanceof ChangeDecision.Propose proposal && resend.isDue(state)) {
-      proposals.accept(proposal);
-    } else if (changeDecision == null) {
-      state.nextTick().soon(); // This member lets other learners go first.
+    switch (changeDecision) {
+      case ChangeDecision.Refuse refuse -> notPromoted(refuse.refusal().detail());
+      case ChangeDecision.Propose proposal -> {
+        if (resend.isDue(state)) {
+          proposals.accept(proposal);
+        }
+      }
+      case null -> state.nextTick().soon(); // This member lets other learners go first.
     }
   }
 

@@ -47,6 +47,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -165,26 +166,39 @@ public final class MachineHandler implements ReplicaPart {
    * request is a query or a list, or if {@link #targetsUnknownMachine} is true.
    */
   public void take(ClientRequest clientRequest) {
-    Request request = clientRequest.request();
-    Refusal denied = reader.check(request, clientRequest.by());
-    Reply reply;
-    if (denied != null) {
-      reply = new Reply.Refused(denied);
-    } else if (request instanceof Request.MachineRemove remove) {
-      reply =
-          state.cluster().isVersioned()
-              ? remove(clientRequest, remove.machine())
-              : notFound(remove.machine());
-    } else {
-      reply = request instanceof Request.MachineList ? list() : call(clientRequest);
-    }
+    Refusal denied = reader.check(clientRequest.request(), clientRequest.by());
+    Reply reply = denied != null ? new Reply.Refused(denied) : serve(clientRequest);
     if (reply != null) {
       answers.answer(clientRequest.caller(), reply);
     }
   }
 
   /** Returns null if the request is answered later. */
-  private Reply call(ClientRequest clientRequest) {
+  private Reply serve(ClientRequest clientRequest) {
+    return switch ((Request.OfMachines) clientRequest.request()) {
+      case Request.MachineCommand command ->
+          ifActive(
+              clientRequest,
+              () -> submit(clientRequest, Kind.COMMAND, command.command(), command.once()));
+      case Request.MachineQuery query ->
+          ifActive(
+              clientRequest,
+              () -> {
+                served(query.machine()).queries().add(clientRequest);
+                return null;
+              });
+      case Request.MachineUnpark unpark -> {
+        Kind kind = unpark.retry() ? Kind.RETRY_TIMER : Kind.DROP_TIMER;
+        yield ifActive(clientRequest, () -> submit(clientRequest, kind, unpark.timer(), null));
+      }
+      case Request.MachineRemove(String machine) ->
+          state.cluster().isVersioned() ? remove(clientRequest, machine) : notFound(machine);
+      case Request.MachineList _ -> list();
+    };
+  }
+
+  /** Runs the action if the request's machine is active. Otherwise the request waits or fails. */
+  private Reply ifActive(ClientRequest clientRequest, Supplier<Reply> action) {
     String machine = machineOf(clientRequest);
     if (isUnknown(machine)) {
       return notFound(machine);
@@ -196,15 +210,7 @@ public final class MachineHandler implements ReplicaPart {
       awaitingActivation.add(clientRequest);
       return null;
     }
-    if (clientRequest.request() instanceof Request.MachineCommand command) {
-      return submit(clientRequest, Kind.COMMAND, command.command(), command.once());
-    }
-    if (clientRequest.request() instanceof Request.MachineUnpark unpark) {
-      return submit(
-          clientRequest, unpark.retry() ? Kind.RETRY_TIMER : Kind.DROP_TIMER, unpark.timer(), null);
-    }
-    served(machine).queries().add(clientRequest);
-    return null;
+    return action.get();
   }
 
   private Reply submit(ClientRequest clientRequest, Kind kind, Bytes input, Once once) {
@@ -241,12 +247,13 @@ public final class MachineHandler implements ReplicaPart {
   }
 
   private static String machineOf(ClientRequest clientRequest) {
-    if (clientRequest.request() instanceof Request.MachineCommand command) {
-      return command.machine();
-    }
-    return clientRequest.request() instanceof Request.MachineQuery query
-        ? query.machine()
-        : ((Request.MachineUnpark) clientRequest.request()).machine();
+    return switch ((Request.OfMachines) clientRequest.request()) {
+      case Request.MachineCommand command -> command.machine();
+      case Request.MachineQuery query -> query.machine();
+      case Request.MachineUnpark unpark -> unpark.machine();
+      case Request.MachineRemove remove -> remove.machine();
+      case Request.MachineList _ -> throw new InvariantException("a list names no machine");
+    };
   }
 
   static Reply notFound(String machine) {

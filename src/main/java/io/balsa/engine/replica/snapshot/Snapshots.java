@@ -267,16 +267,18 @@ final class Snapshots {
     if (snapshot == null || answer.ticket() != ticket) {
       return;
     }
-    if (answer instanceof SnapshotIo.Failed failed) {
-      giveUp(failed.reason());
-    } else if (answer instanceof SnapshotIo.Written written && written.durable()) {
-      taken(written.nextOffset());
-    } else if (answer instanceof SnapshotIo.Written written) {
-      if (content.isPaused() && mayPause()) {
-        pausedAt = written.nextOffset();
-      } else {
-        write(written.nextOffset());
+    switch (answer) {
+      case SnapshotIo.Failed failed -> giveUp(failed.reason());
+      case SnapshotIo.Written written -> {
+        if (written.durable()) {
+          taken(written.nextOffset());
+        } else if (content.isPaused() && mayPause()) {
+          pausedAt = written.nextOffset();
+        } else {
+          write(written.nextOffset());
+        }
       }
+      case SnapshotIo.Part _ -> {} // Only a read is answered with a part.
     }
   }
 

@@ -49,50 +49,53 @@ public final class StateFiles implements ReplicaPart {
   }
 
   /** Takes an input that concerns snapshots or values. */
-  public void handle(ReplicaInput input) {
-    if (input instanceof ReplicaInput.SnapshotWritten io) {
-      snapshots.answered(io.answer());
-    } else if (input instanceof ReplicaInput.SnapshotWanted wanted) {
-      snapshots.wanted(wanted.index());
-    } else if (input instanceof ReplicaInput.SnapshotRead io) {
-      if (installation != null && installation.awaits(io.answer())) {
-        StateMachine restored = installation.accept(io.answer());
-        if (restored != null) {
-          sweep.replaced(values.replace(installation.segments()), state.machine());
-          installation = null;
-          received.remove(restored.applied().index());
-          installed.accept(restored);
+  public void handle(ReplicaInput.OfFiles input) {
+    switch (input) {
+      case ReplicaInput.Values io -> answered(io.answer());
+      case ReplicaInput.SnapshotWritten io -> snapshots.answered(io.answer());
+      case ReplicaInput.SnapshotWanted wanted -> snapshots.wanted(wanted.index());
+      case ReplicaInput.SnapshotRead io -> {
+        if (installation != null && installation.awaits(io.answer())) {
+          StateMachine restored = installation.accept(io.answer());
+          if (restored != null) {
+            sweep.replaced(values.replace(installation.segments()), state.machine());
+            installation = null;
+            received.remove(restored.applied().index());
+            installed.accept(restored);
+          }
         }
       }
-    } else if (input instanceof ReplicaInput.Values io) {
-      values.answered(io.answer());
-      snapshots.answered(io.answer());
-      if (io.answer() instanceof ValueIo.Corrupt corrupt) {
-        repair.corrupt(corrupt);
+      case ReplicaInput.Borrowed borrowed -> repair.borrowed(borrowed);
+      case ReplicaInput.Lend lend ->
+          values.lend(
+              lend.ticket(),
+              PlaceSearch.placesIn(state.store(), lend.puts()),
+              lend.puts().stream().mapToInt(PlaceSearch.Put::length).toArray());
+      case ReplicaInput.SnapshotsKept kept -> {
+        sweep.keptSnapshots(kept.oldest());
+        discardReceived(kept.oldest());
       }
-    } else if (input instanceof ReplicaInput.Borrowed borrowed) {
-      repair.borrowed(borrowed);
-    } else if (input instanceof ReplicaInput.Lend lend) {
-      values.lend(
-          lend.ticket(),
-          PlaceSearch.placesIn(state.store(), lend.puts()),
-          lend.puts().stream().mapToInt(PlaceSearch.Put::length).toArray());
-    } else if (input instanceof ReplicaInput.SnapshotsKept kept) {
-      sweep.keptSnapshots(kept.oldest());
-      discardReceived(kept.oldest());
-    } else if (input instanceof ReplicaInput.SnapshotReceived snapshot) {
-      received
-          .computeIfAbsent(snapshot.index(), index -> new ArrayList<>())
-          .addAll(snapshot.segments());
-    } else if (input instanceof ReplicaInput.Install install) {
-      // The state may hold it already: what is applied is never given up for something older.
-      if (install.snapshot().last().index() > state.applied().index()) {
-        snapshots.abandon();
-        installation = new Installation(install.snapshot(), values, state.out());
-        sweep.abandon();
+      case ReplicaInput.SnapshotReceived snapshot ->
+          received
+              .computeIfAbsent(snapshot.index(), index -> new ArrayList<>())
+              .addAll(snapshot.segments());
+      case ReplicaInput.Install install -> {
+        // The state may hold it already: what is applied is never given up for something older.
+        if (install.snapshot().last().index() > state.applied().index()) {
+          snapshots.abandon();
+          installation = new Installation(install.snapshot(), values, state.out());
+          sweep.abandon();
+        }
       }
-    } else if (input instanceof ReplicaInput.SnapshotLost) {
-      snapshots.replaceNewest();
+      case ReplicaInput.SnapshotLost _ -> snapshots.replaceNewest();
+    }
+  }
+
+  private void answered(ValueIo answer) {
+    switch (answer) {
+      case ValueIo.Written _, ValueIo.Found _ -> values.answered(answer);
+      case ValueIo.Forced _, ValueIo.Failed _ -> snapshots.answered(answer);
+      case ValueIo.Corrupt corrupt -> repair.corrupt(corrupt);
     }
   }
 

@@ -98,32 +98,49 @@ public final class Machines {
 
   /** Why a client's command must not be applied, on any of its paths; or null. */
   public Result.Refused check(Command command) {
-    if (command instanceof Command.Write write) {
-      return check(write.op());
-    }
-    return command instanceof Command.WriteOnce write ? check(write.op()) : null;
+    return switch (command) {
+      case Command.Write write -> check(write.op());
+      case Command.WriteOnce write -> check(write.op());
+      case Command.Compact _,
+          Command.RaiseRevision _,
+          Command.LeaseGrant _,
+          Command.LeaseRevoke _,
+          Command.LeaseKeepAlive _,
+          Command.LeaseExpire _,
+          Command.LeaseDrop _,
+          Command.LeaseCheckpoint _ ->
+          null;
+    };
   }
 
   private Result.Refused check(Op op) {
-    if (op instanceof Op.Txn txn) {
-      Result.Refused refused = check(txn.then());
-      return refused != null ? refused : check(txn.otherwise());
-    }
-    if (op instanceof Op.Put put && put.key().startsWith(MachineKeys.PREFIX)) {
-      return new Result.Refused(
-          Refusal.PERMISSION_DENIED,
-          "only machines write keys with the prefix " + MachineKeys.PREFIX + ": submit a command");
-    }
-    if (op instanceof Op.DeleteRange delete) {
-      for (String name : active.keySet()) {
-        KeyRange own = new MachineKeys(name).all();
-        if (own.contains(delete.keys().key()) || delete.keys().contains(own.key())) {
-          return new Result.Refused(
-              Refusal.PERMISSION_DENIED,
-              Text.format(
-                  "only machine %s deletes keys with the prefix %s: submit a command, or remove the machine",
-                  name, own.key()));
-        }
+    return switch (op) {
+      case Op.Put put ->
+          put.key().startsWith(MachineKeys.PREFIX)
+              ? new Result.Refused(
+                  Refusal.PERMISSION_DENIED,
+                  "only machines write keys with the prefix "
+                      + MachineKeys.PREFIX
+                      + ": submit a command")
+              : null;
+      case Op.DeleteRange delete -> checkDeletion(delete.keys());
+      case Op.Range _ -> null;
+      case Op.Txn txn -> {
+        Result.Refused refused = check(txn.then());
+        yield refused != null ? refused : check(txn.otherwise());
+      }
+    };
+  }
+
+  private Result.Refused checkDeletion(KeyRange keys) {
+    for (String name : active.keySet()) {
+      KeyRange own = new MachineKeys(name).all();
+      if (own.contains(keys.key()) || keys.contains(own.key())) {
+        return new Result.Refused(
+            Refusal.PERMISSION_DENIED,
+            Text.format(
+                "only machine %s deletes keys with the prefix %s: submit a command, or remove the machine",
+                name, own.key()));
       }
     }
     return null;
@@ -156,21 +173,23 @@ public final class Machines {
    * @return null if it is not finished
    */
   Applied apply(MachineEntry entry, EntryId id, Store store, Effort effort) {
-    if (entry instanceof MachineEntry.Outcome outcome) {
-      return new Applied(apply(outcome, id.term(), store, effort));
-    }
-    if (entry instanceof MachineEntry.Work work) {
-      return applyLegacy(work, store, effort);
-    }
-    if (entry instanceof MachineEntry.Removal) {
-      return remove(entry.machine(), store, effort);
-    }
-    if (entry instanceof MachineEntry.Activation activation) {
-      activate(activation, id.index(), store);
-    } else if (entry instanceof MachineEntry.Trial trial && active.containsKey(entry.machine())) {
-      cluster.setTrial(trial);
-    }
-    return Applied.NOTHING;
+    return switch (entry) {
+      case MachineEntry.Outcome outcome -> new Applied(apply(outcome, id.term(), store, effort));
+      case MachineEntry.Work work -> applyLegacy(work, store, effort);
+      case MachineEntry.Removal _ -> remove(entry.machine(), store, effort);
+      case MachineEntry.Activation activation -> {
+        activate(activation, id.index(), store);
+        yield Applied.NOTHING;
+      }
+      case MachineEntry.Trial trial -> {
+        if (active.containsKey(entry.machine())) {
+          cluster.setTrial(trial);
+        }
+        yield Applied.NOTHING;
+      }
+      case MachineEntry.Submission _, MachineEntry.Abdication _, MachineEntry.Report _ ->
+          Applied.NOTHING;
+    };
   }
 
   /**

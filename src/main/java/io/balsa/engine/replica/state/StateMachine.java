@@ -314,40 +314,36 @@ public final class StateMachine {
       listener.skipped(envelope);
       return;
     }
-    if (envelope.payload() instanceof Envelope.KeyValueCommand kv) {
-      Result refused = underWay == null ? check(kv) : null;
-      Result result =
-          refused == null ? store.apply(kv.command(), cluster.workLimits(), effort) : refused;
-      underWay = result == null ? envelope : null;
-      if (result != null) {
-        claim(kv, result);
+    switch (envelope.payload()) {
+      case Envelope.KeyValueCommand kv -> {
+        Result refused = underWay == null ? check(kv) : null;
+        Result result =
+            refused == null ? store.apply(kv.command(), cluster.workLimits(), effort) : refused;
+        underWay = result == null ? envelope : null;
+        if (result != null) {
+          claim(kv, result);
+          took(entry, envelope);
+          listener.commandApplied(envelope, kv.command(), result);
+        }
+      }
+      case MachineEntry ofMachine -> applyMachine(entry, envelope, ofMachine, effort, listener);
+      case Envelope.AuthChange change -> {
         took(entry, envelope);
-        listener.commandApplied(envelope, kv.command(), result);
+        listener.authChanged(envelope, auth.apply(change.command(), change.by(), entry.index()));
       }
-      return;
-    }
-    if (envelope.payload() instanceof MachineEntry ofMachine) {
-      applyMachine(entry, envelope, ofMachine, effort, listener);
-      return;
-    }
-    took(entry, envelope);
-    if (envelope.payload() instanceof Envelope.AuthChange change) {
-      listener.authChanged(envelope, auth.apply(change.command(), change.by(), entry.index()));
-    } else if (envelope.payload() instanceof Envelope.Publish publish) {
-      membership.publish(publish.member());
-      listener.published(envelope);
-    } else if (envelope.payload() instanceof RosterEntry ofRoster) {
-      if (cluster.version() >= ClusterVersion.MANAGED
-          && membership.apply(envelope.origin(), ofRoster)) {
-        cluster.keep(membership);
-        followCluster();
-        listener.rosterChanged(envelope, ofRoster);
+      case Envelope.Publish publish -> {
+        took(entry, envelope);
+        membership.publish(publish.member());
+        listener.published(envelope);
       }
-    } else if (envelope.payload() instanceof Envelope.Notice notice) {
-      take(envelope.origin(), notice);
-      listener.noticed(envelope, notice);
-    } else {
-      throw new InvariantException("configuration change in a normal entry: " + entry.id());
+      case Envelope.Notice notice -> {
+        took(entry, envelope);
+        applyNotice(envelope, notice, listener);
+      }
+      case Envelope.Change _ -> {
+        took(entry, envelope);
+        throw new InvariantException("configuration change in a normal entry: " + entry.id());
+      }
     }
   }
 
@@ -387,30 +383,46 @@ public final class StateMachine {
     }
   }
 
-  private void take(long origin, Envelope.Notice notice) throws MalformedException {
-    if (notice instanceof Envelope.Upgrade upgrade) {
-      if (!cluster.hasOutcomes() && !machines.active().isEmpty()) {
-        machinesChangedIndex = applied.index();
+  private void applyNotice(Envelope envelope, Envelope.Notice notice, Listener listener)
+      throws MalformedException {
+    long origin = envelope.origin();
+    switch (notice) {
+      case RosterEntry ofRoster -> {
+        applyRoster(envelope, ofRoster, listener);
+        return;
       }
-      cluster.raise(upgrade.version());
-      machines.readActive(store); // Until now clients could write any key.
-    } else if (notice instanceof Envelope.NewHistory history && cluster.awaitsHistory()) {
-      cluster.beginHistory(history.id());
-      store = StoreLoader.goOnAt(Math.max(history.revision(), store.revision()), store);
-    } else if (notice instanceof Envelope.IndexShare share) {
-      cluster.indexBytesMax().put(origin, share.bytes());
-    } else if (notice instanceof Envelope.Diverged diverged) {
-      cluster
-          .divergedSince()
-          .compute(
-              origin, (member, since) -> diverged.sinceIndex() == 0 ? null : diverged.sinceIndex());
-    } else if (notice instanceof Envelope.HashCheck) {
-      rounds.begin(applied.index(), stateHash());
-    } else if (notice instanceof Envelope.HashReport report) {
-      rounds.report(report.index(), origin, report.hash());
+      case Envelope.Upgrade upgrade -> {
+        if (!cluster.hasOutcomes() && !machines.active().isEmpty()) {
+          machinesChangedIndex = applied.index();
+        }
+        cluster.raise(upgrade.version());
+        machines.readActive(store); // Until now clients could write any key.
+      }
+      case Envelope.NewHistory history -> {
+        if (cluster.awaitsHistory()) {
+          cluster.beginHistory(history.id());
+          store = StoreLoader.goOnAt(Math.max(history.revision(), store.revision()), store);
+        }
+      }
+      case Envelope.IndexShare share -> cluster.indexBytesMax().put(origin, share.bytes());
+      case Envelope.Diverged(long sinceIndex) ->
+          cluster.divergedSince().compute(origin, (_, _) -> sinceIndex == 0 ? null : sinceIndex);
+      case Envelope.HashCheck _ -> rounds.begin(applied.index(), stateHash());
+      case Envelope.HashReport report -> rounds.report(report.index(), origin, report.hash());
+      case Envelope.Release _ -> {} // Only the listener keeps it.
     }
     cluster.keep(membership);
     followCluster();
+    listener.noticed(envelope, notice);
+  }
+
+  private void applyRoster(Envelope envelope, RosterEntry entry, Listener listener)
+      throws MalformedException {
+    if (cluster.version() >= ClusterVersion.MANAGED && membership.apply(envelope.origin(), entry)) {
+      cluster.keep(membership);
+      followCluster();
+      listener.rosterChanged(envelope, entry);
+    }
   }
 
   private void followCluster() {
