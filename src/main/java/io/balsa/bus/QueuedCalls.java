@@ -172,7 +172,6 @@ final class QueuedCalls {
               + Stream.concat(txn.then().stream(), txn.otherwise().stream())
                   .mapToLong(each -> CALL_BYTES + bytes(each))
                   .sum();
-      default -> 0;
     };
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.InvariantException;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
@@ -194,16 +195,20 @@ public final class TxnJson {
   }
 
   private static void write(OpResult result, List<Consumer<JsonWriter>> parts) {
-    if (result instanceof OpResult.Put put) {
-      parts.add(json -> open(json, PUT).number("revision", put.revision()));
-    } else if (result instanceof OpResult.Deleted deleted) {
-      parts.add(json -> open(json, DELETE).number("deleted", deleted.deleted()));
-    } else if (result instanceof OpResult.Ranged ranged) {
-      parts.add(json -> open(json, GET).number("count", ranged.count()));
-      ItemArray.add(ranged.items(), false, parts);
-    } else {
-      parts.add(json -> open(json, TXN));
-      write((OpResult.Txn) result, parts);
+    switch (result) {
+      case OpResult.Put put ->
+          parts.add(json -> open(json, PUT).number("revision", put.revision()));
+      case OpResult.Deleted deleted ->
+          parts.add(json -> open(json, DELETE).number("deleted", deleted.deleted()));
+      case OpResult.Ranged ranged -> {
+        parts.add(json -> open(json, GET).number("count", ranged.count()));
+        ItemArray.add(ranged.items(), false, parts);
+      }
+      case OpResult.Txn txn -> {
+        parts.add(json -> open(json, TXN));
+        write(txn, parts);
+      }
+      case OpResult.Answered _ -> throw new InvariantException("a transaction has no such result");
     }
     parts.add(
         json -> {

@@ -54,8 +54,11 @@ final class SignalCodec {
   private SignalCodec() {}
 
   static void write(ProtoWriter out, Message.Signal.Content content) {
+    if (!(content instanceof PeerSignal signal)) {
+      throw new InvariantException("wire: not a signal of the peer protocol: " + content);
+    }
     int end = out.size();
-    switch (content) {
+    switch (signal) {
       case PeerSignal.Priority report -> {
         out.number(2, READINESS.indexOf(report.readiness()));
         out.number(1, report.priority());
@@ -88,8 +91,6 @@ final class SignalCodec {
         out.number(1, queued.ahead());
         out.message(QUEUED, end);
       }
-      default ->
-          throw new InvariantException("wire: not a signal of the peer protocol: " + content);
     }
   }
 

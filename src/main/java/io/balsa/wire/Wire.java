@@ -107,41 +107,46 @@ public final class Wire {
   }
 
   private static ProtoWriter write(Frame frame) {
-    if (frame instanceof Frame.Batch batch) {
-      return encodeBatch(batch);
-    } else if (frame instanceof Frame.Part part) {
-      return encodePart(part);
-    }
-    ProtoWriter out = new ProtoWriter(128);
-    if (frame instanceof Frame.Hello hello) {
-      out.number(11, hello.release().clusterVersionMax());
-      out.text(10, hello.release().name());
-      out.text(9, hello.listenAddress());
-      write(hello.directoryHistory(), out);
-      for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
-        out.text(6, hello.peerUrls().get(i));
+    return switch (frame) {
+      case Frame.Batch batch -> encodeBatch(batch);
+      case Frame.Part part -> encodePart(part);
+      case Frame.Hello hello -> encodeHello(hello);
+      case Frame.Refusal refusal ->
+          new ProtoWriter(128)
+              .bool(4, refusal.disqualifies())
+              .fixed64(3, refusal.replacedBy())
+              .fixed64(2, refusal.removedFrom())
+              .text(1, refusal.reason())
+              .message(2, 0);
+      case Frame.Install install -> {
+        ProtoWriter out = new ProtoWriter(128);
+        new MessageWriter(out).write(4, install.message());
+        yield out;
       }
-      out.fixed64(5, hello.to());
-      out.text(4, hello.name());
-      out.fixed64(3, hello.from());
-      out.fixed64(2, hello.clusterId());
-      out.number(1, hello.version());
-      out.message(1, 0);
-    } else if (frame instanceof Frame.Refusal refusal) {
-      out.bool(4, refusal.disqualifies());
-      out.fixed64(3, refusal.replacedBy());
-      out.fixed64(2, refusal.removedFrom());
-      out.text(1, refusal.reason());
-      out.message(2, 0);
-    } else if (frame instanceof Frame.Install install) {
-      new MessageWriter(out).write(4, install.message());
-    } else if (frame instanceof Frame.Progress progress) {
-      out.bool(2, progress.durable());
-      out.number(1, progress.nextOffset());
-      out.message(6, 0);
-    } else if (frame instanceof Frame.Unknown unknown) {
-      out.message(unknown.kind(), 0);
+      case Frame.Progress progress ->
+          new ProtoWriter(128)
+              .bool(2, progress.durable())
+              .number(1, progress.nextOffset())
+              .message(6, 0);
+      case Frame.Unknown unknown -> new ProtoWriter(128).message(unknown.kind(), 0);
+    };
+  }
+
+  private static ProtoWriter encodeHello(Frame.Hello hello) {
+    ProtoWriter out = new ProtoWriter(128);
+    out.number(11, hello.release().clusterVersionMax());
+    out.text(10, hello.release().name());
+    out.text(9, hello.listenAddress());
+    write(hello.directoryHistory(), out);
+    for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
+      out.text(6, hello.peerUrls().get(i));
     }
+    out.fixed64(5, hello.to());
+    out.text(4, hello.name());
+    out.fixed64(3, hello.from());
+    out.fixed64(2, hello.clusterId());
+    out.number(1, hello.version());
+    out.message(1, 0);
     return out;
   }
 

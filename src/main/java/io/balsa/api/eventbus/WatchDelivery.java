@@ -111,21 +111,24 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
 
   @Override
   protected void write(WatchEvent event) {
-    if (event instanceof WatchEvent.Ended end) {
-      ended(end);
-      return;
+    if (!(event instanceof WatchEvent.Ended)) {
+      opened.tryComplete();
     }
-    opened.tryComplete();
-    if (event instanceof WatchEvent.Changed changed) {
-      send("change", encodeOrEnd(changed), new Sent(changed.revision() + 1, changed.bytes()));
-    } else if (event instanceof WatchEvent.Compacted compacted) {
-      endWith("compacted", JsonObject.of("compactRevision", compacted.compactRevision()));
-    } else if (event instanceof WatchEvent.Slow) {
-      cutOff();
-    } else if (event instanceof WatchEvent.Progress progress && progress.complete()) {
-      next = next == 0 ? progress.revision() + 1 : next; // The first event resolves "from now".
-      JsonObject body = JsonObject.of("revision", progress.revision());
-      send("progress", body, new Sent(progress.revision() + 1, 0));
+    switch (event) {
+      case WatchEvent.Changed changed ->
+          send("change", encodeOrEnd(changed), new Sent(changed.revision() + 1, changed.bytes()));
+      case WatchEvent.Progress progress -> {
+        if (progress.complete()) {
+          next = next == 0 ? progress.revision() + 1 : next; // The first event resolves "from now".
+          JsonObject body = JsonObject.of("revision", progress.revision());
+          send("progress", body, new Sent(progress.revision() + 1, 0));
+        }
+      }
+      case WatchEvent.Compacted compacted ->
+          endWith("compacted", JsonObject.of("compactRevision", compacted.compactRevision()));
+      case WatchEvent.Slow _ -> cutOff();
+      case WatchEvent.Ended end -> ended(end);
+      case WatchEvent.Part _, WatchEvent.Probe _ -> {} // This watch receives neither.
     }
   }
 

@@ -156,26 +156,35 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
         source.progress(); // A client that resumes learns without delay when it has caught up.
       }
     }
-    if (event instanceof WatchEvent.Changes changes) {
-      changes(changes);
-    } else if (event instanceof WatchEvent.Progress progress) {
-      event(
-          "progress",
-          progress.complete() ? progress.revision() : EventEncoding.NO_ID,
-          json -> {
-            json.number("revision", progress.revision());
-            json.flag("complete", progress.complete());
-          });
-    } else if (!out.isDrained() && loop.responses().isCrowded()) {
-      cutOff(); // The replica no longer counts what the client has yet to read.
-    } else {
-      if (!pump.isWithinRevision(this)) {
-        lastEvent(event);
-      }
-      closeWatch();
-
-      exchange.inTime(over.future()); // A client that reads no more must not stay for ever.
+    switch (event) {
+      case WatchEvent.Changes changes -> changes(changes);
+      case WatchEvent.Progress progress ->
+          event(
+              "progress",
+              progress.complete() ? progress.revision() : EventEncoding.NO_ID,
+              json -> {
+                json.number("revision", progress.revision());
+                json.flag("complete", progress.complete());
+              });
+      case WatchEvent.Compacted(_, long revision) ->
+          endWith(() -> event("compacted", json -> json.number("compactRevision", revision)));
+      case WatchEvent.Slow slow ->
+          endWith(() -> event("slow", json -> json.number("resumeFrom", slow.resumeFrom())));
+      case WatchEvent.Ended ended -> endWith(() -> endedEvent(ended));
+      case WatchEvent.Probe _ -> {} // No watch receives a probe.
     }
+  }
+
+  private void endWith(Runnable lastEvent) {
+    if (!out.isDrained() && loop.responses().isCrowded()) {
+      cutOff(); // The replica no longer counts what the client has yet to read.
+      return;
+    }
+    if (!pump.isWithinRevision(this)) {
+      lastEvent.run();
+    }
+    closeWatch();
+    exchange.inTime(over.future()); // A client that reads no more must not stay for ever.
   }
 
   private void changes(WatchEvent.Changes changes) {
@@ -187,13 +196,9 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     unwrittenBytes += changes.bytes();
   }
 
-  private void lastEvent(WatchEvent event) {
-    if (event instanceof WatchEvent.Compacted compacted) {
-      event("compacted", json -> json.number("compactRevision", compacted.compactRevision()));
-    } else if (event instanceof WatchEvent.Slow slow) {
-      event("slow", json -> json.number("resumeFrom", slow.resumeFrom()));
-    } else if (event instanceof WatchEvent.Ended ended && !ended.isRetriable()) {
-      Problem problem = Problem.of(ended);
+  private void endedEvent(WatchEvent.Ended ended) {
+    Problem problem = Problem.of(ended);
+    if (!ended.isRetriable()) {
       event(
           "denied",
           json -> {
@@ -202,7 +207,6 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
             json.text("detail", problem.detail());
           });
     } else {
-      Problem problem = Problem.of((WatchEvent.Ended) event);
       event(
           "ended",
           json -> {

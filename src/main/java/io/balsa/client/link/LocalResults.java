@@ -10,10 +10,14 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.TxnResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.data.Bytes;
+import io.balsa.data.InvariantException;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.WatchEvent.Changed;
 import io.balsa.mvcc.command.WatchEvent.Compacted;
+import io.balsa.mvcc.command.WatchEvent.Ended;
+import io.balsa.mvcc.command.WatchEvent.Part;
+import io.balsa.mvcc.command.WatchEvent.Probe;
 import io.balsa.mvcc.command.WatchEvent.Progress;
 import io.balsa.mvcc.command.WatchEvent.Slow;
 import io.balsa.protocol.HexId;
@@ -72,18 +76,19 @@ public final class LocalResults {
 
   /** Passes on any event of a watch but {@code Ended}. */
   public static void deliver(io.balsa.mvcc.command.WatchEvent event, Link.WatchSink sink) {
-    if (event instanceof Changed changed) {
-      sink.changed(event(changed), changed.bytes());
-    } else if (event instanceof Progress progress) {
-      if (progress.complete()) {
-        sink.progress(progress.revision());
-      } else {
-        sink.reached(progress.revision());
+    switch (event) {
+      case Changed changed -> sink.changed(event(changed), changed.bytes());
+      case Progress progress -> {
+        if (progress.complete()) {
+          sink.progress(progress.revision());
+        } else {
+          sink.reached(progress.revision());
+        }
       }
-    } else if (event instanceof Compacted compacted) {
-      sink.compacted(compacted.compactRevision());
-    } else {
-      sink.slow(((Slow) event).resumeFrom());
+      case Compacted compacted -> sink.compacted(compacted.compactRevision());
+      case Slow slow -> sink.slow(slow.resumeFrom());
+      case Ended _, Part _, Probe _ ->
+          throw new InvariantException("not an event for a sink: " + event.getClass());
     }
   }
 
@@ -113,17 +118,13 @@ public final class LocalResults {
   }
 
   private static OperationResult result(OpResult result) {
-    if (result instanceof OpResult.Put put) {
-      return OperationResult.put(put.revision());
-    }
-    if (result instanceof OpResult.Deleted deleted) {
-      return OperationResult.delete(deleted.deleted());
-    }
-    if (result instanceof OpResult.Ranged ranged) {
-      return OperationResult.get(ranged.count(), items(ranged, false));
-    }
-    OpResult.Txn txn = (OpResult.Txn) result;
-    return OperationResult.txn(txn.succeeded(), results(txn));
+    return switch (result) {
+      case OpResult.Put put -> OperationResult.put(put.revision());
+      case OpResult.Deleted deleted -> OperationResult.delete(deleted.deleted());
+      case OpResult.Ranged ranged -> OperationResult.get(ranged.count(), items(ranged, false));
+      case OpResult.Txn txn -> OperationResult.txn(txn.succeeded(), results(txn));
+      case OpResult.Answered _ -> throw new InvariantException("a transaction has no such result");
+    };
   }
 
   private static List<KeyValue> items(OpResult.Ranged ranged, boolean keysOnly) {

@@ -73,12 +73,11 @@ final class LogReplay {
   }
 
   void apply(Record record) throws MalformedException {
-    if (record instanceof Record.Head head) {
-      apply(head);
-    } else if (record instanceof Record.Batch batch) {
-      apply(batch);
-    } else if (record instanceof Record.Mark mark) {
-      mark(mark.snapshot());
+    switch (record) {
+      case Record.Head head -> apply(head);
+      case Record.Batch batch -> apply(batch);
+      case Record.Mark mark -> mark(mark.snapshot());
+      case Record.End _ -> {}
     }
   }
 

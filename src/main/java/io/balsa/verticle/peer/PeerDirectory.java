@@ -33,14 +33,12 @@ import java.util.Optional;
 public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long timeoutMillis) {
   /** Asks a question of a process that is not a member yet. Never fails. */
   public Future<PeerAnswer> ask(String peerUrl, PeerQuestion question) {
-    Future<? extends PeerAnswer> asked;
-    if (question instanceof JoinRequest request) {
-      asked = enter(peerUrl, request);
-    } else if (question instanceof PeerQuestion.Enroll enroll) {
-      asked = enroll(peerUrl, enroll);
-    } else {
-      asked = describe(peerUrl, ClusterDescriptionCodec::decodeAnswer);
-    }
+    Future<? extends PeerAnswer> asked =
+        switch (question) {
+          case JoinRequest request -> enter(peerUrl, request);
+          case PeerQuestion.Enroll enroll -> enroll(peerUrl, enroll);
+          case PeerQuestion.Describe _ -> describe(peerUrl, ClusterDescriptionCodec::decodeAnswer);
+        };
     return asked
         .map(PeerAnswer.class::cast)
         .otherwise(

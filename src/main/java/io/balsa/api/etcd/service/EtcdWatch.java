@@ -98,14 +98,13 @@ final class EtcdWatch extends PumpedWatch {
 
   @Override
   protected void write(WatchEvent event) {
-    if (event instanceof WatchEvent.Changed changed) {
-      changed(changed);
-    } else if (event instanceof WatchEvent.Part part) {
-      part(part);
-    } else if (event instanceof WatchEvent.Progress report) {
-      progress(report);
-    } else {
-      session.ended(this, event);
+    switch (event) {
+      case WatchEvent.Changed changed -> changed(changed);
+      case WatchEvent.Part part -> part(part);
+      case WatchEvent.Progress report -> progress(report);
+      case WatchEvent.Compacted _, WatchEvent.Slow _, WatchEvent.Ended _ ->
+          session.ended(this, event);
+      case WatchEvent.Probe _ -> {} // No watch receives a probe.
     }
   }
 

@@ -98,21 +98,25 @@ public final class Observation implements StreamMethod.Session {
 
     @Override
     protected void write(WatchEvent event) {
-      if (event instanceof WatchEvent.Changes changed) {
-        pump.acknowledge(this, changed.bytes());
-        Change last = changed.changes().get(changed.changes().size() - 1);
-        boolean hasPut = changed.changes().stream().anyMatch(change -> !change.deletion());
-        if (keys.isSingle() ? last.deletion() : hasPut) { // The leader has gone, or one has come.
-          look();
-        } else if (keys.isSingle()) {
-          send(last.item(), changed.revision());
+      switch (event) {
+        case WatchEvent.Changes changed -> {
+          pump.acknowledge(this, changed.bytes());
+          Change last = changed.changes().get(changed.changes().size() - 1);
+          boolean hasPut = changed.changes().stream().anyMatch(change -> !change.deletion());
+          if (keys.isSingle() ? last.deletion() : hasPut) { // The leader has gone, or one has come.
+            look();
+          } else if (keys.isSingle()) {
+            send(last.item(), changed.revision());
+          }
         }
-      } else if (event instanceof WatchEvent.Ended ended && !ended.isRetriable()) {
-        end(new Reply.Refused(ended.refusal(), false, ended.reason()));
-      } else if (event instanceof WatchEvent.Ended ended) {
-        throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
-      } else if (event.isLast()) {
-        look();
+        case WatchEvent.Ended ended -> {
+          if (ended.isRetriable()) {
+            throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
+          }
+          end(new Reply.Refused(ended.refusal(), false, ended.reason()));
+        }
+        case WatchEvent.Compacted _, WatchEvent.Slow _ -> look();
+        case WatchEvent.Progress _, WatchEvent.Probe _ -> {}
       }
     }
   }

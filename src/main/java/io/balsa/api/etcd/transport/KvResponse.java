@@ -1,5 +1,6 @@
 package io.balsa.api.etcd.transport;
 
+import io.balsa.data.InvariantException;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Answers;
 import io.balsa.mvcc.command.KeyValue;
@@ -81,15 +82,19 @@ public final class KvResponse {
   }
 
   private void body(OpResult result) {
-    if (result instanceof OpResult.Ranged ranged) {
-      out.number(4, ranged.count()).bool(3, ranged.more());
-      items(2, ranged.items());
-    } else if (result instanceof OpResult.Put put) {
-      items(2, put.previous() == null ? List.of() : List.of(put.previous()));
-    } else {
-      OpResult.Deleted deleted = (OpResult.Deleted) result;
-      items(3, deleted.previous());
-      out.number(2, deleted.deleted());
+    switch (result) {
+      case OpResult.Ranged ranged -> {
+        out.number(4, ranged.count()).bool(3, ranged.more());
+        items(2, ranged.items());
+      }
+      case OpResult.Put put ->
+          items(2, put.previous() == null ? List.of() : List.of(put.previous()));
+      case OpResult.Deleted deleted -> {
+        items(3, deleted.previous());
+        out.number(2, deleted.deleted());
+      }
+      case OpResult.Txn _, OpResult.Answered _ ->
+          throw new InvariantException("not the result of a range, put or deletion");
     }
   }
 
