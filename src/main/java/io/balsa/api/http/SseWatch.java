@@ -157,7 +157,9 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
       }
     }
     switch (event) {
-      case WatchEvent.Changes changes -> changes(changes);
+      case WatchEvent.Changed changed -> changes(changed, loop.encoded().of(changed, encoding));
+      case WatchEvent.Part part ->
+          changes(part, encoding.changes(part, part.offset() == 0, part.completes()));
       case WatchEvent.Progress progress ->
           event(
               "progress",
@@ -187,11 +189,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     exchange.inTime(over.future()); // A client that reads no more must not stay for ever.
   }
 
-  private void changes(WatchEvent.Changes changes) {
-    byte[] event =
-        changes instanceof WatchEvent.Part part
-            ? encoding.changes(part, part.offset() == 0, part.completes())
-            : loop.encoded().of((WatchEvent.Changed) changes, encoding);
+  private void changes(WatchEvent.Changes changes, byte[] event) {
     out.send(buffer -> buffer.appendBytes(event));
     unwrittenBytes += changes.bytes();
   }

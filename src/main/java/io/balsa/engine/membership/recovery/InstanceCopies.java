@@ -7,6 +7,7 @@ import io.balsa.engine.LogSummary;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.probe.Candidate;
 import io.balsa.engine.membership.probe.ClusterDescription;
+import io.balsa.engine.membership.probe.JoinAnswer;
 import io.balsa.engine.membership.probe.PeerAnswer;
 import io.balsa.engine.membership.recovery.DataCopy.Cause;
 import io.balsa.engine.membership.recovery.DataCopy.Stage;
@@ -102,23 +103,26 @@ final class InstanceCopies {
   }
 
   private Optional<DataCopy> copyAt(String url) {
-    PeerAnswer answer = answers.get(url); // Null if the address has not been probed.
-    if (answer instanceof ClusterDescription running) {
-      return Optional.of(
-          running.clusterId() == reference.clusterId() || running.pulse().token().equals(token)
-              ? member(url, running, Stage.RUNNING)
-              : new DataCopy.Absent(url, false));
-    }
-    if (answer instanceof Candidate candidate) {
-      return ofCandidate(url, candidate);
-    }
+    return switch (answers.get(url)) {
+      case ClusterDescription running ->
+          Optional.of(
+              running.clusterId() == reference.clusterId() || running.pulse().token().equals(token)
+                  ? member(url, running, Stage.RUNNING)
+                  : new DataCopy.Absent(url, false));
+      case Candidate candidate -> ofCandidate(url, candidate);
+      case PeerAnswer.None _, PeerAnswer.Enrolled _, JoinAnswer _ -> ofSilentAddress(url);
+      case null -> ofSilentAddress(url); // The address has not been probed.
+    };
+  }
+
+  private Optional<DataCopy> ofSilentAddress(String url) {
     // A member may have moved, and an address that nobody lists may belong to another deployment.
     Optional<Long> missing =
         Optional.ofNullable(listedAt.get(url))
             .map(MemberInfo::id)
             .filter(id -> !responded.contains(id));
     return seeds.contains(url) || missing.isPresent()
-        ? Optional.of(withoutResponse(url, missing.orElse(0L), answer))
+        ? Optional.of(withoutResponse(url, missing.orElse(0L)))
         : Optional.empty();
   }
 
@@ -142,9 +146,9 @@ final class InstanceCopies {
    *
    * @param id the member that is expected at the address; 0 for none
    */
-  private DataCopy withoutResponse(String url, long id, PeerAnswer answer) {
+  private DataCopy withoutResponse(String url, long id) {
     String name = id == 0 ? url : nameOf(id, ours);
-    if (!(answer instanceof PeerAnswer.None none)) {
+    if (!(answers.get(url) instanceof PeerAnswer.None none)) {
       return new UnknownInstance(name, id, Cause.NOT_PROBED, "");
     }
     boolean mayBeVoter = seeds.contains(url) || ours.stream().anyMatch(it -> it.isVoter(id));
