@@ -196,16 +196,18 @@ final class HazelcastNode implements Presence {
 
   private static void join(JoinConfig config, HazelcastOptions.Join join, int port) {
     config.getAutoDetectionConfig().setEnabled(false);
-    config.getMulticastConfig().setEnabled(join instanceof HazelcastOptions.Multicast);
+    config.getMulticastConfig().setEnabled(false);
     config.getTcpIpConfig().setEnabled(false);
-    if (join instanceof HazelcastOptions.TcpIp tcpIp) {
-      config.getTcpIpConfig().setEnabled(true).setMembers(new ArrayList<>(tcpIp.members()));
-    } else if (join instanceof HazelcastOptions.Kubernetes kubernetes) {
-      config
-          .getKubernetesConfig()
-          .setEnabled(true)
-          .setProperty("service-dns", kubernetes.serviceDns())
-          .setProperty("service-port", String.valueOf(port));
+    switch (join) {
+      case HazelcastOptions.Multicast _ -> config.getMulticastConfig().setEnabled(true);
+      case HazelcastOptions.TcpIp tcpIp ->
+          config.getTcpIpConfig().setEnabled(true).setMembers(new ArrayList<>(tcpIp.members()));
+      case HazelcastOptions.Kubernetes kubernetes ->
+          config
+              .getKubernetesConfig()
+              .setEnabled(true)
+              .setProperty("service-dns", kubernetes.serviceDns())
+              .setProperty("service-port", String.valueOf(port));
     }
   }
 }

@@ -154,17 +154,22 @@ final class JobRunner {
     private Future<Outcome> actOn(JobState state) {
       try {
         JobPlanner.Step step = step(state);
-        if (step instanceof JobPlanner.Register) {
-          return recordUpdater.register(state).compose(either -> read()).compose(this::actOn);
+        if (!(step instanceof JobPlanner.Register)) {
+          recordUpdater.noteRegistered();
         }
-        recordUpdater.noteRegistered();
-        if (step instanceof JobPlanner.TooLate late) {
-          return recordUpdater
-              .noteTooLate(state, late)
-              .map(new Outcome(new JobPlanner.Wait(late.next()), state));
-        }
-        if (!(step instanceof JobPlanner.Run)) {
-          return recordUpdater.correct(state).map(new Outcome(step, state));
+        switch (step) {
+          case JobPlanner.Register _ -> {
+            return recordUpdater.register(state).compose(either -> read()).compose(this::actOn);
+          }
+          case JobPlanner.TooLate late -> {
+            return recordUpdater
+                .noteTooLate(state, late)
+                .map(new Outcome(new JobPlanner.Wait(late.next()), state));
+          }
+          case JobPlanner.Wait _, JobPlanner.Busy _ -> {
+            return recordUpdater.correct(state).map(new Outcome(step, state));
+          }
+          case JobPlanner.Run _ -> {} // The run starts below, where no failure is the calendar's.
         }
       } catch (RefusedException calendarError) {
         return recordUpdater.reportBroken(state, calendarError);
