@@ -183,6 +183,56 @@ class UndeployAtCloseTest {
     assertThat(readAfterRestart("seat")).isEqualTo("17");
   }
 
+  /** The two ways in which the warning about dropped timers tells work to end. */
+  enum Remedy {
+    END_IN_STOP,
+    END_WITH_THE_LOCK
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void workThatATimerPacesPassesItsLockOnIfItFollowsTheAdvice(Remedy remedy) {
+    String url = Ports.freeUrl();
+    BalsaClient other =
+        TestMember.start(next, options().setListenClientUrls(List.of(url))).client();
+    BalsaClient shared =
+        BalsaClient.create(closing, new BalsaClientOptions().setEndpoints(List.of(url)));
+    AtomicBoolean isStopping = new AtomicBoolean();
+    Promise<Void> stepped = Promise.promise();
+    Promise<Void> done = Promise.promise();
+    Function<BalsaLock, Future<Void>> work =
+        lock -> {
+          closing.setPeriodic(
+              10,
+              _ -> {
+                stepped.tryComplete();
+                if (isStopping.get()) {
+                  done.tryComplete();
+                }
+              });
+          if (remedy == Remedy.END_WITH_THE_LOCK) {
+            lock.ended().onComplete(_ -> done.tryComplete());
+          }
+          return done.future();
+        };
+    deploy(
+        () -> {
+          shared.withLock("export", new LockOptions().setTtlSeconds(3_600), work);
+          return stepped.future();
+        },
+        () -> {
+          isStopping.set(remedy == Remedy.END_IN_STOP);
+          return isStopping.get() ? done.future() : Future.succeededFuture();
+        });
+    Future<Boolean> successor =
+        other.withLock("export", _ -> Future.succeededFuture(done.future().isComplete()));
+
+    Future<Void> closed = closing.close();
+
+    Await.until("Vert.x has closed", PROMPTLY, closed::isComplete);
+    assertThat(await(successor)).as("the work had ended").isTrue();
+  }
+
   @Test
   void noVerticleStopsBeforeTheBackgroundWorkOfEveryMemberHasEnded() {
     BalsaClient first = startMember();

@@ -57,16 +57,18 @@ import java.util.function.Function;
  *
  * <p><b>Lifecycle.</b> A client from {@link #create} or {@link #onEventBus} is closed with the
  * verticle that created it, after that verticle's {@code stop} method. A client created outside a
- * verticle is closed with Vert.x, before the verticles stop. The undeployment waits for the holders
- * of the client's locks as {@link #close} does, and then up to 2 s for the release of its leases
- * and registrations. If several verticles share a client, create it outside them. A stream is
- * closed with the verticle that opened it, but a shared client's lock is held until it is unlocked.
+ * verticle is closed with Vert.x, after the verticles have stopped. The undeployment waits for the
+ * holders of the client's locks as {@link #close} does, and then up to 2 s for the release of its
+ * leases and registrations. If several verticles share a client, create it outside them. A stream
+ * is closed with the verticle that opened it, but a shared client's lock is held until it is
+ * unlocked.
  *
  * <p>Undeploying a verticle cancels its jobs and leader tasks before its {@code stop} method, and
  * gives its waiting calls 5 s to get their lock. After that method, it cancels the other scoped
  * calls, and waits up to 30 s for all work, as {@link #close} does. Work that has not ended by then
- * is logged, and its hold is released one TTL later. Vert.x cancels the verticle's {@code setTimer}
- * timers at once, so work that waits for one must also end at its cancellation.
+ * is logged, and its hold is released one TTL later. Vert.x cancels the verticle's timers right
+ * after {@code stop}, so work that waits for a timer must end in {@code stop}, or when {@link
+ * BalsaLock#ended} or {@link Scope#cancelled} completes.
  *
  * <p>A closed client refuses all requests as {@code client-closed}. Inside a state machine's
  * command or query, a call has no effect and fails immediately with an {@link

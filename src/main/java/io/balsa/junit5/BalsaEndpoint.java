@@ -83,7 +83,7 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
     }
     isClosed = true;
     try {
-      InternalClient.of(client()).calls().shutdown().skipWaitForHolders();
+      InternalClient.of(client()).calls().skipWaitForHolders();
       await(member.stop());
     } finally {
       store.delete();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests members without fixed ports, and the calls that administer members. */
 class TemporaryMemberTest {
   private static final String ANY_PORT = "http://127.0.0.1:0";
+  private static final Duration HOUR = Duration.ofHours(1);
 
   @TempDir private Path directory;
 
@@ -59,6 +60,34 @@ class TemporaryMemberTest {
       assertThat(leader.isHeld()).isFalse();
       assertThat(log.find("WARN")).isEmpty();
     }
+  }
+
+  @Test
+  void theCloseOfASessionWaitsForItsHolderAndThenPassesTheLockOn() {
+    try (BalsaMember balsa = BalsaMember.startTemporary()) {
+      BalsaStore session = balsa.exactlyOnce(HOUR);
+      Hold hold = Stores.done(session.lock("report", HOUR).lockAsync());
+      CompletableFuture<Hold> next = balsa.lock("report").lockAsync().toCompletableFuture();
+
+      CompletableFuture<Void> closed = session.closeAsync().toCompletableFuture();
+
+      Stores.done(hold.lost());
+      Await.never("an early end", Duration.ofMillis(150), () -> closed.isDone() || next.isDone());
+      hold.close();
+      Stores.done(closed);
+      assertThat(Stores.done(next).fencingToken()).isGreaterThan(hold.fencingToken());
+    }
+  }
+
+  @Test
+  void closesWithoutWaitingForTheHolderOfASession() {
+    BalsaMember balsa = BalsaMember.startTemporary();
+    Hold hold = Stores.done(balsa.exactlyOnce(HOUR).lock("report", HOUR).lockAsync());
+
+    CompletableFuture<Void> closed = balsa.closeAsync().toCompletableFuture();
+
+    Await.until("it has closed", Duration.ofSeconds(25), closed::isDone);
+    assertThat(hold.isHeld()).isFalse();
   }
 
   @Test

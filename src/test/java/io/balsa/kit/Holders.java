@@ -9,7 +9,7 @@ public final class Holders {
 
   /** Returns the client, whose close now lets its unreleased locks expire without a wait. */
   public static BalsaClient unawaited(BalsaClient client) {
-    InternalClient.of(client).calls().shutdown().skipWaitForHolders();
+    InternalClient.of(client).calls().skipWaitForHolders();
     return client;
   }
 }

@@ -9,9 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * Checks that no resource has more holders than permits.
  *
- * <p>Two kinds of holder do not count: a holder whose lease was revoked, and a holder without a
- * scope whose client is being closed. A scoped call or a routine counts even during the close,
- * because the client must keep the lock until that work has ended.
+ * <p>A holder whose lease was revoked does not count. A holder whose client is being closed does,
+ * because the client must keep the lock until that holder has let go.
  */
 final class Holders {
   private final Leases leases;
@@ -49,10 +48,7 @@ final class Holders {
     current.add(holder);
     Resource resource = holder.resource();
     List<Holder> holders =
-        current.stream()
-            .filter(other -> other.resource().equals(resource))
-            .filter(other -> other.isScoped() || !other.client().isClosing())
-            .toList();
+        current.stream().filter(other -> other.resource().equals(resource)).toList();
     if (holders.size() > resource.permits()) {
       suspected.add(new Overlap(resource, holders, leases.revoked()));
     }

@@ -1,6 +1,8 @@
 package io.balsa.stress;
 
 import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.Item;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.kit.Await;
@@ -67,7 +69,7 @@ final class StressRun {
 
   private void run(Duration duration) {
     for (int slot = 0; slot < CLIENTS; slot++) {
-      clients.set(slot, connect());
+      clients.set(slot, open(slot));
     }
     addWorkers();
     workers.forEach(Worker::start);
@@ -144,29 +146,39 @@ final class StressRun {
   /** Closes a client before replacing it, so that new calls race with the close. */
   private void replaceClient(Random random) throws InterruptedException {
     int slot = random.nextInt(CLIENTS);
-    Client successor = connect();
+    Client successor = open(slot);
     if (random.nextBoolean()) {
       clients.get(slot).awaitWorkStart();
     }
     try {
-      close(clients.get(slot)::close);
+      close(clients.get(slot));
     } finally {
       clients.set(slot, successor);
     }
   }
 
-  private Client connect() {
+  /** The first slot has sessions of the member, which outlives them. The others connect to it. */
+  private Client open(int slot) {
+    String name = "client-" + clientCount.incrementAndGet();
+    if (slot == 0) {
+      return new Client(name, member.exactlyOnce(Client.TTL), Occurrence.SESSION_CLOSED, findings);
+    }
     String url = "http://127.0.0.1:" + member.clientPorts().get(0);
-    return new Client("client-" + clientCount.incrementAndGet(), url, findings);
+    ClientSettings settings = new ClientSettings().endpoints(url).requestTimeout(Await.LIMIT);
+    return new Client(name, BalsaStore.connect(settings), Occurrence.CLIENT_CLOSED, findings);
   }
 
   private void closeAll() {
     for (int slot = 0; slot < CLIENTS; slot++) {
-      close(clients.get(slot)::close);
+      close(clients.get(slot));
     }
     awaitNone("keys", () -> leases.queuedKeys().stream().map(Item::key).toList());
     close(member::close);
     awaitNone("threads", StressRun::threadsOfBalsa);
+  }
+
+  private void close(Client client) {
+    close(() -> client.close(member));
   }
 
   /** A worker tolerates failed requests, but a close must always succeed. */

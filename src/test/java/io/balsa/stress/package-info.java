@@ -3,8 +3,8 @@
  *
  * <p>{@code ThreadStressTest} starts {@code StressRun} in a JVM of its own, on JDK 25 if there is
  * one. Many {@code Worker} threads there perform random {@code Operations} on a few shared clients
- * of a real member. Meanwhile, other threads interrupt the workers, revoke leases and close the
- * clients. The run checks four properties:
+ * and sessions of a real member. Meanwhile, other threads interrupt the workers, revoke leases and
+ * close the clients. The run checks four properties:
  *
  * <ul>
  *   <li>No two holders overlap, unless a lease was revoked ({@code Holders}).

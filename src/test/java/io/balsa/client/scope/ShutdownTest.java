@@ -178,6 +178,31 @@ class ShutdownTest {
   }
 
   @Test
+  void workThatMissesAnUndeploymentIsLoggedEarlyWithTheCauseAndTheRemedy() {
+    Promise<Void> begun = Promise.promise();
+    verticle.call(
+        () ->
+            client.withLock(
+                "n",
+                _ -> {
+                  begun.complete();
+                  return work.future(); // Stands for work whose next step waits for a timer.
+                }));
+    cluster.await(begun.future());
+    Future<Void> successor = successor(Kind.LOCK);
+
+    Future<Void> undeployed = verticle.undeploy();
+
+    cluster.advance(4_900);
+    assertThat(log.find("WARN")).isEmpty();
+    cluster.advance(200);
+    assertThat(log.count("WARN", "has not noticed", "timers", "stop()", "ended()", "lock=n"))
+        .isOne();
+    assertThat(undeployed.isComplete()).isFalse();
+    assertThat(successor.isComplete()).isFalse();
+  }
+
+  @Test
   void aCloseNeitherWaitsAgainForOverdueWorkNorReleasesItsHold() {
     begin(Kind.LEADER, client);
     Future<Void> successor = successor(Kind.LEADER);
