@@ -85,7 +85,8 @@ public class BalsaStore implements AutoCloseable {
   /**
    * Creates a client that has never started, for the proxies of a container such as Quarkus, and
    * for build steps. It refuses all requests as {@code client-closed}. Until it is closed, it
-   * accepts routines, subscriptions and mirrors, which stay idle.
+   * accepts routines, subscriptions and mirrors, which stay idle. A typed value's observer gets the
+   * defaults.
    */
   protected BalsaStore() {
     this(Loop.ofClient());
@@ -411,10 +412,11 @@ public class BalsaStore implements AutoCloseable {
 
   /**
    * Like {@link #mirror(String)}, with a listener that receives each event after it is applied to
-   * the copy. It receives the initial items as puts, before this method returns.
+   * the copy. It receives the initial items as puts, on the calling thread and before this method
+   * returns.
    */
   public Mirror mirror(String prefix, Consumer<Event> listener) {
-    return Mirror.open(loop, client, prefix, listener).get();
+    return Mirror.openBlocking(loop, client, prefix, listener);
   }
 
   /** Asynchronous variant of {@link #mirror(String, Consumer)}. */

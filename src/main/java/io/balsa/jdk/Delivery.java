@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,7 @@ final class Delivery<T> {
   private static final int WINDOW = 16;
 
   private final Loop loop;
+  private final Executor executor;
   private final ReadStream<T> stream;
   private final Consumer<T> listener;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -26,16 +28,23 @@ final class Delivery<T> {
   private boolean isRunning; // Guarded by steps.
   private volatile boolean isClosed;
 
-  private Delivery(Loop loop, ReadStream<T> stream, Consumer<T> listener) {
+  private Delivery(Loop loop, Executor executor, ReadStream<T> stream, Consumer<T> listener) {
     this.loop = loop;
+    this.executor = executor;
     this.stream = stream;
     this.listener = listener;
     this.notice = new Notice<>(ended, loop.threads());
   }
 
-  /** Must be called on the loop. */
+  /** Delivers on Balsa's threads. Must be called on the loop. */
   static <T> Delivery<T> start(Loop loop, ReadStream<T> stream, Consumer<T> listener) {
-    Delivery<T> delivery = new Delivery<>(loop, stream, listener);
+    return start(loop, loop.threads()::deliver, stream, listener);
+  }
+
+  /** Delivers with the given executor. Must be called on the loop. */
+  static <T> Delivery<T> start(
+      Loop loop, Executor executor, ReadStream<T> stream, Consumer<T> listener) {
+    Delivery<T> delivery = new Delivery<>(loop, executor, stream, listener);
     loop.addCloseHook(delivery.closeHook);
     stream
         .pause()
@@ -55,12 +64,16 @@ final class Delivery<T> {
       }
       isRunning = true;
     }
-    loop.threads().deliver(this::runSteps);
+    executor.execute(this::runSteps);
   }
 
   private void runSteps() {
     for (Runnable step = nextStep(); step != null; step = nextStep()) {
       step.run();
+      if (executor instanceof CallerThread caller && caller.isCurrent()) {
+        caller.execute(this::runSteps); // The caller must be able to return between two steps.
+        return;
+      }
     }
   }
 
@@ -75,12 +88,17 @@ final class Delivery<T> {
     if (isClosed || loop.isClosed()) {
       return;
     }
+    callListener(listener, item);
+    loop.run(() -> stream.fetch(1));
+  }
+
+  /** Calls a listener, and only logs its failure. */
+  static <T> void callListener(Consumer<T> listener, T item) {
     try {
       listener.accept(item);
     } catch (Throwable e) { // Also errors and sneaky throws: the stream would stall in silence.
       LOG.warn("listener failed, continuing with the next event", e);
     }
-    loop.run(() -> stream.fetch(1));
   }
 
   /** A client that closes itself after an error ends its streams as any close does. */

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -53,8 +54,24 @@ public class Mirror extends Subscription {
     this.items = new TreeMap<>(Arrays::compareUnsigned);
   }
 
+  /** Returns a call that loads the mirror on Balsa's threads. */
   static Call<Mirror> open(
       Loop loop, InternalClient client, String prefix, Consumer<Event> listener) {
+    return open(loop, client, prefix, listener, loop.threads()::deliver);
+  }
+
+  /** Loads the mirror on the current thread. */
+  static Mirror openBlocking(
+      Loop loop, InternalClient client, String prefix, Consumer<Event> listener) {
+    return CallerThread.subscribe(loop, caller -> open(loop, client, prefix, listener, caller));
+  }
+
+  private static Call<Mirror> open(
+      Loop loop,
+      InternalClient client,
+      String prefix,
+      Consumer<Event> listener,
+      Executor executor) {
     WatchOptions options = Watch.prefix(prefix).options();
     Objects.requireNonNull(listener, "listener");
     RangeOptions probe =
@@ -64,15 +81,21 @@ public class Mirror extends Subscription {
             client,
             "a mirror of " + prefix,
             () -> client.range(probe).mapEmpty(),
-            abandoned -> load(loop, client.persistentMirror(options), listener, abandoned))
+            abandoned ->
+                load(loop, executor, client.persistentMirror(options), listener, abandoned))
         .orIdle(Mirror::new);
   }
 
   private static Future<Mirror> load(
-      Loop loop, MirrorStream stream, Consumer<Event> listener, Future<?> abandoned) {
+      Loop loop,
+      Executor executor,
+      MirrorStream stream,
+      Consumer<Event> listener,
+      Future<?> abandoned) {
     NavigableMap<byte[], Item> items = new TreeMap<>(Arrays::compareUnsigned);
     Delivery<WatchEvent> delivery =
-        Delivery.start(loop, stream, event -> listener.accept(apply(Event.of(event), items)));
+        Delivery.start(
+            loop, executor, stream, event -> listener.accept(apply(Event.of(event), items)));
     Mirror mirror = new Mirror(delivery, items, stream);
     Promise<Mirror> loaded = Promise.promise();
     stream

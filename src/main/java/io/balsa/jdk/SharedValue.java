@@ -6,7 +6,9 @@ import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -82,7 +84,8 @@ public class SharedValue<T> {
 
   /**
    * Delivers the current value before this method returns, and then the latest value after each
-   * change. A bad value is logged and skipped, so the listener keeps the last good value.
+   * change. A bad value is logged and skipped, so the listener keeps the last good value. The first
+   * delivery runs on the calling thread, and so inside its locks and its transaction.
    *
    * <p>If the current value is bad, this method waits until it is corrected. On a member, it also
    * waits for the first quorum. {@link Subscription} says how to limit these waits.
@@ -91,26 +94,33 @@ public class SharedValue<T> {
    *     not read the key, or loses that permission during the wait
    */
   public Subscription observe(Consumer<T> listener) {
-    return subscribe(listener).get();
-  }
-
-  /** Asynchronous variant of {@link #observe}. */
-  public CompletionStage<Subscription> observeAsync(Consumer<T> listener) {
-    return subscribe(listener).stage();
-  }
-
-  private Call<Subscription> subscribe(Consumer<T> listener) {
     Objects.requireNonNull(listener, "listener");
+    if (loop.isIdle()) {
+      Delivery.callListener(listener, value.defaults());
+      return new Subscription(loop);
+    }
+    return CallerThread.subscribe(loop, caller -> subscribe(listener, caller));
+  }
+
+  /** Asynchronous variant of {@link #observe}, which delivers only on Balsa's threads. */
+  public CompletionStage<Subscription> observeAsync(Consumer<T> listener) {
+    Objects.requireNonNull(listener, "listener");
+    return loop.isIdle()
+        ? CompletableFuture.supplyAsync(() -> observe(listener), loop.threads()::announce)
+        : subscribe(listener, loop.threads()::deliver).stage();
+  }
+
+  private Call<Subscription> subscribe(Consumer<T> listener, Executor executor) {
     return loop.subscriptions()
         .openAfter(
             client,
             "an observer of " + key,
             () -> client.get(key).mapEmpty(),
-            abandoned -> deliverFirst(listener, abandoned))
-        .orIdle(Subscription::new);
+            abandoned -> deliverFirst(listener, executor, abandoned));
   }
 
-  private Future<Subscription> deliverFirst(Consumer<T> listener, Future<?> abandoned) {
+  private Future<Subscription> deliverFirst(
+      Consumer<T> listener, Executor executor, Future<?> abandoned) {
     Promise<Void> first = Promise.promise();
     Consumer<T> noting =
         item -> {
@@ -120,7 +130,7 @@ public class SharedValue<T> {
             first.tryComplete();
           }
         };
-    Delivery<T> delivery = Delivery.start(loop, value.observe(), noting);
+    Delivery<T> delivery = Delivery.start(loop, executor, value.observe(executor), noting);
     delivery.onEnd(failure -> first.tryFail(failure == null ? ClientErrors.closed() : failure));
     abandoned.onComplete(
         none -> {

@@ -10,6 +10,9 @@ import java.util.function.Supplier;
  * block: a slow listener applies backpressure. An exception that it throws is logged, and the next
  * event is delivered.
  *
+ * <p>The blocking {@link SharedValue#observe} and {@link BalsaStore#mirror} wait for their first
+ * deliveries, and run them on the calling thread. All other deliveries run on Balsa's threads.
+ *
  * <p>Opening a watch, a mirror or a typed value's observer normally fails without a quorum. On a
  * {@link BalsaMember} that is not temporary, it instead waits until the member has had a quorum
  * once since its start. {@link SharedValue#observe} also waits for a good value. An interrupt,
@@ -25,7 +28,7 @@ public class Subscription implements AutoCloseable {
     this.closer = delivery::close;
   }
 
-  /** A subscription of an {@linkplain Loop#isIdle idle} loop, which delivers nothing. */
+  /** A subscription of an {@linkplain Loop#isIdle idle} loop, which has no stream. */
   Subscription(Loop idle) {
     CompletableFuture<Void> end = idle.idleEnd();
     this.ended = new Notice<>(end, idle.threads())::stage;

@@ -79,10 +79,11 @@
  *
  * <p>AOT processing and a CDS training run ({@code -Dspring.context.exit=onRefresh}) start no
  * member. In a training run, beans can obtain locks and counters, and routines, subscriptions and
- * mirrors are idle, but requests are refused as {@code client-closed}. The same holds for a client
- * that reaches no member. AOT processing fixes {@code balsa.autoconfigure}: another value at run
- * time fails the start or is logged, except that {@code member} and {@code temporary} can replace
- * each other. All other properties are read at run time.
+ * mirrors are idle, but requests are refused as {@code client-closed}. A typed value's observer
+ * gets the defaults. The same holds for a client that reaches no member. AOT processing fixes
+ * {@code balsa.autoconfigure}: another value at run time fails the start or is logged, except that
+ * {@code member} and {@code temporary} can replace each other. All other properties are read at run
+ * time.
  *
  * <p>In WebFlux, call the {@code Async} methods: blocking methods throw {@code
  * IllegalStateException} on an event loop.

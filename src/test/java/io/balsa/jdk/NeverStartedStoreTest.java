@@ -63,6 +63,23 @@ class NeverStartedStoreTest {
     assertThat(mirror.ended()).succeedsWithin(LIMIT);
   }
 
+  record Tuning(int batchSize) {}
+
+  @Test
+  void anObserverOfAValueGetsTheDefaults() {
+    SharedValue<Tuning> tuning = store.value("tuning", Tuning.class, new Tuning(100));
+    List<Tuning> seen = new CopyOnWriteArrayList<>();
+
+    Subscription subscription = tuning.observe(seen::add);
+    assertThat(seen).containsExactly(new Tuning(100));
+    assertThat(tuning.observeAsync(seen::add)).succeedsWithin(LIMIT);
+    assertThat(seen).containsExactly(new Tuning(100), new Tuning(100));
+
+    store.close();
+    assertThat(subscription.ended()).succeedsWithin(LIMIT);
+    assertRefused(() -> tuning.observe(delivered::add));
+  }
+
   @Test
   void callsThatNeedAnAnswerAreRefused() {
     assertRefused(() -> store.get("key"));

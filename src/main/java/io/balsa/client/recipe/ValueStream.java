@@ -11,6 +11,8 @@ import io.balsa.client.watch.LazyStream;
 import io.balsa.client.watch.Watches;
 import io.balsa.net.ForeignText;
 import io.vertx.core.streams.ReadStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,14 +29,17 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   private final ValueFormat<T> format;
   private final MirrorStream mirror;
   private final BadValues badValues;
+  private final Executor firstDecoder; // Null if the scheduler decodes every state.
   // These fields are confined to the scheduler.
   private boolean hasValue;
   private boolean isBad;
+  private boolean isDecoding; // The mirror is paused while the first decoder has a state.
   private String lastWarning; // Null if the value has none.
 
-  ValueStream(Watches watches, ValueFormat<T> format) {
+  ValueStream(Watches watches, ValueFormat<T> format, Executor firstDecoder) {
     super(watches.channel().context().schedulerOfCaller());
     this.format = format;
+    this.firstDecoder = firstDecoder;
     this.mirror = watches.pollingMirror(WatchOptions.ofKey(format.key()), () -> hasValue);
     this.badValues = watches.badValues();
   }
@@ -60,7 +65,7 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
         .onSuccess(
             guarded(
                 none -> {
-                  if (!hasValue && !isBad && !isOver) {
+                  if (!hasValue && !isBad && !isDecoding && !isOver) {
                     report(null);
                   }
                 },
@@ -73,26 +78,59 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   }
 
   private void report(KeyValue stored) {
-    T value;
-    try {
-      value = format.decode(stored);
-    } catch (RefusedException bad) {
-      isBad = true;
-      badValues.add(this, format.key());
-      LOG.warn(
-          "{}; correct the key with balsa put, or restore its defaults with balsa del key=\"{}\" reason=\"{}\"",
-          hasValue ? "keeping the last good value" : "waiting for a good value",
-          ForeignText.of(format.key()),
-          ForeignText.of(bad.getMessage()));
+    if (hasValue || firstDecoder == null) {
+      decode(stored).run();
       return;
     }
+    isDecoding = true;
+    mirror.pause();
+    var _ =
+        CompletableFuture.supplyAsync(() -> decode(stored), firstDecoder)
+            .whenComplete((report, failure) -> scheduler.later(() -> resume(report, failure)));
+  }
+
+  private void resume(Runnable report, Throwable failure) {
+    if (!isDecoding || isOver) {
+      return;
+    }
+    isDecoding = false;
+    if (failure == null) {
+      report.run();
+      mirror.resume();
+    } else {
+      finish(failure.getCause());
+    }
+  }
+
+  /** Runs the type's constructor, on any thread. Returns the step that reports the result. */
+  private Runnable decode(KeyValue stored) {
+    try {
+      T value = format.decode(stored);
+      String warning = format.warning(stored).orElse(null);
+      return () -> reportGood(value, warning);
+    } catch (RefusedException bad) {
+      return () -> reportBad(bad);
+    }
+  }
+
+  private void reportBad(RefusedException bad) {
+    isBad = true;
+    badValues.add(this, format.key());
+    LOG.warn(
+        "{}; correct the key with balsa put, or restore its defaults with balsa del key=\"{}\" reason=\"{}\"",
+        hasValue ? "keeping the last good value" : "waiting for a good value",
+        ForeignText.of(format.key()),
+        ForeignText.of(bad.getMessage()));
+  }
+
+  private void reportGood(T value, String warning) {
     if (isBad) {
       badValues.remove(this);
       LOG.info("the value is good again key=\"{}\"", ForeignText.of(format.key()));
     }
     isBad = false;
     hasValue = true;
-    logWarning(format.warning(stored).orElse(null));
+    logWarning(warning);
     clear();
     add(value);
   }
@@ -123,6 +161,10 @@ final class ValueStream<T> extends LazyStream<T, T, ReadStream<T>> {
   protected void stop() {
     detach();
     mirror.close();
-    scheduler.later(() -> badValues.remove(this)); // After a report that is under way.
+    scheduler.later( // After a report that is under way.
+        () -> {
+          isDecoding = false;
+          badValues.remove(this);
+        });
   }
 }
