@@ -683,6 +683,26 @@ class LayeringTest {
   }
 
   @Test
+  void threadsInAnApplicationComeFromOwnThreads() {
+    List<String> exempt =
+        List.of(
+            "threads",
+            "backupstore.BackupThreads", // These two inherit neither values nor a class loader.
+            "watchdog.Watchdog",
+            "cli..", // These two run only in Balsa's own process.
+            "logging");
+    Set<String> creators = Set.of("<init>", "ofPlatform", "ofVirtual", "startVirtualThread");
+    assertThat(
+            BALSA.stream()
+                .filter(type -> exempt.stream().noneMatch(each -> matches(type, each)))
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> call.getTargetOwner().isEquivalentTo(Thread.class))
+                .filter(call -> creators.contains(call.getName()))
+                .map(call -> call.getDescription()))
+        .isEmpty();
+  }
+
+  @Test
   void oneClassMakesTheErrorsOfTheClient() {
     assertThat(
             BALSA.stream()
@@ -1018,6 +1038,9 @@ class LayeringTest {
   private static boolean isAllowed(JavaClass from, JavaClass to) {
     // Whatever may use Vert.x may also use "internals": see onlyTheShellsKnowVertx.
     if (from.getPackageName().equals(to.getPackageName()) || matches(to, "internals")) {
+      return true;
+    }
+    if (matches(to, "threads")) { // The pure packages have their own rule against threads.
       return true;
     }
     String entry =

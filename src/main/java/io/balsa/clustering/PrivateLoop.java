@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
+import io.balsa.threads.OwnThreads;
 import io.balsa.watchdog.OwnVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,7 +34,7 @@ final class PrivateLoop implements Caller {
 
   /** Starts Vert.x, on another thread: that blocks, and warns if it is done on a context. */
   Future<Void> start() {
-    new Thread(this::create, "balsa-cluster-start").start();
+    OwnThreads.create("balsa-cluster-start", this::create).start();
     return started.future();
   }
 

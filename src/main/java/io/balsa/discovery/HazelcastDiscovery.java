@@ -1,6 +1,7 @@
 package io.balsa.discovery;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.balsa.threads.OwnThreads;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -70,7 +71,7 @@ public final class HazelcastDiscovery implements Discovery {
 
   static Future<HazelcastDiscovery> start(Vertx vertx, Callable<Presence> opener, long lookMillis) {
     HazelcastDiscovery discovery = new HazelcastDiscovery(opener, lookMillis);
-    new Thread(discovery::run, "balsa-hazelcast").start();
+    OwnThreads.create("balsa-hazelcast", discovery::run).start();
     return Future.fromCompletionStage(
         discovery.tried.completeOnTimeout(discovery, START_SECONDS_MAX, TimeUnit.SECONDS),
         vertx.getOrCreateContext());

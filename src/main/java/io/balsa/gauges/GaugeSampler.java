@@ -1,5 +1,6 @@
 package io.balsa.gauges;
 
+import io.balsa.threads.OwnThreads;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -53,12 +54,7 @@ public final class GaugeSampler implements AutoCloseable {
     this.nanos = nanos;
     this.gauges = new LinkedHashSet<>(source.permanentGauges());
     this.executor =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, threadName);
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> OwnThreads.daemon(threadName, task));
   }
 
   /** Adds the gauges to a registry, and keeps them there in step with the samples. */

@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.threads.OwnThreads;
 import io.balsa.watchdog.Watchdog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +71,7 @@ final class CloseDeadline {
                   .join();
         };
     // The last store to close would wait for a thread whose name begins with "balsa".
-    Thread.ofPlatform().name("close-keep-alive").daemon(false).start(wait);
+    OwnThreads.keepAlive("close-keep-alive", wait).start();
   }
 
   /** Returns the outcome as a stage for the application, which fails if the limit passes first. */

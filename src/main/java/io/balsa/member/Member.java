@@ -30,6 +30,7 @@ import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.storage.file.StorageException;
+import io.balsa.threads.OwnThreads;
 import io.balsa.verticle.ClientVerticles;
 import io.balsa.verticle.peer.PeerMetrics;
 import io.balsa.watchdog.ErrorTrap;
@@ -435,14 +436,13 @@ public final class Member {
     if (!isAbandoned.get()) {
       Watchdog.Check limit = Watchdog.after(ABANDON_MILLIS_MAX, () -> ended.tryFail(cause));
       Thread thread =
-          new Thread(
+          OwnThreads.daemon(
+              "balsa-abandon",
               () -> {
                 giveBack();
                 Watchdog.remove(limit);
                 ended.tryFail(cause);
-              },
-              "balsa-abandon");
-      thread.setDaemon(true);
+              });
       if (isAbandoned.compareAndSet(false, true)) {
         thread.start();
       }

@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.jdk.BalsaStore;
+import io.balsa.threads.OwnThreads;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ final class AbortedStartHook {
 
   private final Set<BalsaStore> ownedStores;
   private final CountDownLatch startEnded = new CountDownLatch(1);
-  private final Thread hook = new Thread(this::awaitStop, "aborted-start-hook");
+  private final Thread hook = OwnThreads.create("aborted-start-hook", this::awaitStop);
 
   /** Registers the hook, with a live view of the stores that the context will close. */
   AbortedStartHook(Set<BalsaStore> ownedStores) {

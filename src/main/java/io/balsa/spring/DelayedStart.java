@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
+import io.balsa.threads.OwnThreads;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -50,11 +51,7 @@ final class DelayedStart {
   /** Creates the timer that all beans of a context share. Its thread starts with its first task. */
   static ScheduledExecutorService newTimer() {
     return Executors.newSingleThreadScheduledExecutor(
-        task -> {
-          Thread thread = new Thread(task, "balsa-delayed-start");
-          thread.setDaemon(true);
-          return thread;
-        });
+        task -> OwnThreads.daemon("balsa-delayed-start", task));
   }
 
   /** Holds back every routine that the method creates with this store, until the method returns. */

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.jdk.Routine;
 import io.balsa.jdk.RoutineGroup;
+import io.balsa.threads.OwnThreads;
 import java.util.concurrent.locks.LockSupport;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -28,7 +29,8 @@ final class KeepAlive {
   synchronized void start() {
     if (thread == null && !open.routines().isEmpty()) {
       // The last store to close would wait for a thread whose name begins with "balsa".
-      thread = Thread.ofPlatform().name("routine-keep-alive").daemon(false).start(this::hold);
+      thread = OwnThreads.keepAlive("routine-keep-alive", this::hold);
+      thread.start();
     }
   }
 

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Status;
+import io.balsa.threads.OwnThreads;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,11 +25,7 @@ final class MemberReadiness implements AutoCloseable {
   private final boolean isStrict;
   private final ScheduledExecutorService sampler =
       Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "balsa-readiness");
-            thread.setDaemon(true);
-            return thread;
-          });
+          task -> OwnThreads.daemon("balsa-readiness", task));
   private boolean isReady;
   private boolean hasEnded;
 

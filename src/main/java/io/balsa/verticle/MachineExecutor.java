@@ -4,6 +4,7 @@ import io.balsa.bus.MachineThreads;
 import io.balsa.engine.machine.Host;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
+import io.balsa.threads.OwnThreads;
 import io.balsa.watchdog.InterruptibleTask;
 import io.vertx.core.Handler;
 import java.util.HashMap;
@@ -56,11 +57,7 @@ final class MachineExecutor implements Host {
     this.failed = failed;
     this.threads =
         Executors.newCachedThreadPool(
-            task -> {
-              Thread created = new Thread(task, MachineThreads.NAME_PREFIX + name);
-              created.setDaemon(true);
-              return created;
-            });
+            task -> OwnThreads.daemon(MachineThreads.NAME_PREFIX + name, task));
   }
 
   /**

@@ -51,7 +51,7 @@ public final class OwnVertx {
 
   /**
    * Creates the instance, which the caller must {@link #close}. This constructor blocks, and must
-   * not be called on a Vert.x context.
+   * be called on a new thread from {@code OwnThreads}.
    *
    * @param lost called on the {@link Watchdog} thread when a task or an event loop is lost, and
    *     called again if it throws
@@ -71,6 +71,9 @@ public final class OwnVertx {
     loops = ErrorTrap.loopsOf(vertx);
     trap = new ErrorTrap(vertx, lost);
     trap.openWithLoops();
+    // An event loop inherits the thread-local values of the thread that gives it its first task.
+    // That must not be a caller's thread. This loop then starts the other loops and the workers.
+    run(() -> {});
   }
 
   /** Whether a Vert.x belongs to Balsa, and so runs no handler of the application. */

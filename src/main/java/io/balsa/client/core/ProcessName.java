@@ -1,5 +1,6 @@
 package io.balsa.client.core;
 
+import io.balsa.threads.OwnThreads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -18,9 +19,7 @@ final class ProcessName {
   private static final Promise<String> NAME = Promise.promise();
 
   static {
-    Thread finder = new Thread(() -> NAME.complete(find()), "balsa-host-name");
-    finder.setDaemon(true);
-    finder.start();
+    OwnThreads.daemon("balsa-host-name", () -> NAME.complete(find())).start();
   }
 
   private ProcessName() {}

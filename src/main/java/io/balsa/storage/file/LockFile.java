@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.balsa.threads.OwnThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,7 +53,7 @@ final class LockFile implements DirectoryLock {
 
   private final Path file;
   private final String heldName;
-  private final Thread renewer = new Thread(this::renewUntilClosed, "balsa-directory-lock");
+  private final Thread renewer = OwnThreads.create("balsa-directory-lock", this::renewUntilClosed);
   private volatile Inspection inspection = () -> false;
   private volatile String loss; // Null until the lock is lost.
   private volatile long checkedNanos = System.nanoTime();
