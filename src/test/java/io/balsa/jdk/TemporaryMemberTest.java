@@ -91,6 +91,19 @@ class TemporaryMemberTest {
   }
 
   @Test
+  void aClosedSessionRefusesAnObserverOfAnElection() {
+    try (BalsaMember balsa = BalsaMember.startTemporary()) {
+      BalsaStore session = balsa.exactlyOnce(HOUR);
+      Election election = session.election("e");
+      session.close();
+
+      assertThatThrownBy(() -> election.observe(_ -> {}))
+          .isInstanceOfSatisfying(
+              RefusedException.class, e -> assertThat(e.kind()).isEqualTo("client-closed"));
+    }
+  }
+
+  @Test
   void refusesADataDirectory() {
     assertThatThrownBy(() -> BalsaMember.startTemporary(new MemberSettings().dataDir(directory)))
         .isInstanceOf(IllegalArgumentException.class)

@@ -147,7 +147,10 @@ public interface InternalClient extends BalsaClient {
   @Override
   PeriodicJob job(String name, JobOptions options);
 
-  /** Works like {@link Election#observe}, but outlasts refusals even with an exception handler. */
+  /**
+   * Works like {@link Election#observe}, but outlasts refusals even with an exception handler, and
+   * throws if the client is closed.
+   */
   ReadStream<KeyValue> leaders(String name);
 
   /** Works like {@link #mirror}, but outlasts refusals even with an exception handler. */
