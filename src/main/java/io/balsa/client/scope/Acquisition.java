@@ -35,9 +35,7 @@ public final class Acquisition {
   private volatile HeldLock lock; // Null until the grant.
   private volatile Runnable wake = () -> {}; // Ends the latest pause() or await().
   private volatile Future<?> withdrawn; // Null unless the caller can withdraw the request.
-  private Runnable abandonment = () -> {}; // This field and the next two are the scheduler's.
-  private boolean isLeftToVerticle;
-  private boolean isOverdue;
+  private Runnable abandonment = () -> {}; // Confined to the scheduler.
 
   Acquisition(ClientContext clientContext, String name, HoldState initial) {
     this.clientContext = clientContext;
@@ -281,16 +279,12 @@ public final class Acquisition {
 
   // ---- Shutdown
 
-  /**
-   * Marks a verticle's {@code withLock}. Such a call may serve an open request, so it may finish
-   * while Vert.x closes, until its verticle has stopped.
-   */
   void leaveToVerticle() {
-    isLeftToVerticle = true;
+    report(HoldState::leftToVerticle);
   }
 
   boolean isBackgroundWork() {
-    return !isLeftToVerticle && !state.isBare();
+    return state.isBackgroundWork();
   }
 
   /** Returns how long a shutdown waits for the holder after the cancellation. */
@@ -308,17 +302,11 @@ public final class Acquisition {
 
   /** Returns true only the first time, and only if the holder is still at work. */
   boolean becomeOverdue() {
-    boolean isNewlyOverdue = state.isAtWork() && !isOverdue;
-    isOverdue = true;
-    return isNewlyOverdue;
+    return !state.isOverdue() && report(HoldState::overdue).isAtWork();
   }
 
-  /**
-   * Returns whether a close must let the lease expire, instead of revoking it. The close itself is
-   * a loss to an overdue holder, which may nevertheless still be running.
-   */
   boolean needsLease() {
-    return state.isAtWork() || (isOverdue && state.isInUse());
+    return state.needsLease();
   }
 
   /** Stops renewing the lease of a bare lock whose holder has outlasted a close. */

@@ -24,6 +24,8 @@ import io.balsa.client.RefusedException;
  * @param stop the first reason to stop, or null
  * @param cancellation the first cancellation, which starts the work's time to stop, or null
  * @param loss why the lock was lost before its release, or null
+ * @param isLeftToVerticle whether this is a verticle's {@code withLock}
+ * @param isOverdue whether a close or an undeployment has stopped waiting for the holder
  */
 public record HoldState(
     Phase phase,
@@ -33,10 +35,13 @@ public record HoldState(
     Stop stop,
     Cancellation cancellation,
     BalsaException loss,
-    Attention attention) {
+    Attention attention,
+    boolean isLeftToVerticle,
+    boolean isOverdue) {
   /** The initial state of a lock that the application releases itself. */
   static final HoldState BARE =
-      new HoldState(Phase.WAITING, 0, 0, Access.AS_GRANTED, null, null, null, Attention.NONE);
+      new HoldState(
+          Phase.WAITING, 0, 0, Access.AS_GRANTED, null, null, null, Attention.NONE, false, false);
 
   /** The initial state of a scoped call, which runs work under the lock and then releases it. */
   static final HoldState SCOPED = BARE.withUse(Phase.WAITING, 1, 0, Access.AS_GRANTED);
@@ -123,6 +128,19 @@ public record HoldState(
     return reliesOnLease() || (isReleased() && loss == null && isMissing)
         ? withSignals(stop, cancellation, why, attention).stopped(Stop.LOST)
         : this;
+  }
+
+  /**
+   * The call is a verticle's {@code withLock}. It may serve an open request, so it may finish while
+   * Vert.x closes, until its verticle has stopped.
+   */
+  HoldState leftToVerticle() {
+    return withShutdown(true, isOverdue);
+  }
+
+  /** A close or an undeployment has stopped waiting for the holder. */
+  HoldState overdue() {
+    return withShutdown(isLeftToVerticle, true);
   }
 
   /** A close has waited in vain for a bare lock, whose holder may still be running. */
@@ -247,7 +265,7 @@ public record HoldState(
   }
 
   /** Returns whether the holder or a transaction has not let go, even if the lock is lost. */
-  boolean isInUse() {
+  private boolean isInUse() {
     return phase == Phase.HELD || phase == Phase.KEPT;
   }
 
@@ -279,9 +297,22 @@ public record HoldState(
     return works == 0;
   }
 
-  /** Returns whether a shutdown must wait, and must not revoke the lock's lease. */
+  /** Returns whether a shutdown must wait. */
   boolean isAtWork() {
     return !isPending() && (works > 0 || reliesOnLease());
+  }
+
+  /** Returns whether a closing Vert.x cancels the work before it stops the verticles. */
+  boolean isBackgroundWork() {
+    return !isLeftToVerticle && !isBare();
+  }
+
+  /**
+   * Returns whether a close must let the lease expire, instead of revoking it. The close itself is
+   * a loss to an overdue holder, which may nevertheless still be running.
+   */
+  boolean needsLease() {
+    return isAtWork() || (isOverdue && isInUse());
   }
 
   /** Returns whether the work has ended, or will never begin. */
@@ -302,11 +333,45 @@ public record HoldState(
   }
 
   private HoldState withUse(Phase phase, int works, int keepers, Access access) {
-    return new HoldState(phase, works, keepers, access, stop, cancellation, loss, attention);
+    return new HoldState(
+        phase,
+        works,
+        keepers,
+        access,
+        stop,
+        cancellation,
+        loss,
+        attention,
+        isLeftToVerticle,
+        isOverdue);
   }
 
   private HoldState withSignals(
       Stop stop, Cancellation cancellation, BalsaException loss, Attention attention) {
-    return new HoldState(phase, works, keepers, access, stop, cancellation, loss, attention);
+    return new HoldState(
+        phase,
+        works,
+        keepers,
+        access,
+        stop,
+        cancellation,
+        loss,
+        attention,
+        isLeftToVerticle,
+        isOverdue);
+  }
+
+  private HoldState withShutdown(boolean isLeftToVerticle, boolean isOverdue) {
+    return new HoldState(
+        phase,
+        works,
+        keepers,
+        access,
+        stop,
+        cancellation,
+        loss,
+        attention,
+        isLeftToVerticle,
+        isOverdue);
   }
 }

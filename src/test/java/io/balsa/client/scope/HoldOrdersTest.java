@@ -54,6 +54,8 @@ class HoldOrdersTest {
     TIME_OUT(HoldState::timedOut),
     CANCEL(state -> state.cancelled(CLOSED, false)),
     CLOSE_BY_WORK(state -> state.cancelled(CLOSED, true)),
+    LEAVE_TO_VERTICLE(HoldState::leftToVerticle),
+    STOP_WAITING(HoldState::overdue),
     END_CLOSE(HoldState::outwaited),
     END_THREAD(HoldState::deserted),
     JOIN_TRANSACTION(HoldState::transactionJoined),
@@ -81,9 +83,11 @@ class HoldOrdersTest {
     OWN_CLOSE_CAME_FIRST,
     NOTICED,
     LOST,
+    MAY_SERVE_A_REQUEST,
+    OVERDUE,
     /** The application has no further use for the lock. */
     FINISHED,
-    /** The holder's thread has ended, or a close has stopped waiting for it. */
+    /** The holder's thread has ended, or a close has left its lock to expire. */
     LEFT_BEHIND
   }
 
@@ -155,6 +159,9 @@ class HoldOrdersTest {
                 (has(Fact.TOLD_TO_STOP) ? this : with(Fact.OWN_CLOSE_CAME_FIRST))
                     .stop()
                     .with(Fact.CANCELLED));
+        case LEAVE_TO_VERTICLE ->
+            onlyIf(!has(Fact.GRANTED) && works > 0, with(Fact.MAY_SERVE_A_REQUEST));
+        case STOP_WAITING -> onlyIf(has(Fact.CANCELLED), with(Fact.OVERDUE));
         case END_CLOSE ->
             onlyIf(
                 has(Fact.CANCELLED),
@@ -191,6 +198,10 @@ class HoldOrdersTest {
       return (has(Fact.FINISHED) ? this : with(Fact.LOST)).with(Fact.LEFT_BEHIND).plus(-works, 0);
     }
 
+    boolean isAwaited() {
+      return has(Fact.RECEIVED) && (works > 0 || (needsLock() && !has(Fact.LOST)));
+    }
+
     boolean hasNoticed() {
       return has(Fact.NOTICED) || (has(Fact.LISTENS) && has(Fact.TOLD_TO_STOP));
     }
@@ -204,7 +215,9 @@ class HoldOrdersTest {
     THE_HOLDER_GOES_ON_ONLY_UNTIL_A_STOP,
     WORK_THAT_NOTICED_A_STOP_IS_NOT_DONE,
     OTHER_WORK_IS_DONE_UNLESS_THE_LOCK_WAS_LOST,
-    A_SHUTDOWN_WAITS_EXACTLY_FOR_THE_HOLDER;
+    A_SHUTDOWN_WAITS_EXACTLY_FOR_THE_HOLDER,
+    A_CLOSE_SPARES_THE_LEASE_OF_A_HOLDER_THAT_IT_AWAITS_OR_HAS_OUTWAITED,
+    ONLY_WORK_THAT_SERVES_NO_REQUEST_IS_CANCELLED_EARLY;
 
     boolean holds(HoldState before, HoldState state, Model model) {
       boolean isLeftBehind = model.has(Fact.LEFT_BEHIND);
@@ -235,10 +248,13 @@ class HoldOrdersTest {
                 || (state.verdict(false) == (model.has(Fact.LOST) ? Verdict.LOST : Verdict.DONE)
                     && state.verdict(true)
                         == (model.has(Fact.TOLD_TO_STOP) ? Verdict.STOPPED : Verdict.FAILED));
-        case A_SHUTDOWN_WAITS_EXACTLY_FOR_THE_HOLDER ->
-            state.isAtWork()
-                == (model.has(Fact.RECEIVED)
-                    && (model.works() > 0 || (model.needsLock() && !model.has(Fact.LOST))));
+        case A_SHUTDOWN_WAITS_EXACTLY_FOR_THE_HOLDER -> state.isAtWork() == model.isAwaited();
+        case A_CLOSE_SPARES_THE_LEASE_OF_A_HOLDER_THAT_IT_AWAITS_OR_HAS_OUTWAITED ->
+            state.needsLease()
+                == (model.isAwaited()
+                    || (model.has(Fact.OVERDUE) && model.needsLock() && !isLeftBehind));
+        case ONLY_WORK_THAT_SERVES_NO_REQUEST_IS_CANCELLED_EARLY ->
+            state.isBackgroundWork() == (model.works() > 0 && !model.has(Fact.MAY_SERVE_A_REQUEST));
       };
     }
   }
@@ -290,7 +306,15 @@ class HoldOrdersTest {
     A_LOSS_ENDS_THE_WORK(
         Event.LOSE_KEY,
         state -> state.lost(KEY_DELETED).workEnded(),
-        Rule.A_SHUTDOWN_WAITS_EXACTLY_FOR_THE_HOLDER);
+        Rule.A_SHUTDOWN_WAITS_EXACTLY_FOR_THE_HOLDER),
+    A_CLOSE_FORGETS_AN_OVERDUE_HOLDER(
+        Event.STOP_WAITING,
+        state -> state,
+        Rule.A_CLOSE_SPARES_THE_LEASE_OF_A_HOLDER_THAT_IT_AWAITS_OR_HAS_OUTWAITED),
+    A_REQUEST_COUNTS_AS_BACKGROUND_WORK(
+        Event.LEAVE_TO_VERTICLE,
+        state -> state,
+        Rule.ONLY_WORK_THAT_SERVES_NO_REQUEST_IS_CANCELLED_EARLY);
 
     final Event event;
 
@@ -314,7 +338,9 @@ class HoldOrdersTest {
           old.stop(),
           old.cancellation(),
           loss,
-          attention);
+          attention,
+          old.isLeftToVerticle(),
+          old.isOverdue());
     }
   }
 
@@ -324,14 +350,18 @@ class HoldOrdersTest {
 
   private final Set<World> seen = new HashSet<>();
 
-  /** Returns the shortest order of events that breaks each rule. An order ends at a violation. */
-  private Map<Rule, List<Event>> explore(Map<Event, UnaryOperator<HoldState>> planted) {
+  /**
+   * Returns the shortest order of events that breaks each rule. An order ends at a violation, and
+   * the search ends once all sought rules are broken.
+   */
+  private Map<Rule, List<Event>> explore(
+      Map<Event, UnaryOperator<HoldState>> planted, Rule... sought) {
     Map<Rule, List<Event>> violations = new EnumMap<>(Rule.class);
     Model nothing = new Model(EnumSet.noneOf(Fact.class), 0, 0);
     Deque<Path> open = new ArrayDeque<>();
     open.add(new Path(new World(HoldState.BARE, nothing), List.of()));
     open.add(new Path(new World(HoldState.SCOPED, nothing.plus(1, 0)), List.of()));
-    while (!open.isEmpty()) {
+    while (!open.isEmpty() && !violations.keySet().containsAll(List.of(sought))) {
       Path path = open.remove();
       HoldState before = path.world().state();
       for (Event event : Event.values()) {
@@ -358,7 +388,7 @@ class HoldOrdersTest {
 
   @Test
   void noOrderOfEventsBreaksARule() {
-    assertThat(explore(Map.of())).isEmpty();
+    assertThat(explore(Map.of(), Rule.values())).isEmpty();
 
     assertThat(seen).map(world -> world.state().phase()).contains(Phase.values());
     assertThat(seen).map(world -> world.state().stop()).contains(HoldState.Stop.values());
@@ -367,6 +397,6 @@ class HoldOrdersTest {
   @ParameterizedTest
   @EnumSource
   void findsAPlantedFault(Fault fault) {
-    assertThat(explore(Map.of(fault.event, fault.transition))).containsKey(fault.rule);
+    assertThat(explore(Map.of(fault.event, fault.transition), fault.rule)).containsKey(fault.rule);
   }
 }
