@@ -614,6 +614,25 @@
       <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- JPA on an in-process database, which shows the tests of locks a lost update and a row lock. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>7.0.11</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>7.4.17.Final</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.5.252</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The cron parsers that applications without Spring use for the calendars of jobs. -->
     <dependency>
       <groupId>com.cronutils</groupId>
