@@ -58,7 +58,6 @@ class ApplicationThreadsTest {
         HeldWork.runAsync(
             "l",
             acquired,
-            () -> {},
             task -> new Thread(task).start(),
             hold -> CompletableFuture.completedFuture(Thread.currentThread()));
 

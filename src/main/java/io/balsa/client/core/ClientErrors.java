@@ -191,8 +191,9 @@ public final class ClientErrors {
             + "' was not acquired within "
             + waitMillis
             + " ms inside a Spring transaction. Transactions keep their locks until they end, so"
-            + " this may be a deadlock: take all locks before the transaction's first write and in"
-            + " the same order, or set your own limit with tryRun or tryLock");
+            + " this may be a deadlock: wait for callAsync only after the transaction, and take all"
+            + " locks before its first write and in the same order. Otherwise, set your own limit"
+            + " with tryRun or tryLock");
   }
 
   /** Ends a wait for a lock that only another thread's transaction has kept all that time. */
