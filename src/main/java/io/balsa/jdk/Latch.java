@@ -44,9 +44,12 @@ public class Latch {
     return loop.read(latch::count).stage();
   }
 
-  /** Decrements the count unless it is 0, and returns the new count. */
+  /**
+   * Decrements the count unless it is 0, and returns the new count. An interrupt does not stop this
+   * call, so a cancelled task can make it in a {@code finally} block. The interrupt status is kept.
+   */
   public long countDown() {
-    return loop.write(writeMillis, latch::countDown).get();
+    return loop.write(writeMillis, latch::countDown).getUninterruptibly();
   }
 
   /** Asynchronous variant of {@link #countDown}. */

@@ -62,7 +62,9 @@ final class OpenLocks {
     removeExpired();
     try {
       while (!locks.isEmpty() && System.nanoTime() - start < limitNanos) {
-        TimeUnit.NANOSECONDS.timedWait(this, limitNanos - (System.nanoTime() - start));
+        long leftNanos = limitNanos - (System.nanoTime() - start);
+        long lastExpiryNanos = locks.last().remaining().toNanos(); // An expiry notifies nobody.
+        TimeUnit.NANOSECONDS.timedWait(this, Math.min(leftNanos, lastExpiryNanos));
         removeExpired();
       }
     } catch (InterruptedException e) {

@@ -8,6 +8,7 @@ import io.balsa.cluster.artifacts.MavenRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,24 +38,30 @@ class SpringLifecycleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"spring-boot-3", "spring-boot-4"})
+  void virtualThreads(String application) throws IOException {
+    assertPassesWithParentOf(application, "-Dspring.threads.virtual.enabled=true");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"spring-boot-3", "spring-boot-4"})
   void mockedBeans(String application) throws IOException {
     assertThat(runTests("spring-mocks", application))
         .contains("in app.MockedBeansTest", "in app.UntouchedMockTest");
   }
 
-  private void assertPassesWithParentOf(String application) throws IOException {
-    assertThat(runTests("spring-lifecycle", application))
+  private void assertPassesWithParentOf(String application, String... options) throws IOException {
+    assertThat(runTests("spring-lifecycle", application, options))
         .contains(
             "in app.ComparisonTest", "in app.StartTest", "in app.StopTest", "in app.ShedLockTest");
   }
 
   /** Runs a project's tests with the Spring Boot of an application, and returns Maven's output. */
-  private String runTests(String name, String application) throws IOException {
+  private String runTests(String name, String application, String... options) throws IOException {
     Path project = Files.createDirectories(servers.directory().resolve(application));
     Servers.copyAll(APPLICATIONS.resolve(name), project);
     SpringBootParent.copy(APPLICATIONS.resolve(application), project);
 
     return new MavenProject(project, MavenRepository.withBuiltArtifacts(servers.directory()))
-        .maven("test");
+        .maven(Stream.concat(Stream.of(options), Stream.of("test")).toArray(String[]::new));
   }
 }

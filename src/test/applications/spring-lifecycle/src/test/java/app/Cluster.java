@@ -29,6 +29,7 @@ import org.springframework.context.support.GenericApplicationContext;
 @ExtendWith(OutputCaptureExtension.class)
 abstract class Cluster {
   static final Duration YEAR = Duration.ofDays(365);
+  private static final String VIRTUAL_THREADS = "spring.threads.virtual.enabled";
 
   final BalsaMember member =
       BalsaMember.startTemporary(new MemberSettings().listenClientUrls("http://127.0.0.1:0"));
@@ -66,6 +67,7 @@ abstract class Cluster {
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
+                "-D" + VIRTUAL_THREADS + "=" + Boolean.getBoolean(VIRTUAL_THREADS),
                 "-D" + endpoints));
     Stream.of(properties)
         .filter(Objects::nonNull)

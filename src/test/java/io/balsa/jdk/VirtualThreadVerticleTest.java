@@ -1,0 +1,170 @@
+package io.balsa.jdk;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Tests the JDK API's locks in a verticle that runs one virtual thread at a time. */
+class VirtualThreadVerticleTest {
+  private static BalsaMember balsa;
+
+  @TempVertx private Vertx vertx;
+
+  private final Promise<Void> isHeld = Promise.promise();
+  private final Promise<Void> mayEnd = Promise.promise();
+
+  private interface Task {
+    void run() throws Exception;
+  }
+
+  @BeforeAll
+  static void start() {
+    balsa = BalsaMember.startTemporary();
+  }
+
+  @AfterAll
+  static void stop() {
+    balsa.close();
+  }
+
+  @AfterEach
+  void endWork() {
+    mayEnd.tryComplete();
+  }
+
+  @Test
+  void aWaitIsRefusedWhileAnotherTaskAwaitsUnderALock() {
+    Context verticle = deploy();
+    CompletableFuture<Void> holder = in(verticle, () -> balsa.lock("a").run(_ -> awaitEnd()));
+    await(isHeld.future());
+
+    assertRefused(in(verticle, () -> balsa.lock("a").run(_ -> {})));
+    assertRefused(in(verticle, () -> balsa.lock("b").lock()));
+    assertRefused(in(verticle, () -> balsa.semaphore("s", 1).acquire()));
+    Stores.done(in(verticle, () -> assertThat(balsa.lock("a").tryLock()).isFalse()));
+
+    mayEnd.complete();
+    Stores.done(holder);
+    Stores.done(in(verticle, () -> balsa.lock("a").run(_ -> {})));
+  }
+
+  @Test
+  void aWaitIsRefusedWhileAnotherTaskAwaitsItsGrant() {
+    Context verticle = deploy();
+    CompletableFuture<Void> first;
+    try (var _ = Stores.done(balsa.lock("wanted").lockAsync())) {
+      first = in(verticle, () -> awaitLock("wanted").close());
+
+      assertRefused(in(verticle, () -> balsa.lock("wanted").run(_ -> {})));
+    }
+    Stores.done(first);
+  }
+
+  @Test
+  void tasksThatAwaitTheirLocksAllGetThem() {
+    Context verticle = deploy();
+    Task task =
+        () -> {
+          try (var _ = awaitLock("advised")) {
+            vertx.timer(1).await();
+          }
+        };
+
+    IntStream.range(0, 20).mapToObj(_ -> in(verticle, task)).toList().forEach(Stores::done);
+  }
+
+  @Test
+  void workThatNeverAwaitsRunsInOrderBesideALeaderAndOtherAwaits() {
+    Context verticle = deploy();
+    CompletableFuture<Void> leader =
+        in(
+            verticle,
+            () -> {
+              try (var _ = balsa.election("leader").campaign("me")) {
+                balsa.lock("earlier").run(_ -> {});
+                awaitEnd();
+              }
+            });
+    await(isHeld.future());
+    List<Integer> order = new ArrayList<>();
+
+    IntStream.range(0, 20)
+        .mapToObj(i -> in(verticle, () -> balsa.lock("lock-" + i % 3).run(_ -> order.add(i))))
+        .toList()
+        .forEach(Stores::done);
+
+    assertThat(order).hasSize(20).isSorted();
+    mayEnd.complete();
+    Stores.done(leader);
+  }
+
+  @Test
+  void anotherVerticleAndBlockingCodeMayWaitForTheAwaitingTask() {
+    Context verticle = deploy();
+    CompletableFuture<Void> holder = in(verticle, () -> balsa.lock("c").run(_ -> awaitEnd()));
+    await(isHeld.future());
+
+    CompletableFuture<Void> other = in(deploy(), () -> balsa.lock("c").run(_ -> {}));
+    Future<String> blocking =
+        verticle.executeBlocking(() -> balsa.lock("c").call(_ -> "locked"), false);
+    until("both wait", () -> balsa.list("balsa/lock/c/").size() == 3);
+    mayEnd.complete();
+
+    Stores.done(CompletableFuture.allOf(holder, other));
+    assertThat(await(blocking)).isEqualTo("locked");
+  }
+
+  private void awaitEnd() {
+    isHeld.complete();
+    mayEnd.future().await();
+  }
+
+  private static Hold awaitLock(String name) {
+    return Future.fromCompletionStage(balsa.lock(name).lockAsync()).await();
+  }
+
+  private static void assertRefused(CompletableFuture<Void> task) {
+    assertThat(Stores.failure(task))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll("virtual-thread verticle", "withLock");
+  }
+
+  private Context deploy() {
+    Promise<Context> deployed = Promise.promise();
+    await(
+        vertx.deployVerticle(
+            context -> Future.succeededFuture(deployed.tryComplete(context)),
+            new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD)));
+    return await(deployed.future());
+  }
+
+  private static CompletableFuture<Void> in(Context verticle, Task task) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    verticle.runOnContext(
+        _ -> {
+          try {
+            task.run();
+            ended.complete(null);
+          } catch (Throwable e) {
+            ended.completeExceptionally(e);
+          }
+        });
+    return ended;
+  }
+}
