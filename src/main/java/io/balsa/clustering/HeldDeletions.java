@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Delays the deletions of other nodes' keys while this node comes back from an outage.
  *
- * <p>Leases run on while there is no majority, so after a long outage all of them expire at once,
+ * <p>If the nodes miss the leader's grace period after a long outage, all leases expire at once,
  * and the nodes register again a moment later. Taken at face value, that would drop messages and
  * make Vert.x fail over the verticles of nodes that live. A node cannot tell such an outage from
  * one of its own, so it waits after both. Confined to the {@link PrivateLoop}.

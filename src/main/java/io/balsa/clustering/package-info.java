@@ -28,9 +28,9 @@
  *       completion()} fails after 7 s, but the consumer works locally and is registered later.
  *   <li><b>The members elect a leader, or are down briefly.</b> Nodes keep their consumers and
  *       locks.
- *   <li><b>There is no quorum for longer than the TTL.</b> Leases may expire, and locks with them.
- *       All nodes then register again. Because they wait before dropping each other, routing
- *       continues.
+ *   <li><b>There is no quorum for longer than the TTL.</b> Nodes that reconnect within the next
+ *       leader's grace period keep their consumers and locks. The others lose their locks, and
+ *       register again. Because nodes wait before dropping each other, routing continues.
  *   <li><b>A client node's member freezes.</b> The client fails over. For up to 7 s it misses
  *       changes to other nodes' consumers.
  *   <li><b>A node's own member is removed or has to stop.</b> {@link

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * <p>The client treats an ordinary {@link Lease} as lost when its renewals fail, and tells the lock
  * holders to stop. This lease is for code that has no way to stop its lock holders. It counts as
  * lost only when the cluster reports it gone, or the cluster was restored from a backup. It
- * survives a leader election or a short restart, because a new leader gives leases a grace period.
+ * survives a leader election or an outage, because a new leader gives leases a grace period.
  *
  * <p>Other keys can be attached to the lease too. When it ends, those keys and the locks all
  * disappear in one revision. This class is thread-safe.

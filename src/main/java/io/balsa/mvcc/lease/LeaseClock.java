@@ -12,11 +12,14 @@ import java.util.Map;
  * When leases end, by the clock of one member. One thread only. All times are of one monotonic
  * clock in nanoseconds, of any origin, such as {@link System#nanoTime}.
  *
- * <p>A lease is due one time to live after its last renewal, whoever leads. A new leader waits a
- * little longer for holders that could not reach the one before: for the grace, and at most for one
- * more time to live. That is counted from when the lease was due, so it does not add up over
- * changes of the leader; where a leader has recorded that a lease has little left, there is as
- * little more.
+ * <p>A lease is due one time to live (TTL) after its last renewal, whoever leads. Its holder cannot
+ * renew it while there is no leader, so a new leader ends no lease before a grace has passed,
+ * however long the lease has been due. The grace is at most the lease's TTL, or the time that the
+ * log records for it.
+ *
+ * <p>A lease gets that grace once until its next renewal. When a lease lives on although it is due,
+ * the leader records in the log that it has one second left. This leader keeps to the grace, but
+ * later leaders give none. So elections and restarts cannot keep a lease alive.
  *
  * <p>The work of each call grows with the logarithm of the number of leases, but for {@link
  * #promoted}, which touches each lease once.
@@ -29,8 +32,7 @@ public final class LeaseClock {
    *
    * @param retry how long a lease that was reported as over is not reported again
    * @param checkpoint how often the time of a lease is recorded, at least, while it has more
-   * @param grace how long after a change of the leader a lease lives, at least, if it is not over
-   *     for a whole time to live
+   * @param grace how long a new leader waits for the renewal of a lease with at least this TTL
    */
   public record Periods(long retry, long checkpoint, long grace) {
     public Periods {
@@ -51,6 +53,7 @@ public final class LeaseClock {
   private static final class Timer {
     final long id;
     long renewals;
+    long ttlNanos;
     long recordedNanos; // What the log says that it has; all of it if nothing is recorded.
     long dueNanos;
     long endNanos; // Invariant: not before it is due.
@@ -60,6 +63,10 @@ public final class LeaseClock {
 
     Timer(long id) {
       this.id = id;
+    }
+
+    boolean hasUsedGrace() {
+      return recordedNanos <= NANOS_PER_SECOND;
     }
 
     boolean isBefore(Timer other) {
@@ -97,8 +104,9 @@ public final class LeaseClock {
       put(position, timer);
     }
     timer.renewals = lease.renewals();
+    timer.ttlNanos = nanos(lease.ttlSeconds());
     timer.recordedNanos = nanos(lease.remainingSeconds());
-    long left = nanos(lease.ttlSeconds()) - (nowNanos - renewedNanos);
+    long left = timer.ttlNanos - (nowNanos - renewedNanos);
     timer.dueNanos = nowNanos + Math.min(left, timer.recordedNanos);
     timer.isInherited = led && renewedNanos - promotedNanos < 0;
     findEnd(timer);
@@ -106,14 +114,23 @@ public final class LeaseClock {
     settle(timer);
   }
 
-  /** A leader recorded how long a lease still has: it has no more than that. */
-  public void recorded(Lease lease, long nowNanos) {
+  /**
+   * A leader recorded how long a lease still has: it has no more than that.
+   *
+   * @param isOwn whether this member made the record in its current term as the leader
+   */
+  public void recorded(Lease lease, boolean isOwn, long nowNanos) {
     Timer timer = timers.get(lease.id());
     if (timer != null) {
       timer.recordedNanos = nanos(lease.remainingSeconds());
       if (timer.dueNanos - nowNanos > timer.recordedNanos) {
         timer.dueNanos = nowNanos + timer.recordedNanos;
         findEnd(timer);
+      } else if (!isOwn
+          && timer.hasUsedGrace()
+          && timer.endNanos - timer.dueNanos > timer.ttlNanos) {
+        // A new leader can be promoted before it has applied the log, and so give a second grace.
+        timer.endNanos = timer.dueNanos + timer.ttlNanos;
       }
       plan(timer, nowNanos);
       settle(timer);
@@ -133,14 +150,17 @@ public final class LeaseClock {
     }
   }
 
-  /** This member became the leader. */
+  /** This member became the leader, or goes on leading after a pause. No lease ends earlier. */
   public void promoted(long nowNanos) {
     led = true;
     promotedNanos = nowNanos;
     for (int i = 0; i < timers.size(); i++) {
-      heap[i].isInherited = true;
-      findEnd(heap[i]);
-      plan(heap[i], nowNanos);
+      Timer timer = heap[i];
+      long promisedNanos = timer.endNanos;
+      timer.isInherited = true;
+      findEnd(timer);
+      timer.endNanos += Math.max(0, promisedNanos - timer.endNanos);
+      plan(timer, nowNanos);
     }
     for (int i = timers.size() / 2 - 1; i >= 0; i--) {
       sink(heap[i]);
@@ -180,8 +200,10 @@ public final class LeaseClock {
         // Rounded up: what is recorded must not be less than there is.
         long left = Math.max(1, timer.dueNanos - nowNanos);
         due.add(new Due(timer.id, timer.renewals, (left - 1) / NANOS_PER_SECOND + 1));
-        // The next record is planned when this one is in the log.
-        timer.wakeNanos = nowNanos + Math.min(periods.checkpoint(), timer.endNanos - nowNanos);
+        // The next record is planned when this one is in the log. If the record of a used grace
+        // is lost, it is repeated soon, because the next leader would give another grace.
+        long again = timer.dueNanos - nowNanos <= 0 ? periods.retry() : periods.checkpoint();
+        timer.wakeNanos = nowNanos + Math.min(again, timer.endNanos - nowNanos);
       }
       sink(timer);
     }
@@ -202,7 +224,8 @@ public final class LeaseClock {
     timer.endNanos = timer.dueNanos;
     if (timer.isInherited) {
       long left = timer.dueNanos - promotedNanos; // Negative if it was due before.
-      long grace = Math.min(periods.grace(), timer.recordedNanos + Math.min(left, 0));
+      long overdue = timer.hasUsedGrace() ? Math.max(-left, 0) : 0;
+      long grace = Math.min(periods.grace(), timer.recordedNanos - overdue);
       timer.endNanos = promotedNanos + Math.max(left, grace);
     }
   }
@@ -219,7 +242,7 @@ public final class LeaseClock {
     boolean isShort = left - untilRecord <= Math.min(periods.grace(), periods.checkpoint());
     if (!isShort) {
       timer.wakeNanos = nowNanos + untilRecord;
-    } else if (timer.recordedNanos > NANOS_PER_SECOND) {
+    } else if (!timer.hasUsedGrace()) {
       timer.wakeNanos =
           timer.dueNanos; // If it lives on, it has used up its grace: that is recorded.
     } else {

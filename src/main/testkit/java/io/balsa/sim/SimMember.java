@@ -145,6 +145,9 @@ final class SimMember implements Outbox {
   /** The disk does nothing before this time. */
   long diskStalledUntil;
 
+  /** A process that ends is not started again before this time. */
+  long downUntil;
+
   /** Whether bytes on this disk were changed behind its back. */
   boolean rotten;
 
@@ -370,7 +373,7 @@ final class SimMember implements Outbox {
             ? random.nextInt(20_000) * Timeline.MILLIS
             : random.nextInt(1_000) * Timeline.MILLIS;
     timeline.after(
-        downNanos,
+        Math.max(downNanos, downUntil - timeline.now()),
         () -> {
           if (state == State.ENDED && incarnation == wanted) {
             start();
@@ -900,6 +903,9 @@ final class SimMember implements Outbox {
   public void toRaft(RaftInput input) {
     if (input instanceof RaftInput.Propose propose && isRefusedByChance(propose)) {
       return;
+    }
+    if (input instanceof RaftInput.Propose propose) {
+      world.deadlines.proposed(this, propose.entries());
     }
     if (input instanceof RaftInput.Stored) {
       world.promises.stored(this, storing);

@@ -58,6 +58,25 @@ record SimOptions(
         budgetBytes);
   }
 
+  /** The same cluster with this many founders. */
+  SimOptions withMembers(int count) {
+    return new SimOptions(
+        count,
+        faultNanos,
+        meanFaultNanos,
+        clients,
+        keys,
+        thinkMillis,
+        snapshotEntries,
+        catchUpEntries,
+        historyBytes,
+        applyEntries,
+        messageBytes,
+        valueSegmentBytes,
+        valueBufferBytes,
+        budgetBytes);
+  }
+
   /** Whatever was written is read back from the disk. */
   ValueOptions values() {
     return new ValueOptions(

@@ -51,7 +51,7 @@
  * <tr><td>a lease does not end early, but for the rate of the fastest clock</td>
  * <td>{@link io.balsa.sim.Oracle}</td><td>{@code cluster.locks.LockTest}</td></tr>
  * <tr><td>a leader lets no lease live for more than one time to live too long, however often members
- * were killed and leaders changed</td>
+ * were killed and leaders changed, but for one grace after an outage</td>
  * <td>{@link io.balsa.sim.Deadlines}</td><td>{@code cluster.locks.RestartedLeaseTest}</td></tr>
  * <tr><td>a member stops by itself, or takes its disk for damaged, only if its disk was at
  * fault</td><td>{@link io.balsa.sim.SimMember}</td><td>{@code engine.RotTest}</td></tr>

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cluster.Answer;
 import io.balsa.cluster.ServerProcess;
 import io.balsa.cluster.Servers;
-import io.balsa.kit.TimeLimits;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,7 +26,11 @@ class RestartedLeaseTest {
     String longLease = grant(server, LONG_SECONDS);
     final long grantedNanos = System.nanoTime();
 
-    for (int i = 0; seconds(grantedNanos) < 2 * SHORT_SECONDS; i++) {
+    // Each start lasts over a second, and less than the time to live.
+    for (int i = 0;
+        i < 2 || server.endpoint().get("/v1/leases/" + shortLease).status() != 404;
+        i++) {
+      assertThat(i).as("restarts").isLessThanOrEqualTo((int) SHORT_SECONDS + 2);
       if (i % 2 == 0) {
         server.terminate();
       } else {
@@ -36,20 +38,18 @@ class RestartedLeaseTest {
       }
       server.start();
       server.awaitReady();
+      long before = remainingSeconds(server, longLease);
+      until("a second has passed", () -> remainingSeconds(server, longLease) <= before - 2);
     }
 
-    // Less than it would have if its time had started anew.
-    TimeLimits.withinIfQuiet(
-        Duration.ofSeconds(SHORT_SECONDS - 1),
-        () ->
-            until(
-                "the end of the short lease",
-                () -> server.endpoint().get("/v1/leases/" + shortLease).status() == 404));
     double most = LONG_SECONDS - seconds(grantedNanos);
-    Answer found = server.endpoint().get("/v1/leases/" + longLease);
+    double found = (double) remainingSeconds(server, longLease);
     double least = LONG_SECONDS - seconds(askedNanos);
-    assertThat(found.json().getLong("remainingSeconds").doubleValue())
-        .isBetween(Math.floor(least), most + SHORT_SECONDS / 2.0);
+    assertThat(found).isBetween(Math.floor(least), most + SHORT_SECONDS / 2.0);
+  }
+
+  private static long remainingSeconds(ServerProcess server, String lease) {
+    return server.endpoint().get("/v1/leases/" + lease).json().getLong("remainingSeconds");
   }
 
   private static double seconds(long sinceNanos) {

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseClockTest {
@@ -26,7 +27,8 @@ class LeaseClockTest {
 
   /** The log records what a lease has, as it was reported. */
   private void record(long id, long ttlSeconds, Due due, long nowNanos) {
-    clock.recorded(new Lease(id, ttlSeconds, due.renewals(), due.remainingSeconds()), nowNanos);
+    clock.recorded(
+        new Lease(id, ttlSeconds, due.renewals(), due.remainingSeconds()), true, nowNanos);
   }
 
   @Test
@@ -73,10 +75,49 @@ class LeaseClockTest {
 
     clock.promoted(55 * SECOND);
     assertThat(clock.remainingSeconds(1, 55 * SECOND)).as("the grace").isEqualTo(10);
-    assertThat(clock.remainingSeconds(2, 55 * SECOND)).as("over for long").isZero();
+    assertThat(clock.remainingSeconds(2, 55 * SECOND)).as("at most its TTL").isEqualTo(5);
 
     renewed(new Lease(1, 60, 3), 56 * SECOND);
     assertThat(clock.remainingSeconds(1, 56 * SECOND)).isEqualTo(60);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {9, 10, 11, 19, 20, 21, 86_400})
+  void anOutageOfAnyLengthIsFollowedByTheWholeGrace(long seconds) {
+    renewed(new Lease(7, 10, 1), 0);
+
+    clock.promoted(seconds * SECOND);
+
+    assertThat(clock.remainingSeconds(7, seconds * SECOND)).isEqualTo(10);
+  }
+
+  @Test
+  void aLeaseGetsTheGraceOnceUntilItsNextRenewal() {
+    renewed(new Lease(7, 10, 1), 0);
+    clock.promoted(100 * SECOND);
+    assertThat(clock.due(100 * SECOND, 10)).containsExactly(new Due(7, 1, 1));
+    assertThat(clock.due(102 * SECOND, 10)).as("if it was lost").containsExactly(new Due(7, 1, 1));
+    record(7, 10, new Due(7, 1, 1), 102 * SECOND);
+
+    clock.promoted(104 * SECOND);
+    assertThat(clock.remainingSeconds(7, 104 * SECOND)).as("it keeps to the first").isEqualTo(6);
+    clock.promoted(200 * SECOND);
+    assertThat(clock.remainingSeconds(7, 200 * SECOND)).isZero();
+
+    renewed(new Lease(7, 10, 2), 200 * SECOND);
+    clock.promoted(300 * SECOND);
+    assertThat(clock.remainingSeconds(7, 300 * SECOND)).isEqualTo(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"14, 6", "100, 0"})
+  void aLeaderThatAppliesAnEarlierRecordLateGivesNoSecondGrace(long seconds, long leftSeconds) {
+    renewed(new Lease(7, 10, 1), 0);
+    clock.promoted(seconds * SECOND);
+
+    clock.recorded(new Lease(7, 10, 1, 1), false, seconds * SECOND);
+
+    assertThat(clock.remainingSeconds(7, seconds * SECOND)).isEqualTo(leftSeconds);
   }
 
   @ParameterizedTest
@@ -85,7 +126,10 @@ class LeaseClockTest {
     renewed(new Lease(7, ttlSeconds, 1), 0);
 
     long now = 0;
-    while (clock.due(now, 10).stream().noneMatch(due -> due.remainingSeconds() == 0)) {
+    while (clock.remainingNanos(7, now) > 0) {
+      for (Due due : clock.due(now, 10)) {
+        record(7, ttlSeconds, due, now);
+      }
       now += SECOND / 2;
       clock.promoted(now);
     }
@@ -102,7 +146,7 @@ class LeaseClockTest {
 
     assertThat(clock.remainingSeconds(1, 101 * SECOND)).isEqualTo(49);
     assertThat(clock.remainingSeconds(2, 101 * SECOND)).isEqualTo(9);
-    assertThat(clock.remainingSeconds(3, 101 * SECOND)).isZero();
+    assertThat(clock.remainingSeconds(3, 101 * SECOND)).isEqualTo(4);
   }
 
   @Test
@@ -117,7 +161,7 @@ class LeaseClockTest {
 
     LeaseClock late = new LeaseClock(new LeaseClock.Periods(SECOND, 300 * SECOND, 10 * SECOND));
     late.renewed(new Lease(7, 8, 1), 7 * SECOND, 7 * SECOND);
-    late.recorded(new Lease(7, 8, 1, 1), 8 * SECOND);
+    late.recorded(new Lease(7, 8, 1, 1), false, 8 * SECOND);
     late.promoted(9 * SECOND);
     assertThat(late.due(10 * SECOND, 10)).containsExactly(new Due(7, 1, 0));
   }
@@ -159,8 +203,8 @@ class LeaseClockTest {
   @Test
   void aLeaseHasNoMoreThanWhatIsRecordedUntilItIsRenewed() {
     renewed(new Lease(7, 1_000, 1), 0);
-    clock.recorded(new Lease(7, 1_000, 1, 100), 0);
-    clock.recorded(new Lease(8, 1_000, 1, 700), 0);
+    clock.recorded(new Lease(7, 1_000, 1, 100), false, 0);
+    clock.recorded(new Lease(8, 1_000, 1, 700), false, 0);
     assertThat(clock.remainingSeconds(7, 0)).isEqualTo(100);
     assertThat(clock.size()).isEqualTo(1);
 

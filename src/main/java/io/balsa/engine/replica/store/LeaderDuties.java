@@ -10,6 +10,7 @@ import io.balsa.mvcc.lease.Lease;
 import io.balsa.mvcc.lease.LeaseClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Proposals that the leader makes itself: the expiry of leases, the drop of empty ones, records of
@@ -40,12 +41,14 @@ public final class LeaderDuties implements ReplicaPart {
   private long compactAskedNanos;
   private long compactAsked; // The revision; it is applied once the store has reached it.
   private long lastLookNanos;
+  private long lastTickNanos;
 
   public LeaderDuties(ReplicaState state, IndexQuota index, LeaseNote note) {
     this.state = state;
     this.index = index;
     this.note = note;
     this.lastLookNanos = state.nowNanos();
+    this.lastTickNanos = state.nowNanos();
     restart();
   }
 
@@ -78,6 +81,11 @@ public final class LeaderDuties implements ReplicaPart {
     leases.renewed(lease, note.times().seen(lease.renewals(), nowNanos), nowNanos);
   }
 
+  /** The leader of this term has recorded how long a lease still has. */
+  public void recorded(Lease lease, long term) {
+    leases.recorded(lease, term == leadingTerm, state.nowNanos());
+  }
+
   /** A lease was revoked or dropped, or has expired. */
   public void ended(long lease) {
     leases.ended(lease);
@@ -108,8 +116,13 @@ public final class LeaderDuties implements ReplicaPart {
     recent.sample(store.revision(), nowNanos);
     retained.sample(store.revision(), nowNanos);
     List<Command> commands = new ArrayList<>(emptyLeases.due(store, nowNanos, state.nextTick()));
+    boolean wasPaused = nowNanos - lastTickNanos > tickGapNanosMax();
+    lastTickNanos = nowNanos;
     if (leadingTerm == 0) {
       return List.of();
+    }
+    if (wasPaused) { // A sole member, or one that was frozen with its peers, needs no election.
+      leases.promoted(nowNanos);
     }
     List<Command.Remaining> remaining = new ArrayList<>();
     for (LeaseClock.Due due : leases.due(nowNanos, LEASES_PER_TICK_MAX)) {
@@ -134,6 +147,11 @@ public final class LeaderDuties implements ReplicaPart {
       }
     }
     return commands;
+  }
+
+  /** An idle member ticks once a second. A gap that is longer by an election is an outage. */
+  private long tickGapNanosMax() {
+    return TimeUnit.SECONDS.toNanos(1 + state.options().leaseTtlSecondsMin);
   }
 
   private long compactTo(Store store, long nowNanos) {
