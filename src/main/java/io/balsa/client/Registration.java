@@ -6,8 +6,9 @@ import io.vertx.core.json.JsonObject;
 
 /**
  * The registration of a service instance, which lasts as long as its client is open. The instance
- * is registered again automatically if its key is deleted or its lease is lost, as after a long
- * pause or an outage.
+ * stays listed through an outage of the cluster, if its client reconnects within the next leader's
+ * grace period. It is registered again automatically if its key is deleted or its lease expires, as
+ * after a long pause of its process.
  *
  * <p>A later registration with the same ID replaces this one, as happens in a rolling restart. This
  * one can neither change nor remove its successor, and is listed again if the successor deregisters

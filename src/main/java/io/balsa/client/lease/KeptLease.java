@@ -49,6 +49,11 @@ public final class KeptLease implements Lease, Expiring {
      * cluster reports it gone, or was restored from a backup.
      */
     STANDING,
+    /**
+     * The lease carries a registration, which should stay listed through an outage. It is given up
+     * only if the cluster reports it gone, or was restored from a backup.
+     */
+    REGISTRATION,
     /** The lease belongs to another owner, which may renew it too. This client never revokes it. */
     BORROWED
   }
@@ -70,6 +75,7 @@ public final class KeptLease implements Lease, Expiring {
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
   private Consumer<LeaseInfo> onRenewal = renewed -> {};
+  private Runnable onOverdue = () -> {};
   private String clusterId; // Null until a member has reported it.
   private Future<Void> revoked; // Null until the revocation is requested.
   private volatile long requestedNanos; // When the last successful renewal was sent.
@@ -104,10 +110,22 @@ public final class KeptLease implements Lease, Expiring {
       // an unknown time before now, so renew it before use.
       this.requestedNanos = scheduler.nanos();
       expiry =
-          scheduler.after(Math.min(remainingMillis(), deadline.remainingMillis()), this::expire);
+          scheduler.after(
+              Math.min(remainingMillis(), deadline.remainingMillis()),
+              () -> useUnrenewed(requestedNanos));
       renewAfter(0, () -> {});
     } else {
       this.requestedNanos = requestedNanos;
+      scheduleTimers();
+    }
+  }
+
+  /** Ends the wait for a slow grant's renewal. The lease lasts a TTL from its request anyway. */
+  private void useUnrenewed(long grantRequestedNanos) {
+    requestedNanos = grantRequestedNanos;
+    if (isOverdue()) {
+      expire();
+    } else {
       scheduleTimers();
     }
   }
@@ -127,6 +145,15 @@ public final class KeptLease implements Lease, Expiring {
   /** Sets the listener for successful renewals, replacing any earlier listener. */
   public void onRenewal(Consumer<LeaseInfo> listener) {
     onRenewal = listener;
+  }
+
+  /** Sets the listener that is called when a lease that outlasts outages becomes overdue. */
+  public void onOverdue(Runnable listener) {
+    onOverdue = listener;
+  }
+
+  private boolean outlastsOutages() {
+    return (use == Use.STANDING || use == Use.REGISTRATION) && usable.future().isComplete();
   }
 
   private long marginMillis() {
@@ -172,9 +199,17 @@ public final class KeptLease implements Lease, Expiring {
   // ---- Renewal
 
   private void scheduleTimers() {
-    expiry = scheduler.after(remainingMillis(), this::expire);
+    expiry = scheduler.after(remainingMillis(), this::ranOut);
     renewAfter(millisUntil(ttlNanos / RENEWALS_PER_TTL), () -> {});
     usable.tryComplete(this);
+  }
+
+  private void ranOut() {
+    if (outlastsOutages()) {
+      onOverdue.run();
+    } else {
+      expire();
+    }
   }
 
   private void renewAfter(long millis, Runnable first) {
@@ -192,7 +227,8 @@ public final class KeptLease implements Lease, Expiring {
   private void renew() {
     renewAfter(hedgeMillis(), link.failover());
     long renewalNumber = renewals;
-    confirm()
+    // With an endless request timeout, the renewals of a long outage would otherwise pile up.
+    confirm(isOverdue() ? Deadline.in(ttlNanos / NANOS_PER_MILLI, scheduler) : Deadline.NEVER)
         .onFailure(
             failure -> {
               if (!isOver() && renewalNumber == renewals) {
@@ -234,15 +270,19 @@ public final class KeptLease implements Lease, Expiring {
 
   /**
    * Gives up a lease for locks if the cluster ID has changed, which indicates a restore. A backup
-   * brings back locks that were released since it was taken, and lacks locks acquired since.
+   * brings back locks that were released since it was taken, and lacks locks acquired since. It
+   * also has an old value of a registration, which must therefore be written again.
    */
   private void checkClusterId(String found) {
     if (clusterId == null) {
       clusterId = found;
-    } else if (found != null
-        && !found.equals(clusterId)
-        && (use == Use.LOCKS || use == Use.STANDING)) {
-      abandon(ClientErrors.lockLostByRestore(clusterId, found));
+    } else if (found != null && !found.equals(clusterId)) {
+      switch (use) {
+        case LOCKS, STANDING -> abandon(ClientErrors.lockLostByRestore(clusterId, found));
+        // It is not revoked, so that its key stays until that has moved to another lease.
+        case REGISTRATION -> lose(expiry());
+        case PLAIN, BORROWED -> {}
+      }
     }
   }
 
@@ -264,7 +304,7 @@ public final class KeptLease implements Lease, Expiring {
 
   /** Gives up the lease because its time has run out. */
   public void expire() {
-    if (use != Use.STANDING || !usable.future().isComplete()) {
+    if (!outlastsOutages()) {
       abandon(expiry());
     }
   }

@@ -37,7 +37,11 @@ public final class Leases {
 
   private Future<KeptLease> request(long ttlSeconds, KeptLease.Use use, ClientContext owner) {
     long requestedNanos = clientContext.scheduler().nanos();
-    Deadline deadline = Deadline.in(link.timeoutMillis(), clientContext.scheduler());
+    // The requests that share a lease for locks have their own deadlines, which may be much later.
+    Deadline deadline =
+        use == KeptLease.Use.LOCKS
+            ? Deadline.NEVER
+            : Deadline.in(link.timeoutMillis(), clientContext.scheduler());
     Future<KeptLease> granted =
         link.send(LinkCalls.grantLease(ttlSeconds))
             .map(status -> keep(new KeptLease(owner, link, status, use, requestedNanos, deadline)));

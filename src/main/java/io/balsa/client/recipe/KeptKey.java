@@ -6,7 +6,6 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.Txn;
 import io.balsa.client.core.Backoff;
-import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
@@ -23,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A key that exists as long as this client. It is attached to a lease of its own, and is written
- * again on another one when that is lost. Confined to the client's scheduler.
+ * again on another one when the cluster has ended that lease. An outage alone changes nothing,
+ * because the next leader waits for the lease's renewal. Confined to the client's scheduler.
  *
  * <p>There are two kinds. The key of an {@linkplain #ofInstance instance} may be taken over by a
  * successor, and comes back when it is deleted. The key of a {@linkplain #ofRecord record} has no
@@ -131,12 +131,17 @@ public final class KeptKey {
       Promise<Void> revoked = Promise.promise();
       removed = revoked.future();
       unwatch();
-      last.onComplete(
-          none ->
-              (lease == null ? Future.<Void>succeededFuture() : lease.revoke())
-                  .onComplete(revoked));
+      last.transform(none -> revoke()).onComplete(revoked);
     }
     return removed;
+  }
+
+  /** An overdue lease counts as lost if its revocation fails: it expires within the grace. */
+  private Future<Void> revoke() {
+    if (lease == null) {
+      return Future.succeededFuture();
+    }
+    return lease.isOverdue() ? lease.revoke().otherwiseEmpty() : lease.revoke();
   }
 
   private Future<Void> inTurn(Supplier<Future<Void>> write) {
@@ -160,7 +165,7 @@ public final class KeptKey {
     }
     Future<KeptLease> living =
         lease == null
-            ? leases.grant(ttlSeconds, KeptLease.Use.PLAIN).onSuccess(this::hold)
+            ? leases.grant(ttlSeconds, KeptLease.Use.REGISTRATION).onSuccess(this::hold)
             : Future.succeededFuture(lease);
     return living.compose(this::write);
   }
@@ -168,9 +173,7 @@ public final class KeptKey {
   private Future<Void> write(KeptLease living) {
     boolean takesOver = writtenOn == null || unpublished != null;
     // Safe to repeat: it writes the same each time.
-    return channel
-        .context()
-        .retry(() -> takesOver ? put(living) : putUnlessReplaced(living), () -> isCurrent(living))
+    return retry(living, () -> takesOver ? put(living) : putUnlessReplaced(living))
         .onSuccess(
             revision -> {
               isSettled = lease == living;
@@ -188,6 +191,11 @@ public final class KeptKey {
               living.revoke();
               return write();
             });
+  }
+
+  /** Retries until the lease is overdue, so that no call waits for the end of a long outage. */
+  private <T> Future<T> retry(KeptLease living, Supplier<Future<T>> request) {
+    return channel.context().retry(request, () -> isCurrent(living) && !living.isOverdue());
   }
 
   private boolean isCurrent(KeptLease living) {
@@ -284,9 +292,7 @@ public final class KeptKey {
    */
   private void mayBeDeleted(boolean isCertain) {
     if (unpublished != null) {
-      if (lease != null) {
-        inTurn(this::removeIfUnpublished);
-      }
+      checkIfUnpublished(Backoff.ofFailures());
     } else if (isCertain) {
       rewrite();
     } else {
@@ -317,9 +323,7 @@ public final class KeptKey {
     if (!isReplaced) {
       isUnchanged.when(Condition.valueIs(key, value));
     }
-    return channel
-        .context()
-        .retry(() -> channel.send(LinkCalls.txn(isUnchanged)), () -> isCurrent(living))
+    return retry(living, () -> channel.send(LinkCalls.txn(isUnchanged)))
         .onSuccess(
             found -> {
               if (!found.succeeded()) {
@@ -331,17 +335,26 @@ public final class KeptKey {
         .mapEmpty();
   }
 
+  /** Repeats the check through an outage, and lets the caller's writes have their turns. */
+  private void checkIfUnpublished(Backoff backoff) {
+    if (lease != null && removed == null && !channel.context().isClosed()) {
+      inTurn(this::removeIfUnpublished)
+          .onFailure(
+              failure -> {
+                if (ClientErrors.isTemporary(failure)) {
+                  channel.scheduler().pause(backoff).onSuccess(none -> checkIfUnpublished(backoff));
+                }
+              });
+    }
+  }
+
   /** A key that is missing while its lease lives was deleted on purpose. */
   private Future<Void> removeIfUnpublished() {
     KeptLease living = lease;
     if (living == null || deletion != null) { // It is written again, or has been.
       return Future.succeededFuture();
     }
-    ClientContext context = channel.context();
-    return context
-        .retry(
-            () -> channel.send(LinkCalls.txn(new Txn().when(Condition.exists(key)))),
-            () -> isCurrent(living))
+    return retry(living, () -> channel.send(LinkCalls.txn(new Txn().when(Condition.exists(key)))))
         .compose(
             found -> {
               if (!isCurrent(living)) {
@@ -351,8 +364,7 @@ public final class KeptKey {
                 watch(found.revision(), Backoff.ofFailures());
                 return Future.succeededFuture();
               }
-              return context
-                  .retry(living::confirm, () -> isCurrent(living))
+              return retry(living, living::confirm)
                   .onSuccess(
                       none -> {
                         LOG.info("record was unpublished by another client key={}", key);
@@ -366,6 +378,7 @@ public final class KeptKey {
     unwatch();
     lease = granted;
     isSettled = false;
+    granted.onOverdue(() -> LOG.warn("cannot renew registration, retrying key={}", key));
     granted
         .ended()
         .onFailure(

@@ -3,11 +3,14 @@ package io.balsa.client.lease;
 import static io.balsa.protocol.RequestKind.LEASE_KEEP_ALIVE;
 import static io.balsa.protocol.RequestKind.LEASE_REVOKE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.Change;
 import io.balsa.client.Lease;
+import io.balsa.client.LockOptions;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.PutOptions;
 import io.balsa.client.RefusedException;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +91,52 @@ class KeptLeaseTest {
 
     assertThat(cluster.millisUntil(ended)).isBetween(1_999L, 2_000L);
     assertThat(((BalsaException) ended.cause()).kind()).isEqualTo("lease-lost");
+  }
+
+  @Test
+  void aGrantThatIsAnsweredJustBeforeItsDeadlineSucceeds() {
+    link.grantMillis = 2_900; // The request timeout is 3 s.
+    link.renewals = FaultyLink.Fault.NOT_SENT;
+    Future<Lease> lease = client.lease(5);
+
+    assertThat(cluster.millisUntil(lease)).isBetween(2_999L, 3_000L);
+
+    link.renewals = FaultyLink.Fault.NONE;
+    cluster.advance(20_000);
+    assertThat(cluster.await(lease).ended().isComplete()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, false, 3000", "5, true, 5000"})
+  void aSlowGrantWithoutARenewalCountsFromItsRequest(long ttl, boolean isUsed, long lostMillis) {
+    link.grantMillis = 2_900;
+    link.renewals = FaultyLink.Fault.NOT_SENT;
+    Future<Lease> lease = client.lease(ttl);
+
+    assertThat(cluster.millisUntil(lease.compose(Lease::ended))).isCloseTo(lostMillis, within(2L));
+    assertThat(lease.succeeded()).isEqualTo(isUsed);
+  }
+
+  @Test
+  void aLockWaitsForTheRenewalOfASlowGrantBeyondTheRequestTimeout() {
+    link.grantMillis = 2_900;
+    link.renewals = FaultyLink.Fault.NO_ANSWER;
+    cluster.delay(3_500).onSuccess(none -> link.renewals = FaultyLink.Fault.NONE);
+
+    BalsaLock lock = cluster.await(client.lock("slow", new LockOptions().setTtlSeconds(3)));
+
+    cluster.advance(20_000);
+    assertThat(lock.ended().isComplete()).isFalse();
+  }
+
+  @Test
+  void aLockGivesUpASlowGrantThatIsNeverRenewed() {
+    link.grantMillis = 2_900;
+    link.renewals = FaultyLink.Fault.NOT_SENT;
+    Future<BalsaLock> lock = client.lock("slow", new LockOptions().setTtlSeconds(3));
+
+    assertThat(cluster.millisUntil(lock)).isBetween(5_600L, 5_900L);
+    assertThat(((BalsaException) lock.cause()).kind()).isEqualTo("lease-lost");
   }
 
   @Test
