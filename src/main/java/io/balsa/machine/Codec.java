@@ -15,6 +15,10 @@ public interface Codec {
    *   <li>A record that implements a sealed interface is wrapped in an object with its simple name:
    *       <code>{"Reserve":{"item":"nails"}}</code>. So is a Kotlin {@code object}. {@link
    *       EncodedAs} keeps a name when the code is renamed.
+   *   <li>A record's class reads both forms, so a record can be sealed or unsealed. A plain record
+   *       unwraps only a sole field that has its encoded name, and is no component. If a record has
+   *       a component with its own encoded name, the forms are ambiguous: do not seal or unseal it.
+   *       A sealed interface reads only the wrapped form.
    *   <li>A missing component is null, zero or empty. An unknown one is ignored, but a command or
    *       query is refused unless that component is null, zero, false or empty. So is a timer's
    *       command if the timer was set after newer code than this was deployed.

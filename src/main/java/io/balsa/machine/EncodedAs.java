@@ -18,7 +18,8 @@ import java.lang.annotation.Target;
  * </pre>
  *
  * <p>A record's own name appears in JSON only if the record implements a sealed interface. Other
- * records can be renamed without this annotation.
+ * records can be renamed without this annotation, unless values remain that were stored while the
+ * record implemented one.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

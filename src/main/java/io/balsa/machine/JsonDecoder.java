@@ -5,12 +5,15 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.data.Text;
 import io.balsa.data.TextEncoding;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,14 +51,18 @@ final class JsonDecoder {
   final boolean isEdited; // Whether the codec has defaults.
   Object defaults; // The default of the value that is being read; null if it has none.
   private final List<String> warnings; // Null unless they are wanted.
+  private final byte[] bytes;
+  private BitSet soleFields; // By the offsets of their names; null until they are needed.
   private int depth;
 
   private JsonDecoder(
+      byte[] bytes,
       JsonParser parser,
       boolean isCommand,
       RecordTracker tracker,
       Object defaults,
       List<String> warnings) {
+    this.bytes = bytes;
     this.parser = parser;
     this.isCommand = isCommand;
     this.tracker = tracker;
@@ -89,7 +96,8 @@ final class JsonDecoder {
         throw new IllegalArgumentException("JSON: empty, expected " + type.getSimpleName());
       }
       Object value =
-          new JsonDecoder(parser, isCommand, tracker, defaults, warnings).value(JsonTypes.of(type));
+          new JsonDecoder(bytes, parser, isCommand, tracker, defaults, warnings)
+              .value(JsonTypes.of(type));
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("JSON: text after the end of the value");
       }
@@ -196,6 +204,37 @@ final class JsonDecoder {
     }
   }
 
+  /** Returns whether the current field is the only one of its object, and holds an object. */
+  boolean isSoleFieldWithObject() throws IOException {
+    if (soleFields == null) {
+      soleFields = findSoleFields();
+    }
+    return soleFields.get(offset(parser));
+  }
+
+  /** The parser cannot look ahead. One pass answers for all fields, which keeps the time linear. */
+  private BitSet findSoleFields() throws IOException {
+    BitSet found = new BitSet();
+    try (JsonParser ahead = FACTORY.createParser(bytes)) {
+      for (JsonToken token = ahead.nextToken(); token != null; token = ahead.nextToken()) {
+        JsonStreamContext object = ahead.getParsingContext();
+        if (token == JsonToken.FIELD_NAME && object.getCurrentIndex() == 0) {
+          int first = offset(ahead);
+          object.setCurrentValue(first);
+          found.set(first, ahead.nextToken() == JsonToken.START_OBJECT);
+        } else if (token == JsonToken.FIELD_NAME) {
+          found.clear((Integer) object.getCurrentValue());
+        }
+      }
+    }
+    return found;
+  }
+
+  private static int offset(JsonParser parser) {
+    JsonLocation token = parser.currentTokenLocation(); // It counts either characters or bytes.
+    return Math.toIntExact(Math.max(token.getCharOffset(), token.getByteOffset()));
+  }
+
   void expect(boolean holds, String expected) throws IOException {
     if (!holds) {
       throw wrong(expected);
@@ -220,6 +259,32 @@ final class JsonDecoder {
 
   IllegalArgumentException found(String text, String expected) {
     return refusal("found " + quoted(text) + ", expected " + expected);
+  }
+
+  /**
+   * Refuses two fields that exclude each other, such as two variants. The current token is a field
+   * or the end of their object.
+   *
+   * @param surplus the field that the advice removes
+   */
+  IllegalArgumentException conflict(String kept, String surplus) {
+    String reason =
+        Text.format(
+            "found both %s and %s, expected only one of them", quoted(surplus), quoted(kept));
+    if (isCommand) {
+      return refusal(reason);
+    }
+    JsonStreamContext around = parser.getParsingContext();
+    around = parser.currentToken() == JsonToken.FIELD_NAME ? around.getParent() : around;
+    String patch = "{" + JsonEncoder.quoted(surplus) + ":null}";
+    for (; around.inObject(); around = around.getParent()) {
+      patch = "{" + JsonEncoder.quoted(around.getCurrentName()) + ":" + patch + "}";
+    }
+    return refusal(
+        around.inRoot()
+            ? Text.format(
+                "%s: to remove %s, apply the merge patch %s", reason, quoted(surplus), patch)
+            : reason + ": write the whole list again without one");
   }
 
   private static String quoted(String text) {

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes the implementations of a sealed interface as JSON. A record is wrapped in an
@@ -12,6 +14,10 @@ import java.util.Set;
  * string.
  */
 final class JsonVariants extends JsonType {
+  private static final String SEALING_ADVICE =
+      "; if the value was stored before its type was sealed, wrap it in its record's name, or read"
+          + " it as that record's class";
+
   private final Map<Class<?>, JsonType> byClass = new LinkedHashMap<>();
   private final JsonNames<RecordShape> records = new JsonNames<>();
   private final JsonNames<Object> constants = new JsonNames<>();
@@ -19,6 +25,23 @@ final class JsonVariants extends JsonType {
 
   JsonVariants(Class<?> raw) {
     super(raw);
+  }
+
+  /** Returns the names of all variants of the sealed interfaces above a variant. */
+  static Set<String> namesAround(Class<?> variant) {
+    return sealedAbove(variant).flatMap(JsonVariants::namesBelow).collect(Collectors.toSet());
+  }
+
+  private static Stream<Class<?>> sealedAbove(Class<?> type) {
+    return Stream.of(type.getInterfaces())
+        .filter(Class::isSealed)
+        .flatMap(sealed -> Stream.concat(Stream.of(sealed), sealedAbove(sealed)));
+  }
+
+  private static Stream<String> namesBelow(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(JsonVariants::namesBelow)
+        : Stream.of(JsonNames.encoded(type, type.getSimpleName()), type.getSimpleName());
   }
 
   void add(JsonType variant) {
@@ -46,13 +69,44 @@ final class JsonVariants extends JsonType {
       return ambiguity.read(in);
     }
     if (constants.isEmpty() || in.parser.currentToken() != JsonToken.VALUE_STRING) {
-      return RecordShape.readWrapped(in, records);
+      boolean isNamed =
+          in.parser.currentToken() == JsonToken.START_OBJECT
+              && in.parser.nextToken() == JsonToken.FIELD_NAME;
+      if (!isNamed) {
+        throw in.wrong("an object with " + records.expected());
+      }
+      return readWrapped(in, records, in.isCommand ? "" : SEALING_ADVICE);
     }
     Object constant = constants.get(in.parser.getText());
     if (constant == null) {
       throw in.wrong(constants.expected());
     }
     return constant;
+  }
+
+  /**
+   * Reads a wrapped record, whose name is the current token.
+   *
+   * @param advice ends the error for a name that is no variant's
+   */
+  static Object readWrapped(JsonDecoder in, JsonNames<RecordShape> variants, String advice)
+      throws IOException {
+    String name = in.parser.getText();
+    RecordShape variant = variants.get(name);
+    if (variant == null) {
+      IllegalArgumentException unknown = in.wrong("an object with " + variants.expected() + advice);
+      in.parser.nextToken();
+      String second = in.parser.skipChildren().nextFieldName();
+      throw variants.get(second) == null ? unknown : in.conflict(second, name);
+    }
+    in.parser.nextToken();
+    Object record = variant.readContent(in);
+    String second = in.parser.nextFieldName();
+    if (second != null) {
+      // A merge patch adds its fields at the end, so the later of two variants is the wanted one.
+      throw variants.get(second) == null ? in.conflict(name, second) : in.conflict(second, name);
+    }
+    return record;
   }
 
   @Override

@@ -23,7 +23,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A record, or a Kotlin {@code object}, which is treated as a record without components. */
+/**
+ * Reads and writes a record, or a Kotlin {@code object}, which is treated as a record without
+ * components.
+ *
+ * <p>A plain record is written <i>bare</i>, as in {@code {"balance":5}}. A variant of a sealed
+ * interface is <i>wrapped</i>, as in {@code {"Account":{"balance":5}}}. Either reads both forms,
+ * because its type may have been sealed or unsealed since a value was stored.
+ */
 final class RecordShape extends JsonType {
   private static final Object[] NO_ARGUMENTS = {};
   private static final Object ABSENT = new Object();
@@ -37,7 +44,10 @@ final class RecordShape extends JsonType {
   private final Component[] components;
   private final JsonType[] types;
   private final JsonNames<Integer> indexes = new JsonNames<>();
-  private final JsonNames<RecordShape> ownName = new JsonNames<>(); // Empty if it is not wrapped.
+  private final JsonNames<RecordShape> ownName = new JsonNames<>();
+  private final boolean isVariant;
+  // Its encoded name, and for a variant also the names of the other variants.
+  private final Set<String> wrapperNames;
   private final Set<String> removed;
   private final String opening;
   private final Constructor<?> constructor; // Null for a singleton.
@@ -70,10 +80,10 @@ final class RecordShape extends JsonType {
     singleton = raw.isRecord() ? null : open(raw.getDeclaredField("INSTANCE"));
     Removed annotation = raw.getAnnotation(Removed.class);
     removed = annotation == null ? Set.of() : Set.copyOf(Arrays.asList(annotation.value()));
-    if (isVariant(raw)) {
-      addTo(ownName);
-    }
-    opening = ownName.isEmpty() ? "{" : "{" + JsonEncoder.quoted(tag()) + ":{";
+    isVariant = isVariant(raw);
+    addTo(ownName);
+    wrapperNames = isVariant ? JsonVariants.namesAround(raw) : Set.of(tag());
+    opening = isVariant ? "{" + JsonEncoder.quoted(tag()) + ":{" : "{";
   }
 
   static boolean supports(Class<?> type) {
@@ -118,37 +128,53 @@ final class RecordShape extends JsonType {
 
   @Override
   Object read(JsonDecoder in) throws IOException {
-    return ownName.isEmpty() ? readComponents(in) : readWrapped(in, ownName);
-  }
-
-  static Object readWrapped(JsonDecoder in, JsonNames<RecordShape> variants) throws IOException {
-    boolean isNamed =
-        in.parser.currentToken() == JsonToken.START_OBJECT
-            && in.parser.nextToken() == JsonToken.FIELD_NAME;
-    RecordShape variant = isNamed ? variants.get(in.parser.getText()) : null;
-    if (variant == null) {
-      throw in.wrong("an object with " + variants.expected());
-    }
-    in.parser.nextToken();
-    Object record = variant.readComponents(in);
-    in.expect(in.parser.nextToken() == JsonToken.END_OBJECT, "no second field");
-    return record;
-  }
-
-  private Object readComponents(JsonDecoder in) throws IOException {
     in.expectToken(JsonToken.START_OBJECT, "an object");
+    return in.parser.nextToken() == JsonToken.FIELD_NAME && isWrapper(in)
+        ? JsonVariants.readWrapped(in, ownName, "")
+        : readFields(in, /* isBare= */ true);
+  }
+
+  /** Returns whether the current field, which is an object's first, wraps a record. */
+  private boolean isWrapper(JsonDecoder in) throws IOException {
+    String name = in.parser.getText();
+    if (!wrapperNames.contains(name)) {
+      return false;
+    }
+    // If a name could be a wrapper or a component, the form that this class writes decides.
+    return isVariant
+        ? !isComponent(name) || in.isSoleFieldWithObject()
+        : !isComponent(name) && in.isSoleFieldWithObject();
+  }
+
+  private boolean isComponent(String name) {
+    return indexes.get(name) != null || removed.contains(name);
+  }
+
+  /** Reads the object inside a wrapper, which begins with the current token. */
+  Object readContent(JsonDecoder in) throws IOException {
+    in.expectToken(JsonToken.START_OBJECT, "an object");
+    in.parser.nextToken();
+    return readFields(in, /* isBare= */ false);
+  }
+
+  /** Reads the rest of an object, whose first field or end is the current token. */
+  private Object readFields(JsonDecoder in, boolean isBare) throws IOException {
     Object[] values = new Object[types.length];
     Arrays.fill(values, ABSENT);
     Object defaults = raw.isInstance(in.defaults) ? in.defaults : null;
-    List<String> unknown = in.isEdited ? new ArrayList<>() : null;
+    List<String> fields = new ArrayList<>();
+    String wrapper = null; // An unknown field that looks like a wrapper.
     in.tracker.beginReading(raw);
-    while (in.parser.nextToken() == JsonToken.FIELD_NAME) {
-      Integer index = indexes.get(in.parser.getText());
+    for (; in.parser.currentToken() == JsonToken.FIELD_NAME; in.parser.nextToken()) {
+      String name = in.parser.getText();
+      fields.add(name);
+      Integer index = indexes.get(name);
       if (index == null) {
-        if (in.isEdited && !removed.contains(in.parser.getText())) {
-          unknown.add(in.parser.getText());
-        }
         in.skipUnknown(indexes, removed);
+        boolean isObject = in.parser.currentToken() == JsonToken.END_OBJECT;
+        if (isObject && wrapperNames.contains(name) && !isComponent(name)) {
+          wrapper = name;
+        }
       } else {
         in.expect(values[index] == ABSENT, "only one of the component's two names");
         in.parser.nextToken();
@@ -156,8 +182,15 @@ final class RecordShape extends JsonType {
         values[index] = in.nested(types[index], components[index].label(), ownDefault);
       }
     }
+    if (isBare) {
+      checkBare(in, fields, wrapper, values);
+    }
     if (in.isEdited) {
-      checkEdited(in, unknown, values, defaults != null);
+      checkEdited(
+          in,
+          fields.stream().filter(name -> !isComponent(name)).toList(),
+          values,
+          defaults != null);
     }
     if (defaults != null) {
       Arrays.setAll(values, i -> values[i] == ABSENT ? component(defaults, i) : values[i]);
@@ -165,6 +198,24 @@ final class RecordShape extends JsonType {
     Object record = create(in, values);
     in.tracker.endReading(record);
     return record;
+  }
+
+  /**
+   * Refuses an object whose data may be inside an unknown field, because the record would get
+   * defaults in place of that data.
+   */
+  private void checkBare(JsonDecoder in, List<String> fields, String wrapper, Object[] found) {
+    if (wrapper != null && (isVariant || Stream.of(found).anyMatch(each -> each == ABSENT))) {
+      // A merge patch adds its fields at the end, so a leading component is the older data.
+      String first = fields.getFirst();
+      throw isComponent(first)
+          ? in.conflict(first, wrapper)
+          : in.conflict(wrapper, first.equals(wrapper) ? fields.get(1) : first);
+    }
+    if (isVariant && !fields.isEmpty() && fields.stream().noneMatch(this::isComponent)) {
+      // The field may name a variant that only other code knows.
+      throw in.found(fields.getFirst(), "an object with " + ownName.expected());
+    }
   }
 
   private void checkEdited(
@@ -226,7 +277,7 @@ final class RecordShape extends JsonType {
       out.separate();
       out.json.append(unknownComponents);
     }
-    out.json.append(ownName.isEmpty() ? "}" : "}}");
+    out.json.append(isVariant ? "}}" : "}");
     out.component = outer;
   }
 

@@ -147,7 +147,7 @@ class JsonCodecTest {
           {"at":"noon"}                        | found 'noon', expected Instant
           {"table":{"x":[]}}                   | found 'x', expected Integer
           {"shape":{"java.io.File":{}}}        | expected an object with one of [Circle, Group, Nothing]
-          {"shape":{"Nothing":{},"Group":{}}}  | expected no second field
+          {"shape":{"Nothing":{},"Group":{}}}  | found both 'Nothing' and 'Group', expected only one
           {"shape":{"Circle":{"radius":-1}}}   | negative radius
           {"flag":true,"flag":true}            | Duplicate
           {} {}                                | text after the end
