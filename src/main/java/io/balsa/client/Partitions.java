@@ -18,7 +18,8 @@ import java.util.function.Function;
  * and the later work has larger fencing tokens.
  *
  * <p>An instance whose partitions all keep failing leaves them to the other instances for up to 32
- * s, and then tries again. The last instance keeps its partitions.
+ * s, and then tries again once there are fewer instances than partitions. The last instance keeps
+ * its partitions. A partition that always fails cancels the work of other partitions at most once.
  */
 @VertxGen
 public interface Partitions {

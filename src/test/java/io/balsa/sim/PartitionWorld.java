@@ -11,6 +11,7 @@ import io.balsa.mvcc.command.KeyRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ import java.util.stream.IntStream;
  *
  * <p>Then the faults end. All partitions must be worked again, in balanced shares. Single joins and
  * leaves follow, each of which may move only that instance's share. Last comes one lasting failure
- * of the work: a broken instance, a poisoned partition, or an outage of all instances' database.
+ * of the work: a broken instance, poisoned partitions, or an outage of all instances' database.
  */
 final class PartitionWorld {
   private static final long TTL_SECONDS = 5;
@@ -81,6 +82,7 @@ final class PartitionWorld {
   private final Map<Integer, Long> lastFeedTokens = new TreeMap<>(); // By count.
   private final Map<String, Integer> topics = new TreeMap<>(); // The other names' counts.
   private final Set<Slot> poisoned = new HashSet<>();
+  private final List<Slot> cancelled = new ArrayList<>(); // One for each cancelled run.
   private Simulation cluster;
   private ClientOperator operator;
   private int newestCount;
@@ -233,9 +235,12 @@ final class PartitionWorld {
 
     Violation.unless(isAtRest(), "unworked or unbalanced after %d ms: %s", millis, running);
     long share = (joins ? running : before).stream().filter(run -> run.instance == changed).count();
+    long moved = running.stream().filter(run -> !before.contains(run)).count();
+    // After a leave, an instance that has withdrawn may return, and take over the share once more.
     Violation.unless(
-        runs - runsBefore == share,
-        "%d partitions have moved for a share of %d: %s, then %s",
+        moved == share && runs - runsBefore <= (joins ? share : 2 * share),
+        "%d partitions have moved in %d steps for a share of %d: %s, then %s",
+        moved,
         runs - runsBefore,
         share,
         before,
@@ -290,21 +295,32 @@ final class PartitionWorld {
     await(RESUME_MILLIS_MAX, "the mended instance has its share", this::isAtRest);
   }
 
+  /** Checks that each poisoned partition cancels each healthy one of its name at most once. */
   private void outlastPoison() {
-    Run victim = running.get(random.nextInt(running.size()));
-    String name = victim.slot.name();
-    boolean isWholeShare =
-        liveRuns(name).stream().filter(run -> run.instance == victim.instance).count() == 1;
-    List<Run> bystanders =
-        running.stream()
-            .filter(run -> run != victim && !(isWholeShare && run.slot.name().equals(name)))
-            .toList();
-    poison(victim.slot);
-    pass(60_000);
-    Violation.unless(
-        running.containsAll(bystanders), "the poison of %s has moved others: %s", victim, running);
+    List<Run> before = List.copyOf(running);
+    for (int i = random.nextInt(4); i >= 0; i--) {
+      poison(before.get(random.nextInt(before.size())).slot);
+    }
+    List<Run> healthy = before.stream().filter(run -> !run.isDoomed()).toList();
+    cancelled.clear();
+    pass(120_000);
+    for (Run run : healthy) {
+      String name = run.slot.name();
+      boolean movesAny =
+          counts(newestCount).get(name) > instances.size()
+              && instances.stream().anyMatch(each -> !worksAny(each, name, healthy));
+      long allowed =
+          movesAny ? poisoned.stream().filter(slot -> slot.name().equals(name)).count() : 0;
+      int times = Collections.frequency(cancelled, run.slot);
+      Violation.unless(
+          times <= allowed, "the poison of %s has cancelled %s %d times", poisoned, run, times);
+    }
     mend();
-    await(RESUME_MILLIS_MAX, "the partition is worked again", this::isAtRest);
+    await(RESUME_MILLIS_MAX, "the partitions are worked again", this::isAtRest);
+  }
+
+  private static boolean worksAny(Instance instance, String name, List<Run> runs) {
+    return runs.stream().anyMatch(run -> run.instance == instance && run.slot.name().equals(name));
   }
 
   private void outlastOutage() {
@@ -514,6 +530,9 @@ final class PartitionWorld {
 
     private void stop() {
       isCancelled = true;
+      if (!ended.future().isComplete()) {
+        cancelled.add(slot);
+      }
       int millisMax = isDisturbed && random.nextInt(10) == 0 ? 10_000 : 300;
       instance.scheduler.after(random.nextInt(millisMax), () -> end(null));
     }

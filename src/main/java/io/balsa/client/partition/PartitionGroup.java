@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -76,11 +77,15 @@ public final class PartitionGroup {
   }
 
   /**
-   * Returns the stored plan if it is balanced, and otherwise the next plan. Instances of 0.11.0
-   * know no weights, and keep any balanced plan.
+   * Returns whether an instance that has withdrawn should return, because the present instances
+   * with its count are fewer than the partitions, or do not outnumber those with another count.
    */
-  PartitionPlan expectedPlan() {
-    return plan.equals(plan.next(oldestFirst(), id -> 0)) ? plan : nextPlan();
+  public boolean needsInstance(int count) {
+    Map<Integer, Long> others =
+        presences.values().stream()
+            .collect(Collectors.groupingBy(each -> each.instance().count(), Collectors.counting()));
+    long peers = Objects.requireNonNullElse(others.remove(count), 0L);
+    return peers < count || others.values().stream().anyMatch(rivals -> rivals >= peers);
   }
 
   /**

@@ -20,6 +20,11 @@ public record PartitionKeys(String prefix) {
     return group() + count + "/";
   }
 
+  /** Returns the prefix of the lock at which instances with this count wait to return. */
+  public String returns(int count) {
+    return prefix + "return/" + count + "/";
+  }
+
   /** Returns the prefix of the locks of all partitions, whatever their count. */
   public String owners() {
     return prefix + "owner/";

@@ -63,7 +63,7 @@ public record PartitionReport(String name, List<Partition> partitions, List<Stan
         holders.merge(key.substring(0, key.lastIndexOf('/') + 1), item, older);
       }
     }
-    PartitionPlan plan = group.expectedPlan();
+    PartitionPlan plan = group.nextPlan();
     Map<Integer, Partition> partitions = new TreeMap<>();
     List<Standby> standby = new ArrayList<>();
     for (PartitionPlan.Instance instance : group.oldestFirst()) {

@@ -9,6 +9,8 @@
  *       work keeps failing deletes it for a while.
  *   <li>{@code group/plan} assigns each partition to an instance. Any instance may replace it.
  *   <li>The keys below {@code owner/COUNT/PARTITION/} are the queue of that partition's lock.
+ *   <li>The keys below {@code return/COUNT/} are the queue of the instances that have deleted their
+ *       presences, and wait until they are needed again.
  * </ul>
  *
  * <p>The plan only tells an instance which locks to request. The locks alone decide who owns a

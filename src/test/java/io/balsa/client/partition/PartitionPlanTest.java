@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,9 +72,7 @@ class PartitionPlanTest {
         }
         assertThat(next.next(present, this::weight)).isEqualTo(next);
         assertThat(PartitionPlan.parse(next.toJson().toBuffer())).isEqualTo(next);
-        // In a rollout, the next change may find a plan of the released planner.
-        boolean isRollout = history % 2 == 0 && count >= present.size() + 1;
-        plan = isRollout && random.nextBoolean() ? ReleasedPlanner.next(plan, present) : next;
+        plan = next;
       }
     }
   }
@@ -106,29 +105,96 @@ class PartitionPlanTest {
           }
         }
         PartitionPlan ours = plan.next(present, this::weight);
-        PartitionPlan theirs = ReleasedPlanner.next(plan, present);
-        PartitionPlan answer = theirs.next(present, this::weight);
+        PartitionPlan theirs = releasedNext(plan, present);
 
-        for (PartitionPlan written : List.of(ours, answer)) {
-          PartitionPlan read = PartitionPlan.parse(written.toJson().toBuffer());
-          assertThat(ReleasedPlanner.next(read, present)).isEqualTo(written);
-          assertThat(read.next(present, this::weight)).isEqualTo(written);
-        }
-        assertThat(theirs.next(present, id -> 0)).isEqualTo(theirs);
-        assertOnlyIdleInstancesGain(theirs, answer);
-        plan = List.of(ours, theirs, answer).get(random.nextInt(3));
+        assertThat(releasedNext(ours, present).shares()).isEqualTo(ours.shares());
+        assertThat(theirs.next(present, this::weight)).isEqualTo(theirs);
+        plan = random.nextBoolean() ? ours : theirs;
       }
     }
   }
 
-  private static void assertOnlyIdleInstancesGain(PartitionPlan before, PartitionPlan after) {
-    after
-        .shares()
-        .forEach(
-            (id, share) ->
-                assertThat(before.shares().getOrDefault(id, share))
-                    .as("%s, then %s", before, after)
-                    .isEqualTo(share));
+  /** Returns what an instance of the last release makes of a stored plan. */
+  private PartitionPlan releasedNext(PartitionPlan plan, List<Instance> present) {
+    ReleasedPlanner read =
+        plan.equals(PartitionPlan.NONE)
+            ? new ReleasedPlanner(0, Map.of())
+            : ReleasedPlanner.parse(plan.toJson().toBuffer());
+    return PartitionPlan.parse(read.next(present, this::weight).toJson().toBuffer());
+  }
+
+  @Test
+  void aNewcomerGetsThePartitionThatWasAbandonedLast() {
+    Instance a = new Instance("a", 3);
+    PartitionPlan plan = parse("{'count':3,'shares':{'a':'2','b':'0','x':'1'}}");
+
+    PartitionPlan next =
+        plan.next(List.of(a, new Instance("b", 3)), id -> 0)
+            .next(List.of(a), id -> 0)
+            .next(List.of(a, new Instance("c", 3)), id -> 0);
+
+    assertThat(next.toJson().encode().replace('"', '\''))
+        .isEqualTo("{'count':3,'shares':{'a':'1-2','c':'0'},'abandoned':['1','0']}");
+  }
+
+  private static PartitionPlan parse(String json) {
+    return PartitionPlan.parse(Buffer.buffer(json.replace('\'', '"')));
+  }
+
+  /**
+   * An instance withdraws if its whole share is poisoned, and returns under a new ID if there are
+   * fewer instances than partitions. Several may do so before the next plan.
+   */
+  @Test
+  void eachPoisonedPartitionMovesHealthyOnesAtMostOnce() {
+    for (int history = 0; history < 100; history++) {
+      name = random.nextLong();
+      int count = 2 + random.nextInt(15);
+      List<Instance> present = new ArrayList<>();
+      PartitionPlan plan = PartitionPlan.NONE;
+      for (int step = 0; step < 15; step++) { // Earlier rollouts have abandoned partitions too.
+        if (present.size() <= 2 || random.nextInt(5) < 3) {
+          present.add(new Instance("early" + step, count));
+        } else {
+          present.remove(random.nextInt(present.size()));
+        }
+        plan = plan.next(present, this::weight);
+      }
+      BitSet healthy = new BitSet();
+      random.ints(1 + random.nextInt(2 * count), 0, count).forEach(healthy::set);
+      int instances = present.size();
+      int disturbances = 0;
+      for (int step = 0; step < 40; step++) {
+        for (Instance each : List.copyOf(present)) {
+          BitSet share = plan.shareOf(each.id());
+          boolean fails = !share.isEmpty() && !share.intersects(healthy);
+          if (fails && random.nextBoolean()) {
+            present.remove(each);
+          }
+        }
+        while (present.size() < Math.min(instances, count) && random.nextBoolean()) {
+          present.add(new Instance(step + "-" + present.size(), count));
+        }
+        PartitionPlan next = plan.next(present, this::weight);
+        disturbances += movesAny(healthy, plan, next) ? 1 : 0;
+        plan = PartitionPlan.parse(next.toJson().toBuffer());
+      }
+
+      assertThat(disturbances)
+          .as("%d instances, healthy %s, %s", instances, healthy, plan)
+          .isLessThanOrEqualTo(instances < count ? count - healthy.cardinality() : 0);
+    }
+  }
+
+  private static boolean movesAny(BitSet partitions, PartitionPlan before, PartitionPlan after) {
+    for (String instance : before.shares().keySet()) {
+      BitSet lost = before.shareOf(instance);
+      lost.andNot(after.shareOf(instance));
+      if (lost.intersects(partitions)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void assertBalanced(PartitionPlan plan, List<Instance> instances) {
@@ -165,6 +231,8 @@ class PartitionPlanTest {
       strings = {
         "",
         "{\"count\":1,\"shares\":{\"a\":\"0\",\"b\":\"0\"}}",
+        "{\"count\":1,\"shares\":{},\"abandoned\":[\"0\",\"0\"]}",
+        "{\"count\":6,\"shares\":{},\"abandoned\":[\"6\"]}",
         "{\"count\":4097,\"shares\":{}}",
         "{\"count\":6,\"shares\":{\"a\":\"0-6\"}}",
         "{\"count\":6,\"shares\":{\"a\":\"3-1\"}}",

@@ -28,17 +28,20 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how instances share out partitions, in virtual time. */
 class PartitionsTest {
   private final ClientCluster cluster = new ClientCluster(Seed.of(PartitionsTest.class));
   private final LogLines log = LogLines.of(RoutineLoop.class.getPackage());
+  private final List<Integer> cancellations = new ArrayList<>(); // Of healthy partitions.
   private int starts;
   private int presences;
   private int presencesMin = Integer.MAX_VALUE; // After any deletion.
@@ -281,6 +284,76 @@ class PartitionsTest {
 
     assertThat(absences().getFirst()).isLessThanOrEqualTo(8_000);
     assertThat(absences()).anyMatch(millis -> millis >= 16_000);
+  }
+
+  /** Returns instances at rest, whose work fails for the poisoned partitions and otherwise runs. */
+  private List<Instance> poisonedAtRest(int instances, int count, IntPredicate isPoisoned) {
+    Promise<Void> poisoning = Promise.promise();
+    Function<PartitionScope, Future<Void>> work =
+        scope ->
+            isPoisoned.test(scope.partition())
+                ? Future.any(poisoning.future(), scope.cancelled()).compose(none -> fail(scope))
+                : scope.cancelled().andThen(none -> cancellations.add(scope.partition()));
+    List<Instance> all = IntStream.range(0, instances).mapToObj(i -> started(count, work)).toList();
+    cluster.advance(3_000);
+    cancellations.clear();
+    poisoning.complete();
+    return all;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 2, 1", "3, 2, 1", "6, 3, 2"})
+  @Tag("extended")
+  void poisonedPartitionsNeverCancelAHealthyOneThatHasAnInstanceToItself(
+      int instances, int count, int poisoned) {
+    poisonedAtRest(instances, count, partition -> partition < poisoned);
+
+    cluster.advance(200_000);
+
+    assertThat(absences()).hasSizeGreaterThan(4);
+    assertThat(cancellations).isEmpty();
+  }
+
+  @Test
+  void instancesThatHaveWithdrawnReturnOneAtATimeWhenTheyAreNeeded() {
+    countPresences(2);
+    List<Instance> all = poisonedAtRest(4, 2, partition -> partition == 0);
+    Instance healthy = all.stream().filter(each -> each.worked.contains(1)).findAny().orElseThrow();
+    List<Instance> others = all.stream().filter(each -> each != healthy).toList();
+    cluster.until("three withdrawals", () -> absences().size() == 3);
+    all.forEach(each -> each.work = PartitionScope::cancelled);
+    cluster.advance(35_000);
+
+    assertThat(presences).isEqualTo(2);
+    assertThat(others).allMatch(each -> each.unworked().equals(OptionalInt.of(0)));
+
+    cluster.await(healthy.routine.close());
+    cluster.advance(1_000);
+    assertThat(presences).isEqualTo(2);
+    assertThat(others).map(each -> each.worked.size()).containsExactlyInAnyOrder(0, 1, 1);
+
+    others.forEach(each -> assertThat(cluster.millisUntil(each.routine.close())).isLessThan(500));
+    cluster.advance(11_000); // The plan lasts until its writer's idle lease is revoked.
+    RangeOptions keys = new RangeOptions().setPrefix(Buffer.buffer("balsa/partitions/"));
+    assertThat(cluster.await(cluster.client().range(keys)).items()).isEmpty();
+    assertThat(log.find("WARN", "could not start")).isEmpty();
+  }
+
+  @Test
+  void anInstanceThatHasWithdrawnReturnsToKeepItsCountInEffect() {
+    countPresences(2);
+    List<Instance> all = poisonedAtRest(3, 2, partition -> partition == 0);
+    cluster.until("a withdrawal", () -> absences().size() == 1);
+    all.forEach(each -> each.work = PartitionScope::cancelled);
+    cluster.advance(10_000);
+    assertThat(presences).isEqualTo(2);
+
+    for (int i = 0; i < 2; i++) {
+      new Instance().start(3);
+    }
+    cluster.advance(1_000);
+
+    assertThat(presences).isEqualTo(3);
   }
 
   @Test
