@@ -109,7 +109,7 @@ final class OutageWorld {
   }
 
   private void begin(Outage outage, long millis) {
-    long spared = outage == Outage.MAJORITY_KILLED ? 1 + random.nextInt(3) : 0;
+    long spared = outage == Outage.MAJORITY_KILLED ? 1L + random.nextInt(3) : 0;
     for (SimMember member : cluster.members()) {
       member.downUntil = cluster.timeline.now() + millis * Timeline.MILLIS;
       switch (outage) {

@@ -53,7 +53,6 @@ public final class LeaseClock {
   private static final class Timer {
     final long id;
     long renewals;
-    long ttlNanos;
     long recordedNanos; // What the log says that it has; all of it if nothing is recorded.
     long dueNanos;
     long endNanos; // Invariant: not before it is due.
@@ -104,9 +103,8 @@ public final class LeaseClock {
       put(position, timer);
     }
     timer.renewals = lease.renewals();
-    timer.ttlNanos = nanos(lease.ttlSeconds());
     timer.recordedNanos = nanos(lease.remainingSeconds());
-    long left = timer.ttlNanos - (nowNanos - renewedNanos);
+    long left = nanos(lease.ttlSeconds()) - (nowNanos - renewedNanos);
     timer.dueNanos = nowNanos + Math.min(left, timer.recordedNanos);
     timer.isInherited = led && renewedNanos - promotedNanos < 0;
     findEnd(timer);
@@ -126,11 +124,10 @@ public final class LeaseClock {
       if (timer.dueNanos - nowNanos > timer.recordedNanos) {
         timer.dueNanos = nowNanos + timer.recordedNanos;
         findEnd(timer);
-      } else if (!isOwn
-          && timer.hasUsedGrace()
-          && timer.endNanos - timer.dueNanos > timer.ttlNanos) {
+      } else if (!isOwn && timer.hasUsedGrace()) {
         // A new leader can be promoted before it has applied the log, and so give a second grace.
-        timer.endNanos = timer.dueNanos + timer.ttlNanos;
+        long late = Math.min(timer.endNanos - timer.dueNanos, nanos(lease.ttlSeconds()));
+        timer.endNanos = timer.dueNanos + late;
       }
       plan(timer, nowNanos);
       settle(timer);
