@@ -35,7 +35,7 @@ final class JsonVariants extends JsonType {
   private static Stream<Class<?>> sealedAbove(Class<?> type) {
     return Stream.of(type.getInterfaces())
         .filter(Class::isSealed)
-        .flatMap(sealed -> Stream.concat(Stream.of(sealed), sealedAbove(sealed)));
+        .flatMap(parent -> Stream.concat(Stream.of(parent), sealedAbove(parent)));
   }
 
   private static Stream<String> namesBelow(Class<?> type) {
