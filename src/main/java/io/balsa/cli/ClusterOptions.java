@@ -50,8 +50,7 @@ record ClusterOptions(
           "BALSA_CERT",
           "BALSA_KEY",
           "BALSA_USER",
-          LockedCommand.TOKEN_VARIABLE,
-          ProcessTree.MARKER_VARIABLE);
+          LockedCommand.TOKEN_VARIABLE);
 
   static final String SEEDS = "--seeds";
 

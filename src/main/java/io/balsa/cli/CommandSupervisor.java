@@ -26,6 +26,7 @@ final class CommandSupervisor {
   private static final int SIGPIPE = 13;
   private static final int SIGNAL_MAX = 64;
   private static final long LATE_SIGNAL_MILLIS = 250;
+  private static final long CTRL_C_NOTICE_MILLIS = 1_000;
   private static final long POLL_MILLIS = 50;
   private static final long SEARCH_SECONDS = 1;
   private static final long REPORT_SECONDS = 30;
@@ -58,7 +59,7 @@ final class CommandSupervisor {
     anyOf(exitOrLoss, signals.first()).join();
     if (!exitOrLoss.isDone() && isCtrlC()) {
       tree.search(); // A shell may die of the signal, and so hide its worker.
-      anyOf(exitOrLoss, signals.second()).join();
+      awaitAfterCtrlC(anyOf(exitOrLoss, signals.second()));
     }
     if (!exitOrLoss.isDone()) {
       tree.search();
@@ -77,6 +78,16 @@ final class CommandSupervisor {
     return signals.first().join() == StopSignals.SIGINT
         && isInForeground(ProcessHandle.current().pid())
         && isInForeground(tree.child().pid());
+  }
+
+  /** Java cannot tell Ctrl-C from a {@code kill -INT} that has reached only this process. */
+  private void awaitAfterCtrlC(CompletableFuture<?> end) {
+    end.copy().completeOnTimeout(null, CTRL_C_NOTICE_MILLIS, MILLISECONDS).join();
+    if (!end.isDone()) {
+      err.println(
+          "balsa: took SIGINT for Ctrl-C, and waits for the command: repeat it to send SIGTERM");
+    }
+    end.join();
   }
 
   private static boolean isInForeground(long pid) {
@@ -136,15 +147,24 @@ final class CommandSupervisor {
 
   /** Sends SIGTERM once to each process, because many programs take a second one for "abort". */
   private void terminate(List<ProcessHandle> processes) {
-    processes.stream().filter(terminated::add).forEach(ProcessHandle::destroy);
+    List<ProcessHandle> fresh = processes.stream().filter(terminated::add).toList();
+    // An ended process has no name, and a full pipe must not delay the signals.
+    String leftBehind = tree.child().isAlive() ? "" : names(fresh);
+    fresh.forEach(ProcessHandle::destroy);
+    if (!leftBehind.isEmpty()) {
+      err.println("balsa: sent SIGTERM to the command's remaining processes: " + leftBehind);
+    }
   }
 
   private void report(List<ProcessHandle> left) {
-    String names =
-        left.stream()
-            .map(each -> each.pid() + each.info().command().map(" "::concat).orElse(""))
-            .collect(Collectors.joining(", "));
     String state = lost.isDone() ? "still run without the lock" : "still keep the lock";
-    err.println("balsa: these processes " + state + ": " + SafeText.line(names));
+    err.println("balsa: these processes " + state + ": " + names(left));
+  }
+
+  private static String names(List<ProcessHandle> processes) {
+    return SafeText.line(
+        processes.stream()
+            .map(each -> each.pid() + each.info().command().map(" "::concat).orElse(""))
+            .collect(Collectors.joining(", ")));
   }
 }

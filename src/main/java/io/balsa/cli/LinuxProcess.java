@@ -13,12 +13,18 @@ import java.util.stream.Stream;
 /**
  * The facts about a process that Linux shows in {@code /proc}, and {@link ProcessHandle} lacks.
  *
+ * @param session the process ID of the leader of its session
  * @param isZombie whether it has ended, and only waits for its parent to collect the exit code
  * @param isInForeground whether it is in its terminal's foreground group, which Ctrl-C signals
  * @param startTicks when it started, in clock ticks since the boot
  */
 record LinuxProcess(
-    long pid, long parentPid, boolean isZombie, boolean isInForeground, long startTicks) {
+    long pid,
+    long parentPid,
+    long session,
+    boolean isZombie,
+    boolean isInForeground,
+    long startTicks) {
   private static final File PROC = new File("/proc");
   private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
@@ -35,7 +41,12 @@ record LinuxProcess(
     boolean isInForeground = fields[2].equals(fields[5]);
     return Optional.of(
         new LinuxProcess(
-            pid, Long.parseLong(fields[1]), isZombie, isInForeground, Long.parseLong(fields[19])));
+            pid,
+            Long.parseLong(fields[1]),
+            Long.parseLong(fields[3]),
+            isZombie,
+            isInForeground,
+            Long.parseLong(fields[19])));
   }
 
   /** Lists the running processes that are not older than this one, parents first. */

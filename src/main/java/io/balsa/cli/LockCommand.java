@@ -19,12 +19,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -204,7 +205,7 @@ final class LockCommand {
       throw usage(
           "expected one lock, then --, then the command, as in: lock run backup -- ./backup.sh");
     }
-    requireEncodable(command);
+    requireUnchanged(command);
     String prefix = prefixOf(words.size() > command.size() ? words.get(0) : null, job);
     LockOptions how = new LockOptions();
     if (ttl != null) {
@@ -232,16 +233,17 @@ final class LockCommand {
     }
   }
 
-  /** Java would pass a question mark for each character that the locale lacks, as under cron. */
-  private void requireEncodable(List<String> command) {
-    Charset locale = Charset.forName(System.getProperty("native.encoding"));
-    for (String word : command) {
-      if (!locale.newEncoder().canEncode(word)) {
-        throw usage(
-            Text.format(
-                "the argument %s cannot be passed in this locale (%s): set LC_ALL=C.UTF-8",
-                SafeText.line(word), locale));
-      }
+  private void requireUnchanged(List<String> command) {
+    Optional<String> changed = TypedArguments.firstChangedForChild(command);
+    if (changed.isPresent()) {
+      String advice =
+          TypedArguments.CHARSET.equals(StandardCharsets.UTF_8)
+              ? "pass it in an environment variable"
+              : "set LC_ALL=C.UTF-8";
+      throw usage(
+          Text.format(
+              "the argument %s cannot be passed on unchanged in this locale (%s): %s",
+              SafeText.line(changed.get()), TypedArguments.CHARSET, advice));
     }
   }
 

@@ -53,7 +53,7 @@ class LockRunStopTest {
   private static final String BELOW_SHELL = "sh -c 'sh worker; exit'";
   private static final String BELOW_BASH = "bash -c 'sh worker; exit'";
   private static final String RUN = "exec balsa lock run report -- ";
-  private static final char CTRL_C = 3;
+  private static final String CTRL_C = "\3";
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
   @TempVertx private static Vertx vertx;
@@ -101,20 +101,29 @@ class LockRunStopTest {
 
   /** Starts a line of shell code, and waits for its first worker. */
   private void start(String line) throws IOException {
+    start(line, "");
+  }
+
+  private void start(String line, String input) throws IOException {
     process =
         launcher.shell(line).redirectErrorStream(true).redirectOutput(file("log").toFile()).start();
+    type(input);
     until("a worker runs", () -> !lines("workers").isEmpty());
     process.descendants().forEach(started::add);
   }
 
   private void startInTerminal(String line) throws IOException {
-    Subprocess.assumeInstalled("script");
-    Files.writeString(file("typed"), line);
-    start("exec script -qec 'exec sh typed' /dev/null");
+    startInTerminal(line, "");
   }
 
-  private void type(char key) throws IOException {
-    process.getOutputStream().write(key);
+  private void startInTerminal(String line, String input) throws IOException {
+    Subprocess.assumeInstalled("script");
+    Files.writeString(file("typed"), line);
+    start("exec script -qec 'exec sh typed' /dev/null", input);
+  }
+
+  private void type(String keys) throws IOException {
+    process.getOutputStream().write(keys.getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
   }
 
@@ -199,6 +208,10 @@ class LockRunStopTest {
     awaitSignal("TERM");
     awaitWorkerInLog();
     assertThat(finishUnderTheLock()).isEqualTo(code);
+    assertThat(lines("log"))
+        .containsOnlyOnce(
+            "balsa: sent SIGTERM to the command's remaining processes: %d %s"
+                .formatted(workers().getFirst(), Path.of("/bin/sh").toRealPath()));
   }
 
   private long pidOf(String target) {
@@ -227,7 +240,10 @@ class LockRunStopTest {
   @ValueSource(
       strings = {
         RUN + "sh -c 'env -i sh worker; exit'",
-        RUN + "sh -c '(setsid sh worker &); exec sleep 600'",
+        RUN + "sh -c '(sh worker &); exec sleep 600'",
+        RUN + "sh -c 'setsid sh worker; exit'",
+        RUN + "setsid sh -c '(sh worker &); exec sleep 600'",
+        RUN + "sh -c 'setsid sh -c \"(sh worker &); exec sleep 600\"; exit'",
         RUN + "sh -c 'balsa lock run inner -- sh -c \"sh worker &\"; exec sleep 600'",
         "export JAVA_OPTS=-Dos.name=FreeBSD; " + RUN + BELOW_SHELL
       })
@@ -247,7 +263,7 @@ class LockRunStopTest {
   void anOrdinaryExitReleasesTheLockAndLeavesTheBackgroundAlone(int code) throws Exception {
     start(RUN + "sh -c 'sh worker & read line; exit " + code + "'");
 
-    type('\n');
+    type("\n");
 
     assertThat(exitCode()).isEqualTo(code);
     assertThat(isLocked()).isFalse();
@@ -264,6 +280,79 @@ class LockRunStopTest {
 
     assertThat(finishUnderTheLock()).isZero();
     assertThat(lines("signals")).isEmpty();
+  }
+
+  // ---- Daemons
+
+  /** Writes a script that runs one step, and then restarts its service, which is the worker. */
+  private void writeMaintenance(String daemon, String step) throws IOException {
+    Files.writeString(
+        file("maintain"),
+        """
+        mkfifo started
+        trap '%s sh -c "echo > started; exec sh worker"; read -r line < started' EXIT
+        trap 'exit 143' TERM
+        echo $$ >> workers
+        %s
+        """
+            .formatted(daemon, step));
+  }
+
+  private void assertDaemonIsSpared(int exitCode) throws IOException {
+    assertThat(exitCode()).isEqualTo(exitCode);
+    assertThat(isLocked()).isFalse();
+    gate.write('\n');
+    until("the daemon finishes", () -> !lines("finished").isEmpty());
+    assertThat(lines("signals")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "setsid -f, exit 129, 129",
+    "setsid -f, sh -c \"kill -KILL \\$\\$\", 137",
+    "env -u BALSA_LOCK_RUNS setsid -f, exit 137, 137"
+  })
+  void aDaemonSurvivesAStepThatFailsLikeASignal(String daemon, String step, int code)
+      throws Exception {
+    writeMaintenance(daemon, step);
+
+    start(RUN + "sh maintain");
+
+    assertDaemonIsSpared(code);
+  }
+
+  @Test
+  void aDaemonThatATrapStartsSurvivesTheStop() throws Exception {
+    writeMaintenance("setsid -f", "sleep 600 & wait");
+    start(RUN + "sh maintain");
+
+    send("TERM", process.pid());
+
+    assertDaemonIsSpared(143);
+  }
+
+  @Test
+  void aDaemonSurvivesAnOperatorsShellThatEndsAfterCtrlC() throws Exception {
+    startInTerminal(RUN + "env HISTFILE= bash --norc", "setsid -f sh worker\n");
+    type("sh -c 'echo $$ >> workers; exec tail -f /dev/null'\n");
+    until("tail runs", () -> workers().size() == 2);
+    long tail = workers().getLast();
+
+    type(CTRL_C);
+    until("tail ends", () -> !Launcher.isRunning(tail));
+    type("exit\n");
+
+    assertDaemonIsSpared(130);
+  }
+
+  @Test
+  void aDaemonSurvivesALoss() throws Exception {
+    start(RUN + "sh -c 'setsid -f sh worker; echo $$ >> workers; exec sleep 600'");
+    until("the daemon is detached", () -> workers().size() == 2);
+
+    member.deletePrefix("balsa/lock/");
+
+    assertDaemonIsSpared(76);
   }
 
   // ---- The length of a stop
@@ -378,6 +467,20 @@ class LockRunStopTest {
 
     awaitSignal("TERM");
     finishUnderTheLock();
+  }
+
+  @Test
+  void sigintToBalsaAloneInATerminalIsReportedAndASecondOneStopsTheCommand() throws Exception {
+    startInTerminal(RUN + DIRECT);
+
+    send("INT", balsaBelow().pid());
+
+    until("balsa says why it waits", () -> !lines("log").isEmpty());
+    assertThat(lines("signals")).isEmpty();
+    send("INT", balsaBelow().pid());
+    awaitSignal("TERM");
+    assertThat(finishUnderTheLock()).isZero();
+    assertThat(lines("log")).singleElement().asString().contains("took SIGINT for Ctrl-C");
   }
 
   /** A shell starts a process in the background with SIGINT ignored. */

@@ -236,7 +236,35 @@ class LockRunTest {
     assertThat(locked).containsAll(variables("plain")).contains("release=the caller's release");
     assertThat(locked.stream().filter(Predicate.not(variables("plain")::contains)))
         .map(entry -> entry.split("=", 2)[0])
-        .containsExactlyInAnyOrder("BALSA_FENCING_TOKEN", "BALSA_LOCK_RUNS");
+        .containsExactlyInAnyOrder("BALSA_FENCING_TOKEN", "LOCKED_BY_BALSA");
+  }
+
+  @Test
+  void anArgumentThatIsNotUtf8IsRefusedAndAVariableCanCarryIt() throws Exception {
+    Launcher launcher = new Launcher(servers.directory(), url);
+    String named = "export LC_ALL=C.UTF-8 name=\"$(printf 'Ren\\351e')\"; ";
+    String isThere = named + "test -e \"$name\"";
+
+    Output refused =
+        Subprocess.run(
+            launcher.shell(named + "touch \"$name\"; balsa lock run a/b -- rm -f \"$name\""));
+
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.err()).contains("cannot be passed on unchanged", "environment variable");
+    Subprocess.run(launcher.shell(isThere)).ok();
+    Subprocess.run(launcher.shell(named + "balsa lock run a/b -- sh -c 'rm \"$name\"'")).ok();
+    assertThat(Subprocess.run(launcher.shell(isThere)).exitCode()).isOne();
+  }
+
+  @Test
+  void theCommandGetsTheCallersLimitOfOpenFiles() throws Exception {
+    Launcher launcher = new Launcher(servers.directory(), url);
+
+    String limit =
+        Subprocess.run(launcher.shell("ulimit -Sn 256; balsa lock run a/b -- sh -c 'ulimit -Sn'"))
+            .ok();
+
+    assertThat(limit.strip()).isEqualTo("256");
   }
 
   /** Leaves out the variable in which bash names the program that it starts. */
