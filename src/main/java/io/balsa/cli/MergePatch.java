@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.balsa.data.Checks;
 import io.balsa.data.Text;
@@ -18,12 +19,21 @@ import java.util.stream.Collectors;
 
 /**
  * Applies a JSON merge patch (RFC 7396). Only objects are taken apart. Every other value is copied
- * as text, so a number keeps its digits. Text that is not JSON causes an {@code
- * IllegalArgumentException}.
+ * as text, so a number keeps its digits. Text that is not JSON, or exceeds a limit, causes an
+ * {@code IllegalArgumentException}.
  */
 final class MergePatch {
+  // The default of max-request-bytes. A member may close the connection under a far larger value,
+  // which would leave the outcome unknown.
+  private static final int PATCH_BYTES_MAX = 1_536 << 10;
+  // More than any typed value has, and few enough for the stack.
+  private static final int DEPTH_MAX = 256;
+  private static final int SHOWN_CHARACTERS_MAX = 40;
   private static final JsonFactory FACTORY =
-      new JsonFactoryBuilder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+      new JsonFactoryBuilder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+          .build();
 
   private sealed interface Node {}
 
@@ -33,8 +43,19 @@ final class MergePatch {
 
   private final Node patch;
 
-  MergePatch(Buffer patch) {
-    this.patch = parse(patch);
+  /** Refuses a patch that is no object, with which the RFC would replace the whole document. */
+  MergePatch(Buffer json) {
+    Checks.argument(
+        json.length() <= PATCH_BYTES_MAX,
+        "a patch may have at most %d bytes, but has %d",
+        PATCH_BYTES_MAX,
+        json.length());
+    patch = parse(json);
+    if (patch instanceof Literal(String other)) {
+      throw new IllegalArgumentException(
+          "a patch must be a JSON object of the fields to change, but is "
+              + SafeText.line(other, SHOWN_CHARACTERS_MAX));
+    }
   }
 
   /** Returns the patched document. The target is null if there is no document yet. */
@@ -81,7 +102,7 @@ final class MergePatch {
               ? Text.format(
                   "is malformed at line %d, column %d",
                   bad.getLocation().getLineNr(), bad.getLocation().getColumnNr())
-              : "is nested too deeply, or has too long a name or number";
+              : "has more than " + DEPTH_MAX + " levels, or too long a name or number";
       throw new IllegalArgumentException("must be JSON, but " + problem, e);
     }
   }

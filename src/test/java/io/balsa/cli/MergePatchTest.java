@@ -30,8 +30,6 @@ class MergePatchTest {
           {"a":[1]}               | {"a":{"x":{"y":null}}}   | {"a":{"x":{}}}
           {"a":{"x":1}}           | {"a":false}              | {"a":false}
           {"a":1}                 | {}                       | {"a":1}
-          {"a":1}                 | [2]                      | [2]
-          {"a":1}                 | null                     | null
           7                       | {"a":1}                  | {"a":1}
                                   | {"a":1,"b":null}         | {"a":1}
           { "a" : 1 , "b" : "x" } | { "a" : true , "c" : 2 } | {"a":true,"b":"x","c":2}
@@ -52,7 +50,6 @@ class MergePatchTest {
 
     assertThat(merge("{" + fields + "}", "{\"i\":3.0E+2}"))
         .isEqualTo("{" + fields + ",\"i\":3.0E+2}");
-    assertThat(merge("{}", " 1.50\n")).isEqualTo("1.50");
   }
 
   @Test
@@ -79,14 +76,22 @@ class MergePatchTest {
           """)
   void textThatIsNotJsonIsRefused(String text, String problem) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> merge(text, "1"))
+        .isThrownBy(() -> merge(text, "{}"))
         .withMessageStartingWith("must be JSON, but " + problem);
   }
 
+  private static String nested(int levels) {
+    return "{\"a\":".repeat(levels) + "1" + "}".repeat(levels);
+  }
+
   @Test
-  void deepNestingIsRefused() {
+  void aPatchAndAStoredValueMayHave256Levels() {
+    assertThat(merge(nested(256), nested(256))).isEqualTo(nested(256));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> merge("{\"a\":".repeat(100_000), "{}"))
-        .withMessageContaining("nested too deeply");
+        .isThrownBy(() -> merge("{}", nested(257)))
+        .withMessageContaining("more than 256 levels");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> merge(nested(257), "{}"))
+        .withMessageContaining("more than 256 levels");
   }
 }

@@ -2,20 +2,28 @@ package io.balsa.cli;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.balsa.client.KeyValue;
 import io.balsa.client.SharedValue;
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests {@code balsa put --merge} with one member. */
 class MergingPutTest {
@@ -24,6 +32,14 @@ class MergingPutTest {
   private final MemberCommands commands = new MemberCommands(member);
 
   record Tuning(int batchSize, boolean isPaused, int runs) {}
+
+  sealed interface Storage {}
+
+  record Disk(String path) implements Storage {}
+
+  record Bucket(String name) implements Storage {}
+
+  record Export(Storage storage) {}
 
   private static KeyValue stored(String key) {
     return await(member.client().get(key));
@@ -82,6 +98,48 @@ class MergingPutTest {
     assertThat(unquoted.err()).contains("VALUE: must be JSON, but is malformed at line 1");
     assertThat(condition.err()).contains("--merge: cannot be combined");
     assertThat(stored("none")).isNull();
+  }
+
+  private static String ofBytes(int bytes) {
+    return "{\"a\":\"" + "x".repeat(bytes - 8) + "\"}";
+  }
+
+  static Stream<Arguments> badPatches() {
+    return Stream.of(
+        argumentSet("JSON Patch", "[{\"op\":\"remove\",\"path\":\"/a\"}]", "must be a JSON object"),
+        argumentSet("null", "null", "must be a JSON object of the fields to change, but is null"),
+        argumentSet("encoded twice", "\"{\\\"a\\\":1}\"", "must be a JSON object"),
+        argumentSet("deep", "{\"a\":".repeat(900) + "1" + "}".repeat(900), "more than 256 levels"),
+        argumentSet("large", ofBytes(1_572_865), "at most 1572864 bytes, but has 1572865"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("badPatches")
+  void aBadPatchIsAUsageErrorThatNeedsNoMember(String patch, String rule) {
+    Console refused =
+        Console.pipe(patch, "put", "--merge", "key", "--file", "-", "--endpoints", Ports.freeUrl());
+
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.err()).startsWith("balsa: --file: ").contains(rule).hasLineCount(1);
+  }
+
+  @Test
+  void theLargestPatchFitsAMembersDefaultLimit() {
+    assertThat(merge("largest", ofBytes(1_572_864)).err()).isEmpty();
+    assertThat(stored("largest").value().length()).isEqualTo(1_572_864);
+  }
+
+  @Test
+  void theManualsPatchChangesTheVariantOfASealedType() {
+    String patch = "{\"storage\": {\"Disk\": null, \"Bucket\": {\"name\": \"exports\"}}}";
+    SharedValue<Export> export =
+        member.client().value("export", Export.class, new Export(new Disk("/tmp")));
+    await(export.update(_ -> new Export(new Disk("/data"))));
+
+    merge("export", patch);
+
+    assertThat(await(export.get())).isEqualTo(new Export(new Bucket("exports")));
+    assertThat(Path.of("docs/commands.md")).content(UTF_8).contains(patch);
   }
 
   @Test
