@@ -12,6 +12,9 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,7 @@ class LauncherTest {
   private static final String JAVA =
       """
       #!/bin/sh
-      case "$*" in *' -version') exec '%s/bin/java' "$@" ;; esac
+      case "$*" in *' -version') echo >> trials; exec '%s/bin/java' "$@" ;; esac
       printf '%%s\\n' "$@" "LC_ALL=$LC_ALL"
       """;
   private static final String SMALL = "JAVA_OPTS='-XX:ActiveProcessorCount=3 -Xmx200m' ";
@@ -156,20 +159,123 @@ class LauncherTest {
     Files.writeString(directory.resolve("arguments"), "-XX:VMOptionsFile=flags\n");
     for (String way :
         List.of(
-            "JAVA_OPTS=-XX:+UseZGC",
             "JDK_JAVA_OPTIONS='-Da=b \"-XX:+UseZGC\"'",
             "JAVA_TOOL_OPTIONS=-XX:+UseZGC",
             "_JAVA_OPTIONS=-XX:+UseZGC",
-            "JAVA_OPTS=@flags",
             "JDK_JAVA_OPTIONS=@arguments")) {
-      assertThat(run(way + " balsa get")).as(way).contains(C1, sharing).doesNotContain(SERIAL);
+      assertThat(run(way + " balsa get")).as(way).contains(C1).doesNotContain(SERIAL);
     }
+    assertThat(run(SMALL.replace("'-", "'@flags -") + "balsa dev"))
+        .contains(C1)
+        .doesNotContain(PAUSES);
     assertThat(run("JDK_JAVA_OPTIONS='\"@a b\"' balsa get")).doesNotContain(C1, SERIAL);
-    assertThat(run("JAVA_OPTS=-Xint balsa get")).contains(SERIAL).doesNotContain(C1);
-    assertThat(run("JAVA_OPTS=-Xshare:off balsa get")).doesNotContain(sharing);
+    assertThat(run("JDK_JAVA_OPTIONS=-Xint balsa get")).contains(SERIAL).doesNotContain(C1);
+    assertThat(run("JAVA_OPTS=-Xshare:off balsa server")).doesNotContain(sharing);
     assertThat(run("JAVA_OPTS='-Dname=NewGC -Dall=*' balsa get"))
         .contains(SERIAL)
         .containsSequence("-Dname=NewGC", "-Dall=*", "-jar");
+  }
+
+  @Test
+  void aShortCommandKeepsOnlyTheHeapsLimitsAndTheProperties() {
+    List<String> kept = List.of("-Xmx1g", "-XX:MaxHeapSize=1g", "-XX:MaxRAMPercentage=9", "-Da=b");
+    List<String> serversOwn =
+        List.of(
+            "-agentlib:jdwp=transport=dt_socket",
+            "-Dcom.sun.management.jmxremote",
+            "-Xlog:gc:file=gc.log",
+            "-Xms1g",
+            "-XX:+AlwaysPreTouch",
+            "-XX:+UseG1GC");
+    String options =
+        "JAVA_OPTS='%s %s' ".formatted(String.join(" ", serversOwn), String.join(" ", kept));
+
+    for (String command : List.of("get", "lock", "doctor", "snapshot", "--help")) {
+      assertThat(run(options + "balsa " + command))
+          .containsSequence(kept)
+          .doesNotContainAnyElementsOf(serversOwn);
+    }
+    assertThat(run(options + "balsa get")).contains(SERIAL);
+    for (String command : List.of("server", "dev", "bench", "import", "compare", "recover")) {
+      assertThat(run(options + "balsa " + command)).containsSequence(serversOwn).containsAll(kept);
+    }
+  }
+
+  /** Runs the real Java, with a jar that has no main class. */
+  private Output realJava(String variables) throws IOException {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+    Files.deleteIfExists(archive);
+    String home = "export JAVA_HOME='" + System.getProperty("java.home") + "'; ";
+    return shell(home + variables + " balsa get 2> errors");
+  }
+
+  @Test
+  void aShortCommandGetsTheSameOfAFileButNotOnItsCommandLine() throws IOException {
+    Files.writeString(
+        directory.resolve("options"),
+        """
+        -Xmx64m -javaagent:missing.jar -Dtest.password=secret\r
+        # It's off: -Dtest.comment=1
+        "-Dtest.a=b  #c" '-Xlog:gc -Dtest.inside=1' -Dtest.d='$e "f"' # -Dtest.comment=2
+        -Dtest.long="one \\
+            two\\"" -Dcom.sun.management.jmxremote.test=1
+        -Dtest.order=file\
+        """);
+    Files.writeString(directory.resolve("second"), "-Dtest.second=2");
+    String options = "JAVA_OPTS='-Dtest.order=first @options @second -Dtest.second=3' ";
+
+    realJava("exec 3< second; JDK_JAVA_OPTIONS=-XshowSettings:all " + options);
+
+    assertThat(Files.readAllLines(directory.resolve("errors")))
+        .map(String::strip)
+        .contains("Max. Heap Size: 64.00M")
+        .filteredOn(line -> line.matches("[\\w.]*test[\\w.]* = .*"))
+        .containsExactly(
+            "test.a = b  #c",
+            "test.d = $e \"f\"",
+            "test.long = one two\"",
+            "test.order = file",
+            "test.password = secret",
+            "test.second = 3");
+    assertThat(run(options + "balsa get")).noneMatch(word -> word.contains("secret"));
+    assertThat(shell("JAVA_OPTS=@none balsa get"))
+        .isEqualTo(new Output(1, "balsa: cannot read the file none of JAVA_OPTS\n", ""));
+  }
+
+  @Test
+  void javaWarnsOnStandardErrorUnlessItsOwnVariablesHaveALog() throws IOException {
+    String warns = "-XX:+UseStringDeduplication -XX:+UnlockExperimentalVMOptions -XX:+UseEpsilonGC";
+
+    assertThat(realJava("JDK_JAVA_OPTIONS='" + warns + "'").out()).isEmpty();
+    assertThat(directory.resolve("errors")).content().contains("[warning]");
+    assertThat(realJava("JDK_JAVA_OPTIONS=-Xlog:gc").out()).contains("Using Serial");
+    assertThat(realJava("JAVA_TOOL_OPTIONS=-verbose:gc").out()).contains("Using Serial");
+    assertThat(run("JAVA_OPTS=-Xlog:gc balsa server"))
+        .containsSubsequence("-Xlog:disable", "-Xlog:all=warning:stderr", "-Xlog:gc");
+  }
+
+  @Test
+  void passesAnArchiveOnlyIfJavaCanMapIt() throws IOException {
+    Path ofJdk = Path.of(System.getProperty("java.home"), "lib/server/classes.jsa");
+    assumeTrue(Files.exists(ofJdk), "the JDK's own archive");
+    Files.write(archive, Files.readAllBytes(ofJdk));
+    ClassArchive.stamp(archive, jar);
+
+    assertThat(run("JAVA_OPTS=-Xmx2g balsa get")).contains(sharing);
+    assertThat(directory.resolve("trials")).as("a further start of Java").doesNotExist();
+    assertThat(run("JAVA_OPTS='-Xmx16g -XX:+UseG1GC' balsa server")).contains(sharing);
+    assertThat(run("JAVA_OPTS=-XX:+UseZGC balsa get")).contains(sharing);
+    for (String way :
+        List.of(
+            "JDK_JAVA_OPTIONS=-XX:+UseCompactObjectHeaders",
+            "JAVA_TOOL_OPTIONS=-XX:+UseZGC",
+            "JAVA_OPTS=-Xmx32g",
+            "DEFAULT_JAVA_OPTS='-XX:MaxRAM=64g -XX:MaxRAMPercentage=60'")) {
+      assertThat(run(way + " balsa get")).as(way).doesNotContain(sharing);
+    }
+    assertThat(run("JAVA_OPTS=-XX:+UseZGC balsa server").getFirst()).contains("cannot map it");
   }
 
   @Test

@@ -257,6 +257,19 @@ class LockRunTest {
   }
 
   @Test
+  void theCommandGetsTheOptionsOfAServerThatBalsaLeavesOut() throws Exception {
+    Launcher launcher = new Launcher(servers.directory(), url);
+    Files.writeString(servers.directory().resolve("options"), "-javaagent:missing.jar -Da=b");
+    String options = "-Xmx256m  -verbose:gc @options";
+
+    Output command =
+        Subprocess.run(
+            launcher.shell("JAVA_OPTS='" + options + "' balsa lock run a/b -- printenv JAVA_OPTS"));
+
+    assertThat(command).isEqualTo(new Output(0, options + "\n", ""));
+  }
+
+  @Test
   void theCommandGetsTheCallersLimitOfOpenFiles() throws Exception {
     Launcher launcher = new Launcher(servers.directory(), url);
 
@@ -301,7 +314,7 @@ class LockRunTest {
   void theJvmDoesNotSleepBeforeItExits(String command) throws Exception {
     Launcher launcher = new Launcher(servers.directory(), url);
     String script =
-        "JAVA_OPTS=-Xlog:vmoperation=debug:file=vm.log:timemillis:filecount=0 balsa "
+        "JDK_JAVA_OPTIONS=-Xlog:vmoperation=debug:file=vm.log:timemillis:filecount=0 balsa "
             + command
             + " > /dev/null; ended=$(date +%s%3N);"
             + " echo $((ended - $(grep -E 'begin.*(Exit|Halt)' vm.log | tr -d '[' | cut -d m -f 1)))";
@@ -321,7 +334,8 @@ class LockRunTest {
     Launcher launcher = new Launcher(servers.directory(), url);
 
     String loaded =
-        Subprocess.run(launcher.shell("JAVA_OPTS=-Xlog:class+load balsa lock run a/b -- true"))
+        Subprocess.run(
+                launcher.shell("JDK_JAVA_OPTIONS=-Xlog:class+load balsa lock run a/b -- true"))
             .ok();
 
     assertThat(loaded)

@@ -147,6 +147,22 @@ class WindowsTest {
         .contains("does not exist");
   }
 
+  @Test
+  void aShortCommandKeepsOnlyTheHeapsLimitsAndThePropertiesOfJavaOpts() throws IOException {
+    String options =
+        "JAVA_OPTS=-Xmx64m -javaagent:missing.jar  -verbose:gc -Dcom.sun.management.test=1"
+            + " -Dtest.a=\"b (c) & d!\" \"-Dtest.e=f -Xms1g\"";
+    String shown = "JDK_JAVA_OPTIONS=-XshowSettings:all -XX:+UseSerialGC";
+
+    String output = start(options, shown, "wine", "cmd", "/c", "balsa.cmd", "version").output(0);
+
+    assertThat(output)
+        .contains("Max. Heap Size: 64.00M", "test.a = b (c) & d!", "test.e = f -Xms1g")
+        .doesNotContain("management.test", "[gc]");
+    assertThat(start(options, "wine", "cmd", "/c", "balsa.cmd", "server", "--help").output(1))
+        .contains("missing.jar");
+  }
+
   /**
    * Copies the classes of a folder, and marks them as classes of Java 24, because a JDK 25 for
    * Windows is not available from every package source. Their code stays as it is.
