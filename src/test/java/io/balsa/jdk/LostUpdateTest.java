@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +47,7 @@ class LostUpdateTest {
   private final TransactionTemplate transactions = new TransactionTemplate(database.transactions());
   private final FencedLock lock = member.lock("stock");
   private final Row row = database.newRow();
+  private final AtomicBoolean hasWorkBegun = new AtomicBoolean();
 
   /** When a transaction writes its sale, and so locks the row. */
   enum Write {
@@ -92,7 +94,13 @@ class LostUpdateTest {
   }
 
   private CompletableFuture<Void> sellWithCallAsync(FencedLock lock, Row row) {
-    return lock.callAsync(_ -> inOtherTransaction(row::sell)).toCompletableFuture();
+    CompletionStage<Void> sale =
+        lock.callAsync(
+            _ -> {
+              hasWorkBegun.set(true);
+              return inOtherTransaction(row::sell);
+            });
+    return sale.toCompletableFuture();
   }
 
   @Test
@@ -167,7 +175,7 @@ class LostUpdateTest {
           CompletableFuture<Void> later = sellWithCallAsync(lock, row);
           assertThatThrownBy(() -> later.get(MOMENT.toMillis(), TimeUnit.MILLISECONDS))
               .isInstanceOf(TimeoutException.class);
-          assertThat(database.hasRowLockWaiter()).isFalse();
+          assertThat(hasWorkBegun).isFalse();
         });
 
     noLockIsLeft();
