@@ -117,13 +117,14 @@ class VirtualThreadVerticleTest {
   @Test
   void anotherVerticleAndBlockingCodeMayWaitForTheAwaitingTask() {
     Context verticle = deploy();
-    CompletableFuture<Void> holder = in(verticle, () -> balsa.lock("c").run(_ -> awaitEnd()));
+    CompletableFuture<Void> holder =
+        in(verticle, () -> balsa.lock("c1").run(_ -> balsa.lock("c2").run(_ -> awaitEnd())));
     await(isHeld.future());
 
-    CompletableFuture<Void> other = in(deploy(), () -> balsa.lock("c").run(_ -> {}));
+    CompletableFuture<Void> other = in(deploy(), () -> balsa.lock("c1").run(_ -> {}));
     Future<String> blocking =
-        verticle.executeBlocking(() -> balsa.lock("c").call(_ -> "locked"), false);
-    until("both wait", () -> balsa.list("balsa/lock/c/").size() == 3);
+        verticle.executeBlocking(() -> balsa.lock("c2").call(_ -> "locked"), false);
+    until("both wait", () -> balsa.list("balsa/lock/c").size() == 4);
     mayEnd.complete();
 
     Stores.done(CompletableFuture.allOf(holder, other));
