@@ -42,6 +42,11 @@ public final class LogLines implements AutoCloseable {
     return new LogLines(logger, Level.WARN);
   }
 
+  /** Whether a line is one of the warnings that a busy test machine can cause at any time. */
+  public static boolean isAboutLoad(String line) {
+    return line.contains("slow request") || line.matches(".*the process of leader \\S+ paused.*");
+  }
+
   /** The lines that have all these parts. */
   public List<String> find(String level, String... parts) {
     return lines.stream()

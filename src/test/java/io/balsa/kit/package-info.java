@@ -9,6 +9,8 @@
  *   <li>{@link io.balsa.kit.TempMember} gives it a real member in this JVM; {@link
  *       io.balsa.kit.TestMember} starts one with other options, or a cluster. Members in processes
  *       of their own are in {@code io.balsa.cluster}.
+ *   <li>{@link io.balsa.kit.TestVerticle} runs steps in a verticle. Test a promise of the Vert.x
+ *       API {@link io.balsa.kit.OnEachThreadingModel}.
  *   <li>{@link io.balsa.kit.RawHttp}, {@link io.balsa.kit.RawHttp2} and {@link
  *       io.balsa.kit.EventStream} send and read exactly the bytes that a test wants.
  *   <li>{@link io.balsa.kit.Http} sends an ordinary request, {@link io.balsa.kit.RawGrpc} a gRPC
