@@ -4,6 +4,7 @@ import io.balsa.bus.EventLoopPlacement;
 import io.balsa.bus.MachineThreads;
 import io.balsa.bus.StopSteps;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.core.AwaitableFuture;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.scope.Shutdown;
@@ -37,6 +38,7 @@ final class StartedMember implements Balsa, VertxCloseHook.Service {
   private final boolean servesEventBus;
   private final Supplier<Future<Void>> afterStop;
   private final Promise<Void> ended = Promise.promise();
+  private final Future<Void> awaitableEnd = AwaitableFuture.of(ended.future());
 
   private StartedMember(
       Vertx vertx,
@@ -53,9 +55,10 @@ final class StartedMember implements Balsa, VertxCloseHook.Service {
 
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
     EventLoopPlacement eventLoopPlacement = EventLoopPlacement.ofCaller(vertx);
-    return vertx
-        .executeBlocking(() -> config(options)) // Reads files.
-        .compose(config -> start(vertx, eventLoopPlacement, config));
+    return AwaitableFuture.ifVirtual(
+        vertx
+            .executeBlocking(() -> config(options)) // Reads files.
+            .compose(config -> start(vertx, eventLoopPlacement, config)));
   }
 
   private static MemberConfig config(BalsaOptions options) throws BadSettingException {
@@ -182,7 +185,7 @@ final class StartedMember implements Balsa, VertxCloseHook.Service {
 
   @Override
   public Future<Void> ended() {
-    return ended.future();
+    return awaitableEnd;
   }
 
   @Override
@@ -192,7 +195,7 @@ final class StartedMember implements Balsa, VertxCloseHook.Service {
     } catch (RejectedExecutionException e) {
       // Vert.x has closed, so nobody waits for work any more.
     }
-    return member.announceStop();
+    return AwaitableFuture.ifVirtual(member.announceStop());
   }
 
   @Override
@@ -203,7 +206,7 @@ final class StartedMember implements Balsa, VertxCloseHook.Service {
     boolean isCalledByWork = client.calls().noteClose();
     // Event-bus clients are left alone, because another member may serve them.
     Future<Void> stopped = stopAfterWork(EventBusClients.NONE);
-    return isCalledByWork ? Future.succeededFuture() : stopped;
+    return isCalledByWork ? Future.succeededFuture() : AwaitableFuture.ifVirtual(stopped);
   }
 
   /**

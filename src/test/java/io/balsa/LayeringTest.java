@@ -513,6 +513,7 @@ class LayeringTest {
       List.of(
           "bus.QuietConsumer",
           "cli.server.BlockedThreadLog",
+          "client.core.AwaitableFuture",
           "client.core.LazyFuture",
           "client.core.WithdrawableFuture",
           "client.scope.CallingVerticle",
@@ -662,7 +663,8 @@ class LayeringTest {
     List<String> exempt =
         List.of(
             "client.core.VertxScheduler",
-            "client.core.LazyFuture", // Overrides Future.timeout, which only applications call.
+            "client.core.AwaitableFuture", // Only applications call its timeout and await.
+            "client.core.LazyFuture",
             "client.core.WithdrawableFuture",
             "client.link.bus",
             "client.link.http",

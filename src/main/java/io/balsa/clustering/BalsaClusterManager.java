@@ -7,6 +7,7 @@ import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.balsa.client.core.AwaitableFuture;
 import io.balsa.internals.CloseHooks;
 import io.balsa.internals.Contexts;
 import io.vertx.core.Closeable;
@@ -62,6 +63,7 @@ public final class BalsaClusterManager implements ClusterManager {
   private final String nodeId = UUID.randomUUID().toString();
   private final Nodes nodes = new Nodes();
   private final Promise<Void> ended = Promise.promise();
+  private final Future<Void> awaitableEnd = AwaitableFuture.of(ended.future());
   private final Closeable stopHook = this::announceStop; // Vert.x holds its hooks weakly.
   private volatile Vertx vertx;
   private volatile Context context; // The application's: Vert.x must not go on in the private loop.
@@ -150,7 +152,7 @@ public final class BalsaClusterManager implements ClusterManager {
    * rejoin after that, so restart the application. It never completes for a client node.
    */
   public Future<Void> ended() {
-    return ended.future();
+    return awaitableEnd;
   }
 
   /** Returns whether {@link #ended} has completed. It does no I/O, so it suits a liveness probe. */
@@ -349,7 +351,7 @@ public final class BalsaClusterManager implements ClusterManager {
       public <T> Future<T> call(Supplier<Future<T>> work) {
         Promise<T> promise = Contexts.promise(vertx);
         loop.call(work).onComplete(promise);
-        return promise.future();
+        return AwaitableFuture.ifVirtual(promise.future());
       }
     };
   }

@@ -19,10 +19,14 @@ import java.util.function.Supplier;
  * context.
  */
 public final class ClientContext {
+  /** Instances that start together find each other within this time, so it merits no warning. */
+  public static final long USUAL_START_MILLIS = 30_000;
+
   private final Scheduler scheduler;
   private final List<Object> retained = new ArrayList<>(1);
   private volatile boolean closed; // Written on the scheduler, read by any thread.
   private volatile RefusedException failure; // Written on the scheduler, read by any thread.
+  private volatile Deadline usualStart; // Null unless a member awaits its first quorum.
 
   /** Creates the context of an open client. Several clients may share a scheduler. */
   public ClientContext(Scheduler scheduler) {
@@ -36,6 +40,16 @@ public final class ClientContext {
 
   public Scheduler scheduler() {
     return scheduler;
+  }
+
+  /** Records whether this client's embedded member has yet to reach its first quorum. */
+  public void setStarting(boolean isStarting) {
+    usualStart = isStarting ? Deadline.in(USUAL_START_MILLIS, scheduler) : null;
+  }
+
+  /** Whether a call that begins now is expected to fail, because its member has just started. */
+  public boolean isInUsualStart() {
+    return usualStart instanceof Deadline limit && !limit.hasPassed();
   }
 
   public boolean isClosed() {
@@ -97,7 +111,7 @@ public final class ClientContext {
   private <T> Future<T> guardCall(Supplier<Future<T>> call) {
     return MachineThreads.isCurrent()
         ? Future.failedFuture(MachineThreads.callRefused())
-        : CallSite.mark(scheduler.forApplication(call.get()));
+        : AwaitableFuture.ifVirtual(CallSite.mark(scheduler.forApplication(call.get())));
   }
 
   /** A promise whose future completes on the caller's context, if the caller has one. */

@@ -5,21 +5,17 @@ import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.impl.future.FutureBase;
-import io.vertx.core.impl.future.FutureImpl;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * One caller's view of a long-lived future, such as the end of a lease. The long-lived future
  * refers to the view only while the view has listeners, so a view that is merely polled is garbage.
- *
- * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Listeners must not run under a lock.
-public final class LazyFuture<T> extends FutureImpl<T> {
+public final class LazyFuture<T> extends AwaitableFuture<T> {
   private final FutureBase<T> source;
   private final Scheduler scheduler;
   private final Throwable site; // Null if the caller is on an event loop.
@@ -81,25 +77,7 @@ public final class LazyFuture<T> extends FutureImpl<T> {
   }
 
   private Future<T> timeoutAndDetach(long delay, TimeUnit unit) {
-    return super.timeout(delay, unit).onComplete(done -> detach());
-  }
-
-  /** Waits on a copy, for the same reason as {@link #timeout}. */
-  @Override
-  public T await(long timeout, TimeUnit unit) throws TimeoutException {
-    return new LazyFuture<>(source, context, scheduler, site).awaitAndDetach(timeout, unit);
-  }
-
-  private T awaitAndDetach(long timeout, TimeUnit unit) throws TimeoutException {
-    try {
-      return super.await(timeout, unit);
-    } finally {
-      detach();
-    }
-  }
-
-  private void detach() {
-    source.removeListener(link);
+    return super.timeout(delay, unit).onComplete(done -> source.removeListener(link));
   }
 
   private void deliver(T result, Throwable failure) {
@@ -110,14 +88,13 @@ public final class LazyFuture<T> extends FutureImpl<T> {
     }
   }
 
-  private void settle(T result, Throwable failure) {
-    if (failure == null) {
-      tryComplete(result);
-    } else if (site != null && failure instanceof BalsaException known) {
-      tryFail(CallSite.at(site, known));
-    } else {
-      tryFail(failure);
-    }
+  @Override
+  void settle(T result, Throwable failure) {
+    super.settle(
+        result,
+        site != null && failure instanceof BalsaException known
+            ? CallSite.at(site, known)
+            : failure);
   }
 
   /** Copies the source's outcome, unless the link is about to deliver it to listeners. */

@@ -1,25 +1,19 @@
 package io.balsa.client.core;
 
-import io.vertx.core.AsyncResult;
-import io.vertx.core.Expectation;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.impl.future.FutureImpl;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The Vert.x future of a call that waits for a lock. The call is withdrawn when {@code timeout} or
  * {@code await} gives up on this future, or on a future derived from it.
- *
- * <p>This class extends Vert.x's own implementation, because {@code compose} accepts no other.
  */
-public final class WithdrawableFuture<T> extends FutureImpl<T> {
+public final class WithdrawableFuture<T> extends AwaitableFuture<T> {
   private final Withdrawal withdrawal;
   private final boolean isResultLock;
 
@@ -56,14 +50,6 @@ public final class WithdrawableFuture<T> extends FutureImpl<T> {
               }
             });
     return future;
-  }
-
-  private void settle(T result, Throwable failure) {
-    if (failure == null) {
-      tryComplete(result);
-    } else {
-      tryFail(failure);
-    }
   }
 
   /** Withdraws the call, and returns false if the caller must take its lock after all. */
@@ -109,56 +95,12 @@ public final class WithdrawableFuture<T> extends FutureImpl<T> {
     return stage;
   }
 
-  // ---- Vert.x builds all its other operators on these
-
-  private <U> Future<U> derived(Future<U> source) {
-    return derived(source, false);
-  }
-
-  private <U> Future<U> derived(Future<U> source, boolean isLock) {
-    WithdrawableFuture<U> derived = new WithdrawableFuture<>(context, withdrawal, isLock);
-    source.onComplete(derived::settle);
-    return derived;
-  }
-
   @Override
-  public <U> Future<U> compose(
-      Function<? super T, Future<U>> onSuccess, Function<Throwable, Future<U>> onFailure) {
-    return derived(super.compose(onSuccess, onFailure));
+  <U> Future<U> derived(Future<U> operator) {
+    return derived(operator, false);
   }
 
-  @Override
-  public <U> Future<U> transform(Function<AsyncResult<T>, Future<U>> mapper) {
-    return derived(super.transform(mapper));
-  }
-
-  @Override
-  public <U> Future<T> eventually(Supplier<Future<U>> action) {
-    return derived(super.eventually(action));
-  }
-
-  @Override
-  public <U> Future<U> map(Function<? super T, U> mapper) {
-    return derived(super.map(mapper));
-  }
-
-  @Override
-  public <V> Future<V> map(V value) {
-    return derived(super.map(value));
-  }
-
-  @Override
-  public Future<T> otherwise(Function<Throwable, T> mapper) {
-    return derived(super.otherwise(mapper));
-  }
-
-  @Override
-  public Future<T> otherwise(T value) {
-    return derived(super.otherwise(value));
-  }
-
-  @Override
-  public Future<T> expecting(Expectation<? super T> expectation) {
-    return derived(super.expecting(expectation));
+  private <U> Future<U> derived(Future<U> operator, boolean isLock) {
+    return new WithdrawableFuture<U>(context, withdrawal, isLock).follow(operator);
   }
 }

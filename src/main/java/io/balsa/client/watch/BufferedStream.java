@@ -1,6 +1,7 @@
 package io.balsa.client.watch;
 
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.core.AwaitableFuture;
 import io.balsa.client.core.CallCancellation;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
@@ -10,6 +11,7 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Collector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,9 +136,14 @@ public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements R
   /** Closes the stream if the caller cancels the transfer. The destination is then not ended. */
   @Override
   public Future<Void> pipeTo(WriteStream<R> destination) {
-    Future<Void> piped = ReadStream.super.pipeTo(destination);
+    Future<Void> piped = AwaitableFuture.ifVirtual(ReadStream.super.pipeTo(destination));
     CallCancellation.current().onComplete(none -> stop());
     return piped;
+  }
+
+  @Override
+  public <C, A> Future<C> collect(Collector<R, A, C> collector) {
+    return AwaitableFuture.ifVirtual(ReadStream.super.collect(collector));
   }
 
   protected final boolean hasExceptionHandler() {

@@ -12,6 +12,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.client.core.AwaitableFuture;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Channel;
@@ -316,7 +317,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
           synced.tryFail(ClientErrors.streamClosed());
           (watch == null ? Future.<Void>succeededFuture() : watch.close()).onComplete(closed);
         });
-    return closed.future();
+    return AwaitableFuture.ifVirtual(closed.future());
   }
 
   @Override

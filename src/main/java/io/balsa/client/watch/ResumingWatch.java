@@ -7,6 +7,7 @@ import io.balsa.client.TxnResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.client.core.AwaitableFuture;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
@@ -264,7 +265,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   @Override
   public Future<Void> close() {
     detach();
-    return leave();
+    return AwaitableFuture.ifVirtual(leave());
   }
 
   @Override

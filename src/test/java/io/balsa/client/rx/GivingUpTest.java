@@ -4,10 +4,12 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
 import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
+import static io.vertx.core.ThreadingModel.EVENT_LOOP;
+import static io.vertx.core.ThreadingModel.EXTERNAL;
+import static io.vertx.core.ThreadingModel.VIRTUAL_THREAD;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
@@ -17,13 +19,18 @@ import io.balsa.client.RangeOptions;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
+import io.balsa.kit.TestVerticle;
 import io.reactivex.rxjava3.core.Single;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +45,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests timeouts on the wait for a lock and on the work under a lock, in Vert.x and RxJava. */
 class GivingUpTest {
   private static final Duration MOMENT = Duration.ofMillis(200);
+
+  private static final Map<ThreadingModel, TestVerticle> verticles =
+      new EnumMap<>(ThreadingModel.class);
 
   @TempMember private static TestMember member;
 
@@ -71,28 +81,51 @@ class GivingUpTest {
     TIMEOUT,
     TIMEOUT_AFTER_OPERATORS,
     AWAIT,
+    AWAIT_AFTER_OPERATORS,
     GET_OF_THE_STAGE;
 
-    void giveUp(Future<?> request) throws Exception {
-      switch (this) {
-        case TIMEOUT -> request.timeout(30, MILLISECONDS).await();
-        case TIMEOUT_AFTER_OPERATORS ->
-            request
-                .map(Function.identity())
-                .compose(Future::succeededFuture)
-                .andThen(outcome -> {})
-                .timeout(30, MILLISECONDS)
-                .await();
-        case AWAIT -> request.await(30, MILLISECONDS);
+    /** Returns a future that fails with a timeout, or blocks and throws that failure. */
+    Future<?> giveUp(Future<?> request) throws Exception {
+      return switch (this) {
+        case TIMEOUT -> request.timeout(30, MILLISECONDS);
+        case TIMEOUT_AFTER_OPERATORS -> TIMEOUT.giveUp(withOperators(request));
+        case AWAIT -> Future.succeededFuture(request.await(30, MILLISECONDS));
+        case AWAIT_AFTER_OPERATORS -> AWAIT.giveUp(withOperators(request));
         case GET_OF_THE_STAGE ->
-            request.toCompletionStage().toCompletableFuture().get(30, MILLISECONDS);
-      }
+            Future.succeededFuture(
+                request.toCompletionStage().toCompletableFuture().get(30, MILLISECONDS));
+      };
+    }
+
+    private static Future<?> withOperators(Future<?> request) {
+      return request.map(Function.identity()).compose(Future::succeededFuture).andThen(_ -> {});
+    }
+
+    boolean isPossibleOn(ThreadingModel model) {
+      return switch (this) {
+        case TIMEOUT, TIMEOUT_AFTER_OPERATORS -> true;
+        case AWAIT, AWAIT_AFTER_OPERATORS -> model == EXTERNAL || model == VIRTUAL_THREAD;
+        case GET_OF_THE_STAGE -> model != EVENT_LOOP;
+      };
     }
   }
 
-  static Stream<Arguments> requestsAndWays() {
-    return Stream.of(Request.values())
-        .flatMap(request -> Stream.of(Way.values()).map(way -> Arguments.of(request, way)));
+  static Stream<Arguments> modelsAndWays() {
+    return Stream.of(ThreadingModel.values())
+        .flatMap(
+            model ->
+                Stream.of(Way.values())
+                    .filter(way -> way.isPossibleOn(model))
+                    .map(way -> Arguments.of(model, way)));
+  }
+
+  /** Runs a step in a verticle. For the model {@code EXTERNAL}, it runs on the test's thread. */
+  private static <T> T on(ThreadingModel model, Callable<T> step) throws Exception {
+    return model == EXTERNAL
+        ? step.call()
+        : verticles
+            .computeIfAbsent(model, _ -> TestVerticle.deploy(member.vertx(), model))
+            .run(step);
   }
 
   private long keys() {
@@ -102,27 +135,45 @@ class GivingUpTest {
   }
 
   @ParameterizedTest
-  @MethodSource("requestsAndWays")
-  void givingUpTheWaitWithdrawsTheRequest(Request request, Way way) {
-    BalsaLock holder = (BalsaLock) await(request.hold(client));
-    AtomicBoolean hasRun = new AtomicBoolean();
-    Future<?> waiting = request.send(client, hasRun);
+  @MethodSource("modelsAndWays")
+  void givingUpTheWaitWithdrawsTheRequest(ThreadingModel model, Way way) throws Exception {
+    for (Request request : Request.values()) {
+      BalsaLock holder = (BalsaLock) await(request.hold(client));
+      AtomicBoolean hasRun = new AtomicBoolean();
+      Future<?> waiting = on(model, () -> request.send(client, hasRun));
 
-    assertThatThrownBy(() -> way.giveUp(waiting)).isInstanceOf(TimeoutException.class);
+      assertThat(failure(on(model, () -> outcomeOf(() -> way.giveUp(waiting)))))
+          .as("%s", request)
+          .isInstanceOf(TimeoutException.class);
 
-    await(holder.unlock());
-    assertThat(failure(waiting)).hasMessageContaining("caller");
-    until("the queue is empty", () -> keys() == 0);
-    assertThat(hasRun).isFalse();
+      await(holder.unlock());
+      assertThat(failure(waiting)).as("%s", request).hasMessageContaining("caller");
+      until("the queue of " + request + " is empty", () -> keys() == 0);
+      assertThat(hasRun).isFalse();
+    }
   }
 
-  @Test
-  void aGrantThatRacesWithTheTimeoutIsEitherReceivedOrReleased() {
+  private static Future<?> outcomeOf(Callable<Future<?>> step) throws Exception {
+    try {
+      return step.call();
+    } catch (TimeoutException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aGrantThatRacesWithTheTimeoutIsEitherReceivedOrReleased(ThreadingModel model)
+      throws Exception {
     Random random = new Random(Seed.of(GivingUpTest.class));
-    for (int i = 0; i < 200; i++) {
-      Future<BalsaLock> request = client.lock("n").timeout(random.nextInt(2_000), MICROSECONDS);
-      BalsaLock lock = await(request.otherwiseEmpty());
-      if (lock != null) {
+    for (int i = 0; i < 100; i++) {
+      int micros = random.nextInt(2_000);
+      boolean awaits = Way.AWAIT.isPossibleOn(model) && random.nextBoolean();
+      Callable<Future<?>> request =
+          awaits
+              ? () -> Future.succeededFuture(client.lock("n").await(micros, MICROSECONDS))
+              : () -> client.lock("n").timeout(micros, MICROSECONDS);
+      if (await(on(model, () -> outcomeOf(request)).otherwiseEmpty()) instanceof BalsaLock lock) {
         assertThat(await(client.get(lock.key()))).isNotNull();
         await(lock.unlock());
       }
@@ -131,17 +182,19 @@ class GivingUpTest {
     until("the queue is empty", () -> keys() == 0);
   }
 
-  @Test
-  void aTimeoutLeavesWorkThatHasBegunItsLock() {
+  @ParameterizedTest
+  @EnumSource
+  void aTimeoutLeavesWorkThatHasBegunItsLock(ThreadingModel model) throws Exception {
     Promise<BalsaLock> begun = Promise.promise();
     Promise<String> work = Promise.promise();
-    Future<String> call =
-        client.withLock(
-            "n",
-            lock -> {
-              begun.complete(lock);
-              return work.future();
-            });
+    Function<BalsaLock, Future<String>> begin =
+        lock -> {
+          begun.complete(lock);
+          return model == VIRTUAL_THREAD
+              ? Future.succeededFuture(work.future().await())
+              : work.future();
+        };
+    Future<String> call = on(model, () -> client.withLock("n", begin));
     BalsaLock lock = await(begun.future());
 
     assertThat(failure(call.timeout(1, MILLISECONDS))).isInstanceOf(TimeoutException.class);
@@ -192,12 +245,18 @@ class GivingUpTest {
     }
   }
 
+  static Stream<Arguments> modelsAndCuts() {
+    return Stream.of(ThreadingModel.values())
+        .flatMap(model -> Stream.of(Cut.values()).map(cut -> Arguments.of(model, cut)));
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void workThatIsCutShortKeepsItsLockUntilItsBlockingStepEnds(Cut cut) {
+  @MethodSource("modelsAndCuts")
+  void workThatIsCutShortKeepsItsLockUntilItsBlockingStepEnds(ThreadingModel model, Cut cut)
+      throws Exception {
     CompletableFuture<Void> mayEnd = new CompletableFuture<>();
     Promise<Void> begun = Promise.promise();
-    Future<?> call = cut.run(client, begun, mayEnd);
+    Future<?> call = on(model, () -> cut.run(client, begun, mayEnd));
     try {
       await(begun.future()); // The timeouts count from here.
       never("the call ends", MOMENT, call::isComplete);
