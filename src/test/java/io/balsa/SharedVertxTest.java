@@ -214,7 +214,7 @@ class SharedVertxTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"EMBEDDED, EVENT_LOOP", "HTTP, WORKER"})
+  @CsvSource({"EMBEDDED, EVENT_LOOP", "HTTP, WORKER", "HTTP, VIRTUAL_THREAD"})
   void closingVertxWaitsForTheWork(Way way, ThreadingModel model) {
     createVertx(2);
     BalsaClient client = await(open(way));
@@ -225,7 +225,14 @@ class SharedVertxTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"EVENT_LOOP, true", "EVENT_LOOP, false", "WORKER, true", "WORKER, false"})
+  @CsvSource({
+    "EVENT_LOOP, true",
+    "EVENT_LOOP, false",
+    "WORKER, true",
+    "WORKER, false",
+    "VIRTUAL_THREAD, true",
+    "VIRTUAL_THREAD, false"
+  })
   void anUndeploymentWaitsForTheWork(ThreadingModel model, boolean isShared) {
     createVertx(2);
     CompletableFuture<BalsaClient> client = new CompletableFuture<>();

@@ -15,6 +15,7 @@ import io.balsa.client.Scope;
 import io.balsa.client.spi.VertxCloseHook;
 import io.balsa.kit.Await;
 import io.balsa.kit.LogLines;
+import io.balsa.kit.OnEachThreadingModel;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When Vert.x closes, its members and clients outlive the application's verticles. */
@@ -96,7 +96,7 @@ class UndeployAtCloseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EVENT_LOOP", "WORKER"})
+  @OnEachThreadingModel
   void aParentWritesInItsStopToTheMemberThatIsItsChild(ThreadingModel model) {
     BalsaVerticle child = new BalsaVerticle();
     DeploymentOptions ofChild =

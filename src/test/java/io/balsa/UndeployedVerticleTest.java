@@ -11,17 +11,19 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.Leadership;
 import io.balsa.client.WatchOptions;
 import io.balsa.kit.Await;
-import io.balsa.kit.TempVertx;
+import io.balsa.kit.OnEachThreadingModel;
+import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
-import io.vertx.core.Context;
+import io.balsa.kit.TestVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -30,7 +32,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,6 +42,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * example in a late callback, ends at once.
  */
 @Tag("extended")
+@ParameterizedClass
+@OnEachThreadingModel
 class UndeployedVerticleTest {
   private static final Duration A_WHILE = Duration.ofMillis(500);
 
@@ -73,46 +78,32 @@ class UndeployedVerticleTest {
     }
   }
 
-  @TempVertx private Vertx vertx;
-  @TempDir private Path directory;
-  private TestMember member;
-  private BalsaClient shared;
-  private Context undeployed;
+  @TempMember(small = true)
+  private static TestMember member;
+
+  private final Vertx vertx = member.vertx();
+  private final BalsaClient shared = member.client();
+  @Parameter private ThreadingModel model;
+  private TestVerticle undeployed;
 
   @BeforeEach
   void deployAndUndeploy() {
-    member = TestMember.start(vertx, TestMember.small(directory));
-    shared = member.client();
+    await(shared.deletePrefix(Buffer.buffer("prices/")));
     await(shared.put("prices/tea", "1"));
-    String id =
-        await(
-            vertx.deployVerticle(
-                context -> {
-                  undeployed = context;
-                  return Future.succeededFuture();
-                }));
-    await(vertx.undeploy(id));
+    undeployed = TestVerticle.deploy(vertx, model);
+    undeployed.undeploy();
   }
 
-  private <T> T late(Supplier<T> step) {
-    Promise<T> result = Promise.promise();
-    undeployed.runOnContext(none -> result.complete(step.get()));
-    return await(result.future());
+  private <T> T late(Callable<T> step) {
+    return undeployed.run(step);
   }
 
   /** Reads a stream in a new verticle, waits for a condition, and undeploys the verticle. */
   private Reader readAndUndeploy(Supplier<ReadStream<?>> stream, Predicate<Reader> isReady) {
-    Promise<Reader> opened = Promise.promise();
-    String id =
-        await(
-            vertx.deployVerticle(
-                _ -> {
-                  opened.complete(Reader.of(stream.get()));
-                  return Future.succeededFuture();
-                }));
-    Reader reader = await(opened.future());
+    TestVerticle verticle = TestVerticle.deploy(vertx, model);
+    Reader reader = verticle.run(() -> Reader.of(stream.get()));
     Await.until(() -> isReady.test(reader));
-    await(vertx.undeploy(id));
+    verticle.undeploy();
     return reader;
   }
 

@@ -17,10 +17,13 @@ import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Holders;
 import io.balsa.kit.Http;
+import io.balsa.kit.OnEachThreadingModel;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
+import io.balsa.kit.TestVerticle;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -32,6 +35,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Real members hold the waiters of a lock, over every transport and through its failures. */
 class LockWaitTest {
@@ -142,9 +146,10 @@ class LockWaitTest {
     return new KeyValue(response.getJsonArray("items").getJsonObject(0)).text();
   }
 
-  @Test
+  @ParameterizedTest
+  @OnEachThreadingModel
   @Tag("extended")
-  void aWaiterKeepsItsPlaceThroughASilentMemberAndTheEndOfTheLeader() {
+  void aWaiterKeepsItsPlaceThroughASilentMemberAndTheEndOfTheLeader(ThreadingModel model) {
     List<TestMember> members =
         TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::small));
     TestMember leader =
@@ -156,7 +161,8 @@ class LockWaitTest {
     FaultyProxy proxy = FaultyProxy.start(vertx, others.get(0).port());
     BalsaLock first = await(others.get(1).client().lock("job", HOURS));
     BalsaClient client = http(2_000, proxy.url(), leader.url(), others.get(1).url());
-    Future<BalsaLock> second = client.lock("job", HOURS);
+    Future<BalsaLock> second =
+        TestVerticle.deploy(vertx, model).run(() -> client.lock("job", HOURS));
     until(() -> members.stream().mapToLong(each -> metric(each, "balsa_watches")).sum() == 2);
     long queued = await(others.get(1).client().range(new RangeOptions())).revision();
 

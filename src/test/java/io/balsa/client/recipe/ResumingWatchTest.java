@@ -16,11 +16,14 @@ import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.watch.BufferedStream;
 import io.balsa.kit.LogLines;
+import io.balsa.kit.OnEachThreadingModel;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
+import io.balsa.kit.TestVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 
 class ResumingWatchTest {
   @TempMember(small = true)
@@ -83,14 +87,17 @@ class ResumingWatchTest {
     }
   }
 
-  @Test
-  void missesAndRepeatsNothingThroughAThousandReopenings() throws Exception {
+  @ParameterizedTest
+  @OnEachThreadingModel
+  void missesAndRepeatsNothingThroughAThousandReopenings(ThreadingModel model) throws Exception {
     FaultyLink link = member.faultyLink(Seed.of(ResumingWatchTest.class));
     link.callsPerWatch = 4;
     BalsaClient client = member.client(link);
+    TestVerticle verticle = TestVerticle.deploy(member.vertx, model);
     List<Taker> takers = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      takers.add(new Taker(await(client.watch(WatchOptions.ofPrefix("many/"))), 200, e -> {}));
+      WatchStream stream = await(verticle.run(() -> client.watch(WatchOptions.ofPrefix("many/"))));
+      takers.add(new Taker(stream, 200, _ -> TestVerticle.yieldIfVirtual()));
     }
 
     List<Long> written = write("many/", 200, 1);
@@ -321,10 +328,11 @@ class ResumingWatchTest {
     await(client.close());
   }
 
-  @Test
-  void deliversOnTheContextOfWhoOpenedIt() throws Exception {
+  @ParameterizedTest
+  @OnEachThreadingModel
+  void deliversOnTheContextOfWhoOpenedIt(ThreadingModel model) throws Exception {
     BalsaClient client = member.client();
-    Context context = member.vertx.getOrCreateContext();
+    Context context = TestVerticle.deploy(member.vertx, model).context();
     Promise<Context> opened = Promise.promise();
     Promise<Context> delivered = Promise.promise();
 

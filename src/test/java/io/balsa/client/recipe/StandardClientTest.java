@@ -17,15 +17,19 @@ import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.faulty.MemberLinks;
+import io.balsa.kit.OnEachThreadingModel;
 import io.balsa.kit.TempMember;
+import io.balsa.kit.TestVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 class StandardClientTest {
   @TempMember(small = true)
@@ -54,8 +58,9 @@ class StandardClientTest {
     await(client.close());
   }
 
-  @Test
-  void answersOnTheContextOfTheCaller() throws Exception {
+  @ParameterizedTest
+  @OnEachThreadingModel
+  void answersOnTheContextOfTheCaller(ThreadingModel model) throws Exception {
     BalsaClient client = member.client();
     BalsaClient session = await(client.exactlyOnce(10));
     List<Supplier<Future<?>>> requests =
@@ -74,8 +79,8 @@ class StandardClientTest {
             () -> client.exactlyOnce(10),
             client::close,
             () -> client.get("closed").otherwiseEmpty());
+    Context context = TestVerticle.deploy(member.vertx, model).context();
     for (Supplier<Future<?>> request : requests) {
-      Context context = member.vertx.getOrCreateContext();
       Promise<Context> answered = Promise.promise();
       context.runOnContext(
           none ->

@@ -13,6 +13,7 @@ import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.faulty.MemberLinks;
+import io.balsa.kit.OnEachThreadingModel;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -29,7 +30,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 class OwnershipTest {
   @TempMember(small = true)
@@ -72,7 +72,7 @@ class OwnershipTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EVENT_LOOP", "WORKER"})
+  @OnEachThreadingModel
   void aClientEndsWithItsVerticleAndGivesAllBack(ThreadingModel model) throws Exception {
     AtomicReference<BalsaClient> made = new AtomicReference<>();
 
@@ -88,12 +88,13 @@ class OwnershipTest {
         .isEqualTo("client-closed");
   }
 
-  @Test
-  void aClientOnTheEventBusEndsWithItsVerticleToo() throws Exception {
+  @ParameterizedTest
+  @OnEachThreadingModel
+  void aClientOnTheEventBusEndsWithItsVerticleToo(ThreadingModel model) throws Exception {
     AtomicReference<BalsaClient> made = new AtomicReference<>();
 
     deployAndUndeploy(
-        ThreadingModel.EVENT_LOOP,
+        model,
         context -> {
           made.set(BalsaClient.onEventBus(member.vertx, 7_000));
           return Future.succeededFuture();
@@ -130,7 +131,7 @@ class OwnershipTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EVENT_LOOP", "WORKER"})
+  @OnEachThreadingModel
   void aSharedClientOutlivesAVerticleButNotTheWatchOfIt(ThreadingModel model) throws Exception {
     FaultyLink link = member.faultyLink();
     BalsaClient shared = member.client(link);
@@ -142,8 +143,9 @@ class OwnershipTest {
     await(shared.close());
   }
 
-  @Test
-  void aRequestOfAnUndeployedVerticleStillTimesOut() throws Exception {
+  @ParameterizedTest
+  @OnEachThreadingModel
+  void aRequestOfAnUndeployedVerticleStillTimesOut(ThreadingModel model) throws Exception {
     HttpServer silent =
         await(member.vertx.createHttpServer().requestHandler(request -> {}).listen(0, "127.0.0.1"));
     BalsaClient shared =
@@ -155,7 +157,7 @@ class OwnershipTest {
     Promise<Object> outcome = Promise.promise();
 
     deployAndUndeploy(
-        ThreadingModel.EVENT_LOOP,
+        model,
         context -> {
           shared.get("k").onComplete(outcome);
           return member.vertx.timer(10);

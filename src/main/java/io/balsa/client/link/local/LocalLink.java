@@ -34,7 +34,9 @@ import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -229,15 +231,27 @@ public final class LocalLink implements Link {
         request,
         millis,
         action -> on(caller, action),
-        reply -> {
-          if (reply instanceof Reply.Refused refused) {
-            Fault fault = fault(refused);
-            // A read has no effect, even if the member does not respond.
-            promise.fail(effect == Effect.READ ? fault.asRefused() : fault.asException());
-          } else {
-            Future.succeededFuture(reply).map(result).onComplete(promise);
-          }
-        });
+        afterTurn(
+            caller,
+            reply -> {
+              if (reply instanceof Reply.Refused refused) {
+                Fault fault = fault(refused);
+                // A read has no effect, even if the member does not respond.
+                promise.fail(effect == Effect.READ ? fault.asRefused() : fault.asException());
+              } else {
+                Future.succeededFuture(reply).map(result).onComplete(promise);
+              }
+            }));
+  }
+
+  /**
+   * The collector keeps its turn until a handler returns. On a virtual thread, the application's
+   * code may await another large result, which needs that turn, so it runs in a task of its own.
+   */
+  private static <T> Handler<T> afterTurn(Context caller, Handler<T> handler) {
+    return caller != null && caller.threadingModel() == ThreadingModel.VIRTUAL_THREAD
+        ? item -> caller.runOnContext(_ -> handler.handle(item))
+        : handler;
   }
 
   private Fault fault(Reply.Refused refused) {
@@ -309,7 +323,13 @@ public final class LocalLink implements Link {
     }
 
     void open(WatchedKeys keys, boolean previous) {
-      watch = collector.watch(keys, from, previous, action -> on(caller, action), this::takeOrFail);
+      watch =
+          collector.watch(
+              keys,
+              from,
+              previous,
+              action -> on(caller, action),
+              afterTurn(caller, this::takeOrFail));
     }
 
     /** To go on after a failure would skip the event. */
