@@ -2,12 +2,15 @@ package io.balsa;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaLock;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.FencedLock;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.junit5.BalsaExtension;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +21,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 
 /** The applications of {@link GuestTest}. They use nothing of the tests' libraries. */
 public final class GuestPrograms {
@@ -102,6 +111,76 @@ public final class GuestPrograms {
         System.in.readAllBytes();
         System.out.println("read again " + store.get("guest").orElseThrow().text());
       }
+    }
+  }
+
+  /**
+   * Lets timed waits for the member at a URL expire in a virtual-thread verticle, and prints
+   * whether the verticle goes on after their futures have completed.
+   */
+  static final class ExpiredWaits {
+    public static void main(String[] arguments) {
+      Vertx vertx = Vertx.vertx();
+      BalsaClientOptions options = new BalsaClientOptions().setEndpoints(List.of(arguments[0]));
+      try {
+        vertx
+            .deployVerticle(
+                _ -> waitInVain(BalsaClient.create(vertx, options)),
+                new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+            .await(40, TimeUnit.SECONDS);
+      } catch (TimeoutException | RuntimeException e) {
+        System.out.println("stalled: " + e);
+      }
+      System.exit(0);
+    }
+
+    private static Future<?> waitInVain(BalsaClient client) {
+      BalsaLock held = client.lock("guest").await();
+      client.latch("guest").trySet(1).await();
+      Future<Void> opened = client.latch("guest").await();
+      List<Future<?>> waits =
+          List.of(
+              client.withLock("guest", _ -> Future.succeededFuture()),
+              client.lock("guest").map("derived"),
+              held.ended(),
+              held.ended().compose(Future::succeededFuture),
+              opened,
+              opened.timeout(1, TimeUnit.HOURS).map("derived"));
+      for (Future<?> wait : waits) {
+        try {
+          System.out.println("got " + wait.await(1, TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+          System.out.println("expired");
+        }
+      }
+      held.unlock().await();
+      client.latch("guest").countDown().await();
+      Future.join(waits).otherwiseEmpty().await();
+      return client.put("guest", "welcome").onSuccess(_ -> System.out.println("goes on"));
+    }
+  }
+
+  /** Starts a member with Hazelcast, and prints the loggers that write to java.util.logging. */
+  static final class WithHazelcast {
+    public static void main(String[] arguments) {
+      Logger.getLogger("")
+          .addHandler(
+              new StreamHandler() {
+                @Override
+                public synchronized void publish(LogRecord line) {
+                  System.out.println(line.getLoggerName());
+                }
+              });
+      BalsaMember.start(
+              new MemberSettings()
+                  .dataDir(Path.of(arguments[0]))
+                  .listenClientUrls("none")
+                  .listenPeerUrl(arguments[1])
+                  .set("discovery", "hazelcast")
+                  .set("founders", "default")
+                  .set("hazelcastPort", arguments[2])
+                  .set("hazelcastMembers", "127.0.0.1:" + arguments[2]))
+          .close();
     }
   }
 

@@ -89,6 +89,15 @@ class GuestTest {
         .contains("add the dependency com.hazelcast:hazelcast");
   }
 
+  @Test
+  void hazelcastsRequestForJvmOptionsGoesToTheApplicationsLogger() {
+    List<Path> libraries = libraries(MEMBER + LOGGING + "|hazelcast|vertx-hazelcast");
+    String[] arguments = {directory.resolve("data").toString(), Ports.freeUrl(), "" + Ports.free()};
+
+    assertThat(run(classPath(libraries), GuestPrograms.WithHazelcast.class, arguments)).isEmpty();
+    assertThat(log).contains("--add-opens");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'', 2.x",
@@ -316,6 +325,15 @@ class GuestTest {
 
       assertThat(run(classPath(libraries), Client.class, member.url()))
           .containsExactly("read welcome");
+    }
+
+    /** Vert.x stalls the verticle after such a wait in all releases before 5.2.4. */
+    @Test
+    void aVirtualThreadVerticleOnVertx51GoesOnAfterItsTimedWaitsHaveExpired() throws IOException {
+      List<Path> libraries = older("vertx-core-5.1.0.*", libraries(CLIENT));
+
+      assertThat(run(classPath(libraries), GuestPrograms.ExpiredWaits.class, member.url()))
+          .containsOnly("expired", "goes on");
     }
 
     @ParameterizedTest

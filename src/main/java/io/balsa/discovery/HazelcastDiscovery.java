@@ -90,6 +90,7 @@ public final class HazelcastDiscovery implements Discovery {
 
     @Override
     public Presence call() throws Exception {
+      HazelcastNode.chooseLogging();
       Optional<HazelcastInstance> shared = SharedHazelcast.find(options);
       if (shared.isPresent()) {
         wasShared = true;

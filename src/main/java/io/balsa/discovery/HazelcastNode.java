@@ -11,6 +11,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
+import com.hazelcast.logging.Logger;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -32,6 +33,7 @@ final class HazelcastNode implements Presence {
   // The cluster manager of Vert.x expects it of every member, also of one without an event bus.
   private static final String VERTX_NODE_ID = "__vertx.nodeId";
   private static final String LOCAL_ADDRESS = "hazelcast.local.localAddress";
+  private static final String LOGGING_TYPE = "hazelcast.logging.type";
   private static final String NAME = "balsa.name";
   private static final String PEER_URLS = "balsa.peer-urls";
   private static final String CLIENT_URLS = "balsa.client-urls";
@@ -39,7 +41,7 @@ final class HazelcastNode implements Presence {
   // Hazelcast's defaults suit a data store: timeouts of minutes, and a thread for each core.
   private static final Map<String, String> PROPERTIES =
       Map.ofEntries(
-          Map.entry("hazelcast.logging.type", "slf4j"),
+          Map.entry(LOGGING_TYPE, "slf4j"),
           Map.entry("hazelcast.phone.home.enabled", "false"),
           Map.entry("hazelcast.shutdownhook.enabled", "false"),
           Map.entry("hazelcast.health.monitoring.level", "OFF"),
@@ -59,6 +61,15 @@ final class HazelcastNode implements Presence {
 
   private HazelcastNode(HazelcastInstance hazelcast) {
     this.hazelcast = hazelcast;
+  }
+
+  /**
+   * Sends the lines that Hazelcast logs outside of an instance to SLF4J too, unless the application
+   * has chosen otherwise. Call this before any other use of Hazelcast, because its classes ask for
+   * JVM options as soon as they are loaded.
+   */
+  static void chooseLogging() {
+    Logger.newLoggerFactory(System.getProperty(LOGGING_TYPE, PROPERTIES.get(LOGGING_TYPE)));
   }
 
   /**
