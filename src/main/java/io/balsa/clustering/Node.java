@@ -6,6 +6,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lease.ExpiryLeases;
@@ -47,6 +48,7 @@ final class Node {
   private final Routes routes;
   private final Promise<Void> joined = Promise.promise();
   private String whyNotJoined = "waiting for the other members";
+  private boolean isOverdue; // Whether the join is taking longer than usual.
   private String process;
   private NodeInfo info; // Null until the event bus has started.
   private String member; // The ID of its member; null for a client.
@@ -77,7 +79,10 @@ final class Node {
 
   /** Completes when this node sees itself in the cluster. After a failure, it must leave. */
   Future<Void> join(Function<Vertx, Future<Connection>> connect) {
-    Scheduler.Pending timer = loop.scheduler().after(options.getJoinTimeoutMillis(), this::giveUp);
+    long limitMillis = options.getJoinTimeoutMillis();
+    Scheduler.Pending timer = loop.scheduler().after(limitMillis, this::giveUp);
+    long usualMillis = Math.min(ClientContext.USUAL_START_MILLIS, limitMillis / 2);
+    Scheduler.Pending warning = loop.scheduler().after(usualMillis, this::becomeOverdue);
     loop.scheduler()
         .processName()
         .andThen(ifSucceeded(name -> process = name))
@@ -89,6 +94,7 @@ final class Node {
     return joined
         .future()
         .andThen(none -> timer.cancel())
+        .andThen(none -> warning.cancel())
         .andThen(
             ifSucceeded(
                 none ->
@@ -97,6 +103,19 @@ final class Node {
                         keys.cluster(),
                         id,
                         nodes.ids().size())));
+  }
+
+  private void becomeOverdue() {
+    isOverdue = true;
+    logWait();
+  }
+
+  private void logWait() {
+    if (isOverdue) {
+      LOG.warn("cannot join yet, retrying reason=\"{}\"", whyNotJoined);
+    } else {
+      LOG.info("waiting to join reason=\"{}\"", whyNotJoined);
+    }
   }
 
   private void giveUp() {
@@ -134,11 +153,10 @@ final class Node {
               if (!ClusterErrors.isTemporary(failure) || joined.future().isComplete()) {
                 return Future.failedFuture(failure);
               }
-              String reason = failure.getMessage();
-              if (!reason.equals(whyNotJoined)) {
-                LOG.warn("cannot join yet, retrying reason=\"{}\"", reason);
+              if (!failure.getMessage().equals(whyNotJoined)) {
+                whyNotJoined = failure.getMessage();
+                logWait();
               }
-              whyNotJoined = reason;
               return loop.scheduler().pause(backoff).compose(none -> reachMajority(backoff));
             });
   }

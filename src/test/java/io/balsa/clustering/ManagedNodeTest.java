@@ -9,6 +9,7 @@ import io.balsa.BalsaOptions;
 import io.balsa.client.MemberInfo;
 import io.balsa.clustering.TestNodes.TestNode;
 import io.balsa.kit.Await;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
@@ -63,9 +64,29 @@ class ManagedNodeTest {
             member("n0", seeds.get(0)).setRequestTimeoutMillis(200),
             nodes.options().setJoinTimeoutMillis(8_000));
 
-    assertThat(failure(nodes.start(manager)))
-        .hasMessageContainingAll("cannot join cluster", "found");
+    try (LogLines log = LogLines.of(BalsaClusterManager.class.getPackage())) {
+      assertThat(failure(nodes.start(manager)))
+          .hasMessageContainingAll("cannot join cluster", "found");
+      assertThat(log.find("WARN", "cannot join yet")).isNotEmpty();
+    }
     assertThat(manager.isReady()).isFalse();
+  }
+
+  @Test
+  void aFirstStartThatWaitsForTheOtherNodesLogsNoWarning() {
+    try (LogLines warnings = LogLines.warningsOf("io.balsa");
+        LogLines ofNodes = LogLines.of(BalsaClusterManager.class.getPackage())) {
+      Future<TestNode> first =
+          start(member("n0", seeds.get(0)).setFound("always").setRequestTimeoutMillis(1_000));
+      until("the first node waits", () -> ofNodes.count("INFO", "waiting to join") > 0);
+
+      Future<TestNode> second = start(member("n1", seeds.get(1)).setFound("always"));
+      Future<TestNode> third = start(member("n2", seeds.get(2)).setFound("always"));
+      await(Future.all(first, second, third));
+
+      assertThat(ofNodes.find("WARN")).isEmpty();
+      assertThat(warnings.find("WARN")).allMatch(LogLines::isAboutLoad);
+    }
   }
 
   @Test

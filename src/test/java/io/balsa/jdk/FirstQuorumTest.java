@@ -114,7 +114,7 @@ class FirstQuorumTest {
             BalsaStore.connect(
                 new ClientSettings().endpoints(Stores.url(first)).requestTimeout(TIMEOUT))) {
       var calls = subscribe(first);
-      until("each call has outlasted a timeout", () -> log.count("WARN", WAITING) == 3);
+      until("each call has outlasted a timeout", () -> log.count("INFO", WAITING) == 3);
       assertSubscriptionsFail(remote);
       assertThat(calls).noneMatch(CompletableFuture::isDone);
       assertThat(first.isSubscribing()).isTrue();
@@ -124,7 +124,7 @@ class FirstQuorumTest {
 
         assertThat(values).containsExactly(7);
         done(second.value("value", Integer.class, 7).observeAsync(values::add));
-        assertThat(log.count("WARN", WAITING, "an observer of value")).isPositive();
+        assertThat(log.count("INFO", WAITING, "an observer of value")).isPositive();
       }
     }
   }
@@ -135,7 +135,7 @@ class FirstQuorumTest {
     try (BalsaMember first = startManaged(0)) {
       Running<Mirror> blocked = Stores.run(() -> first.mirror("blocked/"));
       var limited = subscribe(first);
-      until(() -> log.count("WARN", WAITING) == 4);
+      until(() -> log.count("INFO", WAITING) == 4);
 
       blocked.thread().interrupt();
       assertThat(Stores.failure(blocked.result())).hasMessageContaining("interrupted");

@@ -41,7 +41,8 @@ public final class RoutineLoop implements ClientRoutine {
   private volatile Acquisition call; // The current round's call; null between rounds.
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
   private boolean isClosed;
-  private boolean isInOutage;
+  private boolean hasWarnedOfOutage;
+  private boolean beganInUsualStart; // Whether the round's failure would be no sign of an outage.
   private boolean isWoken; // Whether the next round should start without a delay.
   private boolean keepsBackoff;
   private long roundBeganNanos;
@@ -100,6 +101,7 @@ public final class RoutineLoop implements ClientRoutine {
     }
     isWoken = false;
     roundBeganNanos = scheduler.nanos();
+    beganInUsualStart = clientContext.isInUsualStart();
     call = calls.get();
     round.apply(call).onComplete(this::next);
   }
@@ -144,10 +146,9 @@ public final class RoutineLoop implements ClientRoutine {
   }
 
   private long delayMillis(AsyncResult<Long> outcome) {
-    boolean wasInOutage = isInOutage;
-    isInOutage = outcome.failed() && !(outcome.cause() instanceof WorkFailure);
-    if (isInOutage) {
-      if (!wasInOutage) {
+    if (outcome.failed() && !(outcome.cause() instanceof WorkFailure)) {
+      if (!hasWarnedOfOutage && !beganInUsualStart) {
+        hasWarnedOfOutage = true;
         LOG.warn(
             "routine could not start or record its work; retrying with backoff {} reason=\"{}\"",
             name,
@@ -155,6 +156,7 @@ public final class RoutineLoop implements ClientRoutine {
       }
       return clusterBackoff.nextMillis(scheduler.random());
     }
+    hasWarnedOfOutage = false;
     clusterBackoff.reset();
     if (outcome.cause() instanceof WorkFailure failure && !failure.isCancellation()) {
       long roundMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - roundBeganNanos);

@@ -44,6 +44,7 @@ public final class FirstQuorum {
   public void expect(Future<Void> firstLeader) {
     isPending = true;
     ClientContext context = channel.context();
+    context.setStarting(true);
     Supplier<Future<Void>> read =
         () -> channel.send(LinkCalls.get(Buffer.buffer(PROBED_KEY), new GetOptions())).mapEmpty();
     Runnable probe = () -> context.retry(read, this::isPending).onComplete(_ -> stopWaiting());
@@ -53,6 +54,7 @@ public final class FirstQuorum {
   /** Lets subscriptions fail without a quorum from now on. */
   public void stopWaiting() {
     isPending = false;
+    channel.context().setStarting(false);
   }
 
   public boolean isPending() {
@@ -86,6 +88,7 @@ public final class FirstQuorum {
       String subscription, long limitMillis, Future<?> abandoned, Supplier<Future<T>> request) {
     // An attempt that began before the quorum may time out just after it, and must be repeated.
     AtomicBoolean wasEarly = new AtomicBoolean();
+    AtomicBoolean hasInformed = new AtomicBoolean();
     AtomicBoolean hasWarned = new AtomicBoolean();
     Supplier<Future<T>> attempt =
         () -> {
@@ -93,17 +96,26 @@ public final class FirstQuorum {
           return request
               .get()
               .andThen(
-                  outcome -> {
-                    if (isWaiting(outcome.cause(), abandoned) && !hasWarned.getAndSet(true)) {
-                      LOG.warn(
-                          "waiting for this member's first quorum; start the other members, or diagnose the cluster subscription=\"{}\" reason=\"{}\"",
-                          ForeignText.of(subscription),
-                          outcome.cause().getMessage());
+                  (_, failure) -> {
+                    boolean isUsual = channel.context().isInUsualStart();
+                    if (isWaiting(failure, abandoned)
+                        && !(isUsual ? hasInformed : hasWarned).getAndSet(true)) {
+                      logWait(subscription, failure, isUsual);
                     }
                   });
         };
     return Outage.retry(
         channel, limitMillis, attempt, () -> wasEarly.get() && !abandoned.isComplete());
+  }
+
+  private static void logWait(String subscription, Throwable failure, boolean isUsual) {
+    String line =
+        "waiting for this member's first quorum; start the other members, or diagnose the cluster subscription=\"{}\" reason=\"{}\"";
+    if (isUsual) {
+      LOG.info(line, ForeignText.of(subscription), failure.getMessage());
+    } else {
+      LOG.warn(line, ForeignText.of(subscription), failure.getMessage());
+    }
   }
 
   private boolean isWaiting(Throwable failure, Future<?> abandoned) {
