@@ -7,7 +7,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <!-- mvn exec:java deploys the small verticle App. The fat jar runs the shop. -->
     <exec.mainClass>io.vertx.launcher.application.VertxApplication</exec.mainClass>
     <exec.args>app.App</exec.args>
@@ -18,6 +18,22 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa</artifactId>
       <version>0.13.0</version>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+      <version>${vertx.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+      <version>${vertx.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Declared, because the release that vertx-web asks for does not resolve. -->
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-eventbus-bridge-common</artifactId>
+      <version>5.2.3</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -98,6 +114,8 @@
               <mainClass>io.vertx.launcher.application.VertxApplication</mainClass>
               <manifestEntries>
                 <Main-Verticle>app.Shop</Main-Verticle>
+                <!-- Without this entry, Vert.x refuses to deploy a verticle on virtual threads. -->
+                <Multi-Release>true</Multi-Release>
               </manifestEntries>
             </transformer>
           </transformers>

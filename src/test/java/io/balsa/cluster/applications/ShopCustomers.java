@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.Answer;
+import io.balsa.cluster.ClientPort;
 import io.balsa.cluster.artifacts.MavenProject.Program;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -24,13 +25,16 @@ import java.util.function.LongSupplier;
 
 /**
  * Writes to the Vert.x sample without a break, and records the acknowledged keys. Each instance
- * gets orders, which it stores with its Rx client, and payments, which it stores over the event
- * bus. The sample's program {@code Checkout} places further orders with an Rx client over HTTP.
+ * gets orders, which it stores with its Rx client, payments, which it stores over the event bus,
+ * and invoices, which it numbers under a lock on virtual threads. The sample's program {@code
+ * Checkout} places further orders with an Rx client over HTTP.
  */
 final class ShopCustomers implements AutoCloseable {
+  static final List<String> PREFIXES = List.of("orders/", "payments/", "invoices/");
+
   private static final int WRITES_AS_PROOF = 5;
 
-  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(7);
+  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(10);
   private final List<ScheduledFuture<?>> writers = new ArrayList<>();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private final Map<String, Integer> failed = new ConcurrentHashMap<>();
@@ -45,8 +49,9 @@ final class ShopCustomers implements AutoCloseable {
     checkoutInput = new PrintStream(checkout.process().getOutputStream(), true, UTF_8);
     repeat(50, () -> checkoutInput.println("tea"));
     for (ShopInstance instance : instances) {
-      repeat(5, () -> write(instance, "orders/", "/tea"));
-      repeat(5, () -> write(instance, "payments/", ""));
+      repeat(5, () -> write(instance, instance.web(), "orders/", "/tea"));
+      repeat(5, () -> write(instance, instance.web(), "payments/", ""));
+      repeat(20, () -> write(instance, instance.billing(), "invoices/", ""));
     }
   }
 
@@ -54,9 +59,12 @@ final class ShopCustomers implements AutoCloseable {
     writers.add(threads.scheduleWithFixedDelay(write, 0, pauseMillis, TimeUnit.MILLISECONDS));
   }
 
-  private void write(ShopInstance instance, String prefix, String suffix) {
+  private void write(ShopInstance instance, ClientPort port, String prefix, String suffix) {
+    if (instance.isStarting()) {
+      return; // A platform sends no request to an instance before it is ready.
+    }
     String key = prefix + instance.name() + "-" + ids.incrementAndGet();
-    Answer answer = instance.web().send("PUT", "/" + key + suffix, null);
+    Answer answer = port.send("PUT", "/" + key + suffix, null);
     if (answer.status() == 200) {
       acknowledged.add(key);
     } else {
@@ -78,10 +86,10 @@ final class ShopCustomers implements AutoCloseable {
         .collect(toMap(key -> key, failed::get));
   }
 
-  /** Waits until the checkout, and both clients of these instances, have stored further writes. */
+  /** Waits until the checkout, and all parts of these instances, have stored further writes. */
   void awaitServedBy(List<ShopInstance> instances) {
     for (ShopInstance instance : instances) {
-      for (String kind : List.of("orders/", "payments/")) {
+      for (String kind : PREFIXES) {
         String prefix = kind + instance.name();
         awaitMore(prefix, () -> acknowledged.stream().filter(k -> k.startsWith(prefix)).count());
       }

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.ClientPort;
+import io.balsa.cluster.Signals;
 import io.balsa.cluster.artifacts.MavenProject;
 import io.balsa.cluster.artifacts.MavenProject.Program;
 import io.balsa.kit.Ports;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 
 /** One instance of the Vert.x sample's fat jar, which a test can stop and start again. */
 final class ShopInstance implements AutoCloseable {
-  private static final Pattern SAMPLE_PORT = Pattern.compile("\\b(808|570|237|238)[123]\\b");
+  private static final Pattern SAMPLE_PORT = Pattern.compile("\\b(808|809|570|237|238)[123]\\b");
   private static final String LOG_REQUESTS = "-Dorg.slf4j.simpleLogger.log.app.Shop=debug";
   private static final Pattern ACCEPTED_WRITE =
       Pattern.compile("accepted PUT /(\\w+/[\\w-]+)[/\\r\\n]");
@@ -29,6 +30,7 @@ final class ShopInstance implements AutoCloseable {
   private final String file;
   private final JsonObject config;
   private final List<Program> runs = new ArrayList<>();
+  private volatile boolean isStarting;
 
   private ShopInstance(Path project, String file) throws IOException {
     this.project = project;
@@ -75,7 +77,18 @@ final class ShopInstance implements AutoCloseable {
     return ClientPort.ofPort(config.getInteger("port"));
   }
 
+  /** Returns the web server of the shop's virtual-thread verticle. */
+  ClientPort billing() {
+    return ClientPort.ofPort(config.getInteger("billingPort"));
+  }
+
+  /** Whether the instance was started, and has not been seen ready since. */
+  boolean isStarting() {
+    return isStarting;
+  }
+
   void start() throws IOException {
+    isStarting = true;
     runs.add(java(project, List.of(LOG_REQUESTS, "-jar", "target/shop.jar", "-conf", file)));
   }
 
@@ -86,6 +99,7 @@ final class ShopInstance implements AutoCloseable {
         Duration.ofMinutes(3),
         () -> !run.process().isAlive() || web().get("/ready").status() == 200);
     assertThat(run.process().isAlive()).as(run.printed()).isTrue();
+    isStarting = false;
   }
 
   boolean reportsMetric(String regex) {
@@ -96,7 +110,16 @@ final class ShopInstance implements AutoCloseable {
   void terminate() {
     current().process().destroy();
     assertThat(current().output(ENDED_BY_SIGTERM))
-        .doesNotContain("Failure in stopping", "Timed out waiting for Vert.x");
+        .doesNotContain(
+            "Failure in stopping", "Timed out waiting for Vert.x", "has not stopped in time");
+  }
+
+  void freeze() {
+    Signals.send(current().process(), "STOP");
+  }
+
+  void thaw() {
+    Signals.send(current().process(), "CONT");
   }
 
   void kill() {

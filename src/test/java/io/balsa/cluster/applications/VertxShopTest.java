@@ -3,10 +3,12 @@ package io.balsa.cluster.applications;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cluster.Answer;
 import io.balsa.cluster.Servers;
 import io.balsa.cluster.artifacts.MavenProject;
 import io.balsa.cluster.artifacts.MavenRepository;
 import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.FencedLock;
 import io.balsa.jdk.Item;
 import io.balsa.kit.Await;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,15 +31,18 @@ class VertxShopTest {
   @RegisterExtension final Servers servers = new Servers();
 
   @Test
-  void aRollingRestartFailsNoAcceptedRequestAndAKilledLeaderLosesNoWrite() throws Exception {
+  void aRollingRestartFailsNoAcceptedRequestAndAFrozenOrKilledLeaderLosesNoWrite()
+      throws Exception {
     Path project = build();
     List<ShopInstance> shops = ShopInstance.three(project);
     shops.forEach(servers::closeLater);
     startAll(shops);
-    ShopCustomers customers = servers.closeLater(new ShopCustomers(project, shops));
     BalsaStore store =
         servers.closeLater(
             BalsaStore.connect(shops.stream().map(ShopInstance::clientUrl).toArray(String[]::new)));
+    // The client connects now, because the customers' threads would slow down its cold start.
+    assertThat(store.list("invoices/")).isEmpty();
+    ShopCustomers customers = servers.closeLater(new ShopCustomers(project, shops));
     customers.awaitServedBy(shops);
     until(
         "the gauges show that the report has succeeded",
@@ -53,22 +59,31 @@ class VertxShopTest {
     assertThat(accepted).isNotEmpty();
     assertThat(customers.failuresAmong(accepted)).as("accepted requests that failed").isEmpty();
 
+    letWaitsForTheLockExpire(store, shops);
+    ShopInstance frozen = leader(shops);
+    frozen.freeze();
+    customers.awaitServedBy(without(frozen, shops));
+    frozen.thaw();
+    customers.awaitServedBy(shops);
+
     ShopInstance leader = leader(shops);
     leader.kill();
     serveWithoutAndRestart(leader, shops, customers);
 
     List<String> acknowledged = customers.finish();
     Set<String> lost = new HashSet<>(acknowledged);
-    for (String prefix : List.of("orders/", "payments/")) {
+    for (String prefix : ShopCustomers.PREFIXES) {
       store.list(prefix).forEach(item -> lost.remove(item.key()));
     }
     System.out.println("acknowledged writes: " + acknowledged.size());
     assertThat(lost).as("acknowledged writes that are not stored").isEmpty();
     assertThat(store.counter("visits").get()).as("visits written at SIGTERM").isEqualTo(3);
     assertThat(store.list("reports/")).isNotEmpty().extracting(Item::version).containsOnly(1L);
+    assertBillingHasWorked(store, shops);
     for (ShopInstance shop : shops) {
       assertThat(shop.web().get("/orders").text().lines()).hasSameSizeAs(store.list("orders/"));
       assertThat(shop.log()).noneMatch(line -> line.contains("ERROR io.balsa"));
+      assertThat(shop.log()).noneMatch(line -> line.contains("--add-opens"));
     }
 
     // Readiness outlasts the quorum, so that a platform keeps the last copy of the data.
@@ -77,6 +92,35 @@ class VertxShopTest {
     shops.get(2).kill();
     until("the survivor has no leader", () -> survivor.reportsMetric("balsa_has_leader\\S* 0.*"));
     assertThat(survivor.web().get("/ready").status()).isEqualTo(200);
+  }
+
+  private static void letWaitsForTheLockExpire(BalsaStore store, List<ShopInstance> shops) {
+    FencedLock lock = store.lock("invoices");
+    lock.lock();
+    try {
+      assertThat(shops.parallelStream().map(s -> s.billing().send("PUT", "/invoices/late", null)))
+          .extracting(Answer::status)
+          .containsOnly(503);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static void assertBillingHasWorked(BalsaStore store, List<ShopInstance> shops) {
+    List<Long> numbers =
+        store.list("invoices/").stream().map(item -> Long.valueOf(item.text())).sorted().toList();
+    assertThat(numbers).isEqualTo(LongStream.rangeClosed(1, numbers.size()).boxed().toList());
+    assertThat(store.get("invoices/late")).isEmpty();
+    assertThat(store.list("closings/")).isNotEmpty();
+    assertThat(shops)
+        .as("instances that have run the leader's loop")
+        .filteredOn(
+            shop -> shop.log().stream().anyMatch(line -> line.startsWith("invoices so far")))
+        .hasSizeGreaterThan(1);
+  }
+
+  private static List<ShopInstance> without(ShopInstance absent, List<ShopInstance> shops) {
+    return shops.stream().filter(shop -> !shop.equals(absent)).toList();
   }
 
   private Path build() throws IOException {
@@ -108,7 +152,7 @@ class VertxShopTest {
 
   private static void serveWithoutAndRestart(
       ShopInstance stopped, List<ShopInstance> shops, ShopCustomers customers) throws IOException {
-    customers.awaitServedBy(shops.stream().filter(shop -> !shop.equals(stopped)).toList());
+    customers.awaitServedBy(without(stopped, shops));
     stopped.start();
     stopped.awaitReady();
     customers.awaitServedBy(shops);

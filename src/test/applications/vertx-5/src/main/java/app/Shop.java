@@ -12,6 +12,7 @@ import io.reactivex.rxjava3.disposables.Disposable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -26,7 +27,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One instance of the shop: a Balsa member, a web server, and a daily report. */
+/** One instance of the shop: a Balsa member, a web server, a daily report, and {@link Billing}. */
 public final class Shop extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(Shop.class);
 
@@ -61,8 +62,14 @@ public final class Shop extends VerticleBase {
 
     // The idle timeout ends an export whose reader has stalled, and so frees the export's lock.
     server = vertx.createHttpServer(new HttpServerOptions().setIdleTimeout(60)).requestHandler(router());
-    return Payments.listen(vertx.eventBus())
+    return deployBilling()
+        .compose(id -> Payments.listen(vertx.eventBus()))
         .compose(none -> server.listen(config().getInteger("port", 8080), config().getString("host", "127.0.0.1")));
+  }
+
+  private Future<String> deployBilling() {
+    DeploymentOptions options = new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD);
+    return vertx.deployVerticle(new Billing(member.client()), options.setConfig(config()));
   }
 
   /** Finishes the open requests, and adds this instance's visits to the cluster's counter. */

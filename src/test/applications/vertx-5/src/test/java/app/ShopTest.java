@@ -37,7 +37,7 @@ class ShopTest {
   void deploy(Vertx vertx, @TempDir Path data) {
     settings = JsonObject.of("dataDir", data.toString(), "listenClientUrls", "none", "listenPeerUrls", "none");
     Shop shop = new Shop();
-    instance.deployVerticle(shop, new DeploymentOptions().setConfig(JsonObject.of("port", 0, "balsa", settings))).await();
+    instance.deployVerticle(shop, new DeploymentOptions().setConfig(JsonObject.of("port", 0, "billingPort", 0, "balsa", settings))).await();
     web = WebClient.create(vertx, new WebClientOptions().setDefaultHost("127.0.0.1").setDefaultPort(shop.port()));
   }
 
