@@ -6,6 +6,7 @@ import io.balsa.engine.replica.state.ReplicaState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +14,9 @@ import org.slf4j.LoggerFactory;
  * Logs requests that took long, and where their time went: in the queue of this member, on its
  * disk, until a majority had the entry, and until it was applied here. The parts add up to the
  * whole. At most a few lines a second; the next line after that counts the others.
+ *
+ * <p>Requests that have waited for the member's first leader are not logged, because every start
+ * has that wait.
  */
 public final class SlowRequests implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
@@ -29,6 +33,8 @@ public final class SlowRequests implements ReplicaPart {
   private long secondNanos; // When the present second began.
   private int lines; // In it.
   private long leftOut;
+  private boolean hasHadLeader;
+  private OptionalLong startNanos = OptionalLong.empty(); // The last tick before the first leader.
 
   public SlowRequests(ReplicaState state) {
     this.state = state;
@@ -47,14 +53,14 @@ public final class SlowRequests implements ReplicaPart {
 
   /** A proposal was applied whose entry was known to be committed at {@code committedNanos}. */
   public void applied(Proposals.Pending pending, long committedNanos, long nowNanos) {
-    if (nowNanos - pending.sinceNanos() > limitNanos) {
+    if (isSlow(pending.sinceNanos(), nowNanos)) {
       log("slow request", pending, committedNanos, nowNanos);
     }
   }
 
   /** A proposal was given up. */
   public void timedOut(Proposals.Pending pending, long nowNanos) {
-    if (nowNanos - pending.sinceNanos() > limitNanos) {
+    if (isSlow(pending.sinceNanos(), nowNanos)) {
       log("request timed out", pending, nowNanos, nowNanos);
     }
   }
@@ -69,14 +75,14 @@ public final class SlowRequests implements ReplicaPart {
 
   /** A read was served. */
   public void read(ClientRequest asked, long nowNanos) {
-    if (nowNanos - asked.sinceNanos() > limitNanos) {
+    if (isSlow(asked.sinceNanos(), nowNanos)) {
       log("slow request", asked, nowNanos);
     }
   }
 
   /** A read was given up. */
   public void timedOut(ClientRequest asked, long nowNanos) {
-    if (nowNanos - asked.sinceNanos() > limitNanos) {
+    if (isSlow(asked.sinceNanos(), nowNanos)) {
       log("request timed out", asked, nowNanos);
     }
   }
@@ -84,6 +90,11 @@ public final class SlowRequests implements ReplicaPart {
   private void log(String what, ClientRequest asked, long nowNanos) {
     long stalled = asked.stalledNanos() == 0 ? nowNanos : asked.stalledNanos();
     log(what, "read", 0, nowNanos - stalled, stalled - asked.sinceNanos(), 0);
+  }
+
+  private boolean isSlow(long sinceNanos, long nowNanos) {
+    boolean isOfStart = startNanos.isPresent() && sinceNanos - startNanos.getAsLong() <= 0;
+    return nowNanos - sinceNanos > limitNanos && !isOfStart;
   }
 
   private void log(String what, String kind, long queue, long disk, long quorum, long apply) {
@@ -108,6 +119,10 @@ public final class SlowRequests implements ReplicaPart {
   @Override
   public void tick() {
     long nowNanos = state.nowNanos();
+    hasHadLeader |= state.knowsLeader();
+    if (!hasHadLeader) {
+      startNanos = OptionalLong.of(nowNanos);
+    }
     if (nowNanos - secondNanos < SECOND_NANOS) {
       return;
     }

@@ -87,6 +87,23 @@ class SlowRequestsTest {
   }
 
   @Test
+  void requestsThatWaitForTheFirstLeaderAreNotLoggedButLaterOnesAre() {
+    solo.ask(write("early", "v"), 700);
+    solo.ask(write("served", "v"));
+    solo.ticks(8);
+    solo.leader(2, 1);
+    solo.commitProposed();
+    solo.ticks(1);
+    assertThat(solo.replies).hasSize(2);
+    assertThat(lines()).isEmpty();
+
+    solo.ask(write("late", "v"), 700);
+    solo.ticks(8);
+
+    assertThat(lines()).singleElement().asString().contains("request timed out");
+  }
+
+  @Test
   void fewAreLoggedInASecondAndTheOthersCounted() {
     solo.leader(2, 1);
     for (int i = 0; i < 9; i++) {
