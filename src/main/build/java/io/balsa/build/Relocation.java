@@ -17,6 +17,7 @@ final class Relocation {
   // These packages are internal, but the Spring classes use them, and they are not rewritten.
   private static final String GAUGES = "io/balsa/gauges/";
   private static final String NAMES = "io/balsa/names/";
+  private static final String THREADS = "io/balsa/threads/";
   private static final String BALSA = "io/balsa/";
   private static final String SHADED = "io/balsa/shaded/";
   private static final Pattern EXCEPTIONS =
@@ -70,6 +71,7 @@ final class Relocation {
         || type.startsWith(SPRING)
         || type.startsWith(GAUGES)
         || type.startsWith(NAMES)
+        || type.startsWith(THREADS)
         || EXCEPTIONS.matcher(type).matches();
   }
 

@@ -45,7 +45,7 @@ class ShadedJarTest {
   private static final Path JAR =
       Path.of("target/shaded/balsa-shaded-" + VERSION + ".jar").toAbsolutePath();
   private static final String API =
-      "io/balsa/((gauges|jdk|machine|names|shedlock|spring)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds))\\.class";
+      "io/balsa/((gauges|jdk|machine|names|shedlock|spring|threads)/.+|client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds))\\.class";
 
   private static final String APPLICATION_LIBRARIES =
       "(netty|vertx|jackson|protobuf|micrometer|spring-security|slf4j)-.*";
