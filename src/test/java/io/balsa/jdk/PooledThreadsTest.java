@@ -5,16 +5,21 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests waits in a fork-join pool with one thread, and the clean-up of a cancelled task. */
 class PooledThreadsTest {
@@ -31,6 +36,7 @@ class PooledThreadsTest {
   }
 
   @ParameterizedTest
+  @Tag("extended")
   @ValueSource(strings = {"run", "lock", "tryRun"})
   void aWaiterLeavesThePoolAThreadForTheHolder(String method) {
     FencedLock lock = balsa.lock(method);
@@ -57,27 +63,55 @@ class PooledThreadsTest {
   }
 
   @Test
+  @Tag("extended")
   void aWaiterBlocksPlainlyIfThePoolHasNoSpareThread() {
     FencedLock lock = balsa.lock("full");
     try (ForkJoinPool pool =
-        new ForkJoinPool(
-            1,
-            ForkJoinPool.defaultForkJoinWorkerThreadFactory,
-            null,
-            false,
-            1,
-            /* maximumPoolSize= */ 1,
-            1,
-            null,
-            1,
-            TimeUnit.MINUTES)) {
-      CompletableFuture<String> waiter;
-      try (var _ = done(lock.lockAsync())) {
-        waiter = CompletableFuture.supplyAsync(() -> lock.call(_ -> "locked"), pool);
-        awaitWaiter("full");
-      }
+            new ForkJoinPool(
+                1,
+                ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+                null,
+                false,
+                1,
+                /* maximumPoolSize= */ 1,
+                1,
+                null,
+                1,
+                TimeUnit.MINUTES);
+        var _ = done(lock.lockAsync())) {
+      Supplier<Boolean> wait = () -> lock.tryRun(Duration.ofSeconds(2), _ -> {});
 
-      assertThat(done(waiter)).isEqualTo("locked");
+      assertThat(done(CompletableFuture.supplyAsync(wait, pool))).isFalse();
+    }
+  }
+
+  @Test
+  void shortWaitsDoNotGiveEachTaskAThread() {
+    FencedLock lock = balsa.lock("short");
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    try (ForkJoinPool pool = new ForkJoinPool(2)) {
+      for (int i = 0; i < 100; i++) {
+        pool.execute(() -> lock.run(_ -> threads.add(Thread.currentThread())));
+      }
+    }
+
+    assertThat(threads).hasSizeBetween(1, 10); // A stall of the machine may add a few.
+  }
+
+  @Test
+  @Tag("extended")
+  void aWaitInsideATransactionAsksForNoSpareThread() {
+    FencedLock lock = balsa.lock("connection");
+    try (StockDatabase database = new StockDatabase();
+        ForkJoinPool pool = new ForkJoinPool(1);
+        var _ = done(lock.lockAsync())) {
+      TransactionTemplate transactions = new TransactionTemplate(database.transactions());
+
+      done(
+          CompletableFuture.supplyAsync(
+              () -> transactions.execute(_ -> lock.tryRun(Duration.ofSeconds(2), _ -> {})), pool));
+
+      assertThat(pool.getPoolSize()).isOne();
     }
   }
 
