@@ -3,6 +3,7 @@ package io.balsa.port.netty;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -50,15 +51,33 @@ public final class Http2Channel {
    * graceful shutdown names the last processed stream in the second GOAWAY.
    */
   public static boolean isAboveLastStream(HttpClientRequest request) {
-    // Get the handler from its context, because the pipeline of a closed connection is empty.
-    if (!(Channels.hasChannel(request.connection())
-        && Channels.vertxHandler(request.connection()).handler()
-            instanceof Http2ConnectionHandler handler
-        && handler.connection().goAwayReceived())) {
+    Http2Connection state = stateOf(request);
+    if (state == null || !state.goAwayReceived()) {
       return false;
     }
     long stream = streamId(request); // Not positive if it was too late to open a stream.
-    return stream <= 0 || stream > handler.connection().local().lastStreamKnownByPeer();
+    return stream <= 0 || stream > state.local().lastStreamKnownByPeer();
+  }
+
+  /**
+   * Whether a request was never sent, because its connection has used up all stream IDs (RFC 9113
+   * §5.1.1). Call this after the request has failed; Vert.x 5.2.5 reports only a closed stream.
+   */
+  public static boolean hasFoundNoStreamId(HttpClientRequest request) {
+    Http2Connection state = stateOf(request);
+    return state != null
+        && state.local().lastStreamCreated() == Integer.MAX_VALUE
+        && streamId(request) <= 0;
+  }
+
+  /** Returns Netty's state of the request's connection, or null for HTTP/1.1. */
+  private static Http2Connection stateOf(HttpClientRequest request) {
+    // Get the handler from its context, because the pipeline of a closed connection is empty.
+    return Channels.hasChannel(request.connection())
+            && Channels.vertxHandler(request.connection()).handler()
+                instanceof Http2ConnectionHandler handler
+        ? handler.connection()
+        : null;
   }
 
   /** Reads the stream ID by reflection, because it is an int in Vert.x 5.0 and a long later. */

@@ -9,7 +9,6 @@ import io.balsa.client.link.Transfer;
 import io.balsa.data.Endpoint;
 import io.balsa.port.netty.Http2Channel;
 import io.balsa.port.netty.JoinedBuffers;
-import io.netty.handler.codec.http2.Http2NoMoreStreamIdsException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -195,7 +194,7 @@ abstract class Attempt<T> implements HttpAttempt<T> {
   }
 
   private Fault unanswered(Throwable cause) {
-    if (cause instanceof Http2NoMoreStreamIdsException) { // Connections replaces the connection.
+    if (Http2Channel.hasFoundNoStreamId(request)) { // Connections replaces the connection.
       return Fault.notSent(endpoint + ": the connection has used up its HTTP/2 stream IDs");
     }
     return Http2Channel.isAboveLastStream(request)
