@@ -8,17 +8,20 @@ import io.balsa.data.Endpoint;
 import io.balsa.data.OddCharacters;
 import io.balsa.data.Text;
 import io.balsa.internals.Contexts;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 
 /**
  * The token of a user. It is got when it is first needed, and anew when a member does not take it
- * any more: once, however many requests wait for it. Any thread.
+ * any more: once at each endpoint, however many requests wait for it. Any thread.
  */
 final class Login {
   private static final int NOT_ENABLED = 9; // The only reason with this code.
@@ -30,8 +33,10 @@ final class Login {
   private final Ask ask;
   private final String hint; // Ends the message of a refused login.
   private Future<String> token; // Null while there is none; has null where none is needed.
-  private Endpoint asked; // For that token.
-  private Attempt<String> attempt; // The last one; null for none. Confined to home.
+  // A request that has failed over must not wait for the endpoint that it left. Nor may it start a
+  // login of its own, because each costs a member a password hash.
+  private final Map<Endpoint, Future<String>> pending = new HashMap<>();
+  private final Map<Endpoint, Attempt<String>> attempts = new HashMap<>(); // Confined to home.
 
   private Login(Vertx vertx, Connections connections, String user, Ask ask, String hint) {
     this.vertx = vertx;
@@ -66,12 +71,10 @@ final class Login {
   Future<String> token(Endpoint endpoint, long limitMillis) {
     Future<String> present;
     synchronized (this) {
-      // A request that has failed over must not wait for the endpoint that it left.
-      if (token == null || !token.isComplete() && !endpoint.equals(asked)) {
-        asked = endpoint;
-        token = get(endpoint, limitMillis);
-      }
-      present = token;
+      present =
+          token != null
+              ? token
+              : pending.computeIfAbsent(endpoint, _ -> get(endpoint, limitMillis));
     }
     if (present.succeeded()) {
       return present;
@@ -83,7 +86,7 @@ final class Login {
 
   /** Whether {@link #token} needs no login. */
   synchronized boolean hasToken() {
-    return token != null && token.succeeded();
+    return token != null;
   }
 
   /**
@@ -105,17 +108,21 @@ final class Login {
     Promise<String> promise = Promise.promise();
     home.runOnContext(
         none -> {
-          attempt = start(endpoint, limitMillis);
+          Attempt<String> attempt = start(endpoint, limitMillis);
+          attempts.put(endpoint, attempt);
           attempt
               .outcome()
-              .onFailure(
-                  cause -> {
-                    forget(promise.future());
-                    Fault fault = ((FaultException) cause).fault();
-                    promise.fail(new FaultException(fault.beforeSending()));
-                  })
-              .onSuccess(this::keep)
-              .onSuccess(promise::complete);
+              .onComplete(
+                  outcome -> {
+                    attempts.remove(endpoint, attempt);
+                    settle(endpoint, outcome);
+                    if (outcome.succeeded()) {
+                      promise.complete(outcome.result());
+                    } else {
+                      Fault fault = ((FaultException) outcome.cause()).fault();
+                      promise.fail(new FaultException(fault.beforeSending()));
+                    }
+                  });
         });
     return promise.future();
   }
@@ -124,29 +131,24 @@ final class Login {
   void abandon(Endpoint endpoint, HttpConnection silent) {
     home.runOnContext(
         none -> {
+          Attempt<String> attempt = attempts.get(endpoint);
           if (attempt != null && silent.equals(attempt.connection())) {
             attempt.abandon(Fault.silent(endpoint));
           }
         });
   }
 
-  /** The first token counts, although a later login may still wait for a silent endpoint. */
-  private synchronized void keep(String issued) {
-    token = Future.succeededFuture(issued);
-  }
-
-  private synchronized void forget(Future<String> failed) {
-    if (token == failed) {
-      token = null;
+  /** A token counts at once, although another login may still wait for a silent endpoint. */
+  private synchronized void settle(Endpoint endpoint, AsyncResult<String> outcome) {
+    pending.remove(endpoint);
+    if (outcome.succeeded()) {
+      token = Future.succeededFuture(outcome.result());
     }
   }
 
   /** Forgets the token if that is what a request was refused for. */
   synchronized void noteFault(Fault fault, String used) {
-    if (fault.isOfToken()
-        && token != null
-        && token.succeeded()
-        && Objects.equals(token.result(), used)) {
+    if (fault.isOfToken() && token != null && Objects.equals(token.result(), used)) {
       token = null;
     }
   }

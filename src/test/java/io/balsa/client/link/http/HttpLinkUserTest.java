@@ -16,6 +16,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.LinkCalls;
+import io.balsa.data.Endpoint;
 import io.balsa.engine.request.Request.LockWait.Until;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
@@ -24,8 +25,10 @@ import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -249,6 +252,30 @@ class HttpLinkUserTest {
 
     puts.forEach(Await::await);
 
+    assertThat(logins).hasValue(2);
+  }
+
+  @Test
+  void requestsThatFailOverByThemselvesShareOneLoginAtEachEndpoint() {
+    AtomicInteger logins = new AtomicInteger();
+    Promise<Void> mayAnswer = Promise.promise();
+    Handler<HttpServerRequest> slow =
+        request -> mayAnswer.future().onSuccess(_ -> token(logins).handle(request));
+    List<String> urls =
+        List.of(server(slow, TestServer.WRITTEN).url(), server(slow, TestServer.WRITTEN).url());
+    BalsaClientOptions options = new BalsaClientOptions().setEndpoints(urls).setUser("u");
+    Connections connections =
+        new Connections(
+            vertx, options, null, new HttpClientOptions(), (_, _) -> {}, _ -> {}, _ -> {});
+    Login login = Login.of(vertx, connections, options);
+    List<Future<String>> tokens = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      tokens.add(login.token(Endpoint.parse(urls.get(i % 2)).orElseThrow(), 60_000));
+    }
+
+    mayAnswer.complete();
+
+    tokens.forEach(Await::await);
     assertThat(logins).hasValue(2);
   }
 
