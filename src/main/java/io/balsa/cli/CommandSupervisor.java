@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
@@ -56,7 +57,7 @@ final class CommandSupervisor {
         lost.thenRunAsync(tree::kill, CompletableFuture.delayedExecutor(killMillis, MILLISECONDS));
     Process child = tree.child();
     CompletableFuture<?> exitOrLoss = anyOf(child.onExit(), lost);
-    anyOf(exitOrLoss, signals.first()).join();
+    watchUntil(anyOf(exitOrLoss, signals.first()));
     if (!exitOrLoss.isDone() && isCtrlC()) {
       tree.search(); // A shell may die of the signal, and so hide its worker.
       awaitAfterCtrlC(anyOf(exitOrLoss, signals.second()));
@@ -71,6 +72,14 @@ final class CommandSupervisor {
     }
     killed.cancel(false);
     return child.waitFor();
+  }
+
+  private void watchUntil(CompletableFuture<?> end) throws InterruptedException {
+    CountDownLatch ended = new CountDownLatch(1);
+    var _ = end.whenComplete((_, _) -> ended.countDown());
+    while (!ended.await(SEARCH_SECONDS, SECONDS)) {
+      tree.watch();
+    }
   }
 
   /** Returns whether the first signal is a SIGINT that the terminal has sent to the command too. */

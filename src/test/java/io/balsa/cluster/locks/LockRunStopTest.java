@@ -214,6 +214,19 @@ class LockRunStopTest {
                 .formatted(workers().getFirst(), Path.of("/bin/sh").toRealPath()));
   }
 
+  /** The worker announces itself only once it has been a descendant for several seconds. */
+  @ParameterizedTest
+  @CsvSource({"TERM, group, 143", "KILL, command, 137"})
+  void anAwaitedWorkerInItsOwnSessionIsNoDaemon(String signal, String target, int code)
+      throws Exception {
+    start(RUN + "sh -c 'setsid -w sh -c \"sleep 5; exec sh worker\"; exit'");
+
+    send(signal, pidOf(target));
+
+    awaitSignal("TERM");
+    assertThat(finishUnderTheLock()).isEqualTo(code);
+  }
+
   private long pidOf(String target) {
     return switch (target) {
       case "balsa" -> process.pid();
