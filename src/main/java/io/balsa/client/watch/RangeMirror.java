@@ -148,7 +148,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     if (!changes.isEmpty()) {
       add(new WatchEvent(page.revision(), changes));
     }
-    if (!isOver) {
+    if (!isOver && !isClosed) { // A close drops the page, which must not count as delivered.
       whenTaken(page.next() == null ? () -> watch(page.revision() + 1) : this::readPage);
     }
   }
