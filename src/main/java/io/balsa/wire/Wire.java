@@ -280,7 +280,9 @@ public final class Wire {
           "hello: too many peer URLs: " + urls.size() + " > " + Frame.Hello.URLS_MAX);
     }
     for (String url : urls) {
-      text("peer URL", url);
+      if (text("peer URL", url).isEmpty()) {
+        throw new MalformedException("hello: a peer URL is empty");
+      }
     }
     return new Frame.Hello(
         version,
