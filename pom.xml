@@ -579,7 +579,8 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.8</version>
+      <!-- 0.8.8 links only with Vert.x 4. -->
+      <version>0.8.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>
